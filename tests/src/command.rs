@@ -4,6 +4,8 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+pub use crate::root;
+
 /// The ring example, relative to the repository's root.
 pub const SPEC: &str = "examples/leader-ring/leader-ring.evml";
 
@@ -11,15 +13,21 @@ pub const SPEC: &str = "examples/leader-ring/leader-ring.evml";
 /// commands with one target folder need the same.
 pub const QUICK: (&str, &str) = ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0");
 
-/// The root of the repository.
-pub fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+/// Cargo's folder for the profile of the running test, such as `target/debug`.
+fn built() -> PathBuf {
+    let test = std::env::current_exe().expect("a running program has a path");
+    test.ancestors().nth(2).expect("a test program is in the folder `deps`").to_owned()
+}
+
+/// The command. Cargo builds it for the tests of its own package, and names it when it runs them.
+fn program() -> PathBuf {
+    std::env::var_os("CARGO_BIN_EXE_evc").map_or_else(|| built().join("evc"), PathBuf::from)
 }
 
 /// The command with its arguments, not started yet. It does not depend on the terminal or on the
 /// user's settings.
 pub fn evc(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_evc"));
+    let mut command = Command::new(program());
     command.args(arguments).current_dir(root()).env(QUICK.0, QUICK.1);
     for variable in ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "CI"] {
         command.env_remove(variable);
@@ -48,6 +56,19 @@ pub fn run(arguments: &[&str]) -> Ended {
     evc_reading(b"", arguments)
 }
 
+/// Runs the command without input in another folder.
+pub fn run_in(folder: &Path, arguments: &[&str]) -> Ended {
+    end_of(evc(arguments).current_dir(folder), b"")
+}
+
+/// The standard output of the command, which must succeed and print no error or warning.
+#[track_caller]
+pub fn output(arguments: &[&str]) -> String {
+    let Ended { status, out, err } = run(arguments);
+    assert_eq!((status, err.as_str()), (Some(0), ""), "{arguments:?}");
+    out
+}
+
 /// Runs a command, and waits until it ends.
 pub fn end_of(command: &mut Command, input: &[u8]) -> Ended {
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -66,8 +87,19 @@ pub fn end_of(command: &mut Command, input: &[u8]) -> Ended {
 
 /// Creates an empty folder for a test's files.
 pub fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let folder = built().with_file_name("tmp").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
     folder
+}
+
+/// The path of a file in a folder, as an argument of the command.
+pub fn path(folder: &Path, name: &str) -> String {
+    folder.join(name).to_str().expect("a path is text").to_owned()
+}
+
+/// Writes a file into a folder, and returns its [`path`].
+pub fn file(folder: &Path, name: &str, text: &str) -> String {
+    std::fs::write(folder.join(name), text).expect("the folder can be written");
+    path(folder, name)
 }

@@ -13,7 +13,10 @@ use crate::command::{end_of, evc};
 const LIMIT: Duration = Duration::from_secs(120);
 
 /// A connection to a gateway.
-pub struct Peer(pub BufReader<TcpStream>);
+pub struct Peer(
+    /// Its socket.
+    pub BufReader<TcpStream>,
+);
 
 impl Peer {
     /// Connects to the gateway whose address a node logs.

@@ -1,12 +1,16 @@
-//! What the suites share: the repository, compiled specifications, and runs of rings.
+//! What the suites share: the repository, compiled specifications, the command and its nodes.
 //!
 //! The test programs of this package are `text`, `engines` and `tidy`. Suites that wait for
 //! specifications compiled to Rust are in `tests/generated`, and those of the command are in
 //! `compiler/cli/tests`. `UPDATE_EXPECT=1 cargo test` renews the expected texts.
 
 pub mod answers;
+pub mod cluster;
+pub mod command;
 pub mod damage;
+pub mod gateway;
 pub mod ring;
+pub mod solver;
 
 use std::path::{Path, PathBuf};
 

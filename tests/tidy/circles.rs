@@ -86,7 +86,6 @@ impl Visit<'_> for Paths {
     fn visit_macro(&mut self, call: &Macro) {
         self.visit_path(&call.path);
         for sequence in sequences(call.tokens.clone()) {
-            let is_joint = |token: &TokenTree| matches!(token, TokenTree::Punct(mark) if mark.spacing() == Spacing::Joint);
             let mut names = Vec::new();
             let mut rest = sequence.as_slice();
             while let [token, after @ ..] = rest {
@@ -107,6 +106,11 @@ impl Visit<'_> for Paths {
             }
         }
     }
+}
+
+/// Whether a token is a punctuation mark that is directly followed by another one.
+fn is_joint(token: &TokenTree) -> bool {
+    matches!(token, TokenTree::Punct(mark) if mark.spacing() == Spacing::Joint)
 }
 
 /// Whether an attribute is `#[cfg(test)]`.

@@ -1,5 +1,4 @@
 //! `evc build` and `evc new`.
 
 mod confirmations;
-mod native;
 mod projects;

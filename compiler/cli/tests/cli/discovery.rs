@@ -1,11 +1,11 @@
 //! `evc verify` and `evc sim` find the configuration beside a specification.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use expect_test::{expect, expect_file};
 
-use crate::command::{Ended, end_of, evc, folder, root, run};
+use crate::command::{folder, root, run, run_in};
 use crate::kit::sketch::lines;
 
 fn shop(file: &str) -> String {
@@ -22,23 +22,19 @@ fn corrected(name: &str, configurations: &[(&str, &str)]) -> PathBuf {
     folder
 }
 
-fn within(folder: &Path, arguments: &[&str]) -> Ended {
-    end_of(evc(arguments).current_dir(folder), b"")
-}
-
 #[test]
 fn the_configuration_has_the_name_of_the_specification_or_is_the_only_one() {
     for names in [&["shop.toml", "other.toml"][..], &["small.toml"]] {
         let configurations: Vec<_> = names.iter().map(|name| (*name, "")).collect();
         let folder = corrected("discovery-one", &configurations);
         for path in ["shop.evml", "."] {
-            let verified = within(&folder, &["verify", path]);
+            let verified = run_in(&folder, &["verify", path]);
             assert_eq!(verified.status, Some(0), "{}", verified.err);
             assert_eq!(
                 lines(&verified.out, "configuration"),
                 format!("configuration: {}\n", names[0])
             );
-            assert_eq!(within(&folder, &["sim", path]).status, Some(0));
+            assert_eq!(run_in(&folder, &["sim", path]).status, Some(0));
         }
     }
 }
@@ -46,7 +42,7 @@ fn the_configuration_has_the_name_of_the_specification_or_is_the_only_one() {
 #[test]
 fn each_result_says_to_which_configuration_it_belongs() {
     let configurations = [("one.toml", "[verify]\n"), ("two.toml", "[verify]\ncrashes = 1\n")];
-    let ended = within(&corrected("discovery-several", &configurations), &["verify", "."]);
+    let ended = run_in(&corrected("discovery-several", &configurations), &["verify", "."]);
     let starts = ["configuration", "guarantee"];
     let said = ended.out.lines().filter(|line| starts.iter().any(|start| line.starts_with(start)));
     expect![[r#"
@@ -63,9 +59,9 @@ fn none_and_several_are_errors() {
     let several = corrected("discovery-ambiguous", &[("one.toml", ""), ("two.toml", "")]);
     let mut errors = String::new();
     for (folder, file) in [(&none, "shop.evml"), (&several, "shop.evml"), (&several, "shp.evml")] {
-        let ended = within(folder, &["sim", file]);
+        let ended = run_in(folder, &["sim", file]);
         assert_eq!(ended.status, Some(2));
-        assert_eq!(within(folder, &["verify", file]).err, ended.err);
+        assert_eq!(run_in(folder, &["verify", file]).err, ended.err);
         errors += &ended.err;
     }
     expect![[r#"
@@ -96,7 +92,7 @@ fn a_specification_with_own_configurations_leaves_the_others_to_that_of_the_fold
     let folder = corrected("shop", &configurations);
     fs::copy(folder.join("shop.evml"), folder.join("kiosk.evml")).expect("it can be copied");
     for (file, configuration) in [("kiosk.evml", "kiosk.toml"), ("shop.evml", "small.toml")] {
-        let verified = within(&folder, &["verify", file]);
+        let verified = run_in(&folder, &["verify", file]);
         let expected = format!("configuration: {configuration}\n");
         assert_eq!(lines(&verified.out, "configuration"), expected);
     }

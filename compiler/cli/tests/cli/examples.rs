@@ -3,6 +3,7 @@
 mod byzantine_paxos;
 mod failures;
 mod jobs;
+mod kv;
 mod pbft;
 mod raft;
 mod refinement_chain;

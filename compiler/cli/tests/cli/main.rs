@@ -5,12 +5,6 @@
 
 mod build;
 mod cases;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/cluster.rs"]
-mod cluster;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/command.rs"]
-mod command;
 mod conform;
 mod diagnostics;
 mod discovery;
@@ -18,9 +12,6 @@ mod docs;
 mod drive;
 mod encodings;
 mod examples;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/gateway.rs"]
-mod gateway;
 mod kit;
 mod laws;
 mod library;
@@ -30,13 +21,12 @@ mod prove;
 mod repl;
 mod results;
 mod sim;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/solver.rs"]
-mod solver;
 mod statuses;
 mod terminals;
 mod tools;
 mod verify;
+
+use evc_tests::{command, solver};
 
 /// The configuration of a ring of three, relative to the repository's root.
 const CONFIG: &str = "examples/leader-ring/three.toml";

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::command::{end_of, evc};
+use crate::command::run_in;
 use crate::kit::sketch::{Sketch, first};
 
 /// A specification with a violated property, so that there is a counterexample to write.
@@ -43,7 +43,7 @@ fn an_output_that_is_an_input_is_refused() {
         let read = || fs::read(sketch.folder.join(file)).expect("the file is there");
         let before = read();
         let words: Vec<&str> = line.split(' ').chain([file]).collect();
-        let ended = end_of(evc(&words).current_dir(&sketch.folder), b"");
+        let ended = run_in(&sketch.folder, &words);
         let message =
             format!("error: `{file}` is an input of this command: write to another file\n");
         assert!(ended.err.ends_with(&message), "{line} {file}: {}", ended.err);

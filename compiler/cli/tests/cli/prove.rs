@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use expect_test::expect;
 
-use crate::command::{Ended, end_of, evc, folder, root};
+use crate::command::{Ended, end_of, evc, folder, root, run_in};
 use crate::solver::has_solver;
 
 mod mistakes;
@@ -44,7 +44,7 @@ impl Files {
     }
 
     fn run(&self, line: &str) -> Ended {
-        end_of(evc(&line.split(' ').collect::<Vec<_>>()).current_dir(&self.folder), b"")
+        run_in(&self.folder, &line.split(' ').collect::<Vec<_>>())
     }
 
     /// All that a command prints, if it ends with a status.

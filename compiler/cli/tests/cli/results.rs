@@ -6,7 +6,7 @@ use std::fs;
 use expect_test::{expect, expect_file};
 use serde_json::Value;
 
-use crate::command::{Ended, SPEC, evc_reading, folder, root, run};
+use crate::command::{SPEC, evc_reading, folder, output, root, run};
 use crate::{CONFIG, without_verdicts};
 
 /// The trace of the example with seed 1.
@@ -14,13 +14,6 @@ const TRACE: &str = "goldens/leader-ring-three-seed-1.jsonl";
 
 /// The example as Rust.
 const RUST: &str = "codegen/leader-ring.rs";
-
-/// The output of a command that succeeds without diagnostics.
-fn output(arguments: &[&str]) -> String {
-    let Ended { status, out, err } = run(arguments);
-    assert_eq!((status, err.as_str()), (Some(0), ""), "{arguments:?}");
-    out
-}
 
 fn simulated(more: &[&str]) -> String {
     without_verdicts(&output(&[&["sim", SPEC, "--config", CONFIG], more].concat()))

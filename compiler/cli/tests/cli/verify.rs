@@ -1,8 +1,6 @@
 //! `evc verify`. Verdicts on small specifications are case files in `tests/verdicts`.
 
 mod actions;
-mod claims;
-mod convergence;
 mod distributed_refinements;
 mod environments;
 mod explorer;
@@ -11,15 +9,10 @@ mod growth;
 mod halted;
 mod liars;
 mod limits;
-mod ordered_and_timed;
 mod outputs;
 #[cfg(unix)]
 mod parts;
 mod quantifiers;
-mod reach;
 mod refinements;
 mod replay;
 mod reports;
-mod restarts;
-mod soundness;
-mod vacuous;

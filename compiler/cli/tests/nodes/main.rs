@@ -1,16 +1,9 @@
-//! Nodes as processes that talk over TCP, and their upgrades.
+//! Nodes as processes that talk over TCP: interpreted ones, and generated ones.
 //!
-//! The slow tests of `upgrades` build packages in the same folder as `build::native` of the program
-//! `cli`. They must stay in different programs, which cargo runs one after the other.
+//! The slow tests of `native` build packages in the same folder as those of the program `upgrades`.
+//! They must stay in different programs, which cargo runs one after the other.
 
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/cluster.rs"]
-mod cluster;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/command.rs"]
-mod command;
-#[allow(dead_code, reason = "both programs share it")]
-#[path = "../kit/gateway.rs"]
-mod gateway;
+mod native;
 mod tcp;
-mod upgrades;
+
+use evc_tests::{cluster, command, gateway};

@@ -12,7 +12,7 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 
 use crate::cluster::{NODES, Node, Ring, free_port, wait_for};
-use crate::command::{QUICK, SPEC, end_of, evc, folder, root};
+use crate::command::{QUICK, SPEC, end_of, evc, folder, root, run_in};
 
 /// Locked by the test that writes to the folder of the packages.
 static WRITER: Mutex<()> = Mutex::new(());
@@ -132,7 +132,7 @@ fn compiled(said: &str) -> Vec<&str> {
 fn only_what_changed_is_compiled() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
-    let changed = folder("native changed").join("leader-ring.evml");
+    let changed = folder("changed ring").join("leader-ring.evml");
     let text = std::fs::read_to_string(root().join(SPEC)).expect("the example is there");
     let other = text.replace("Epochs count from 1", "Epochs\ncount from 1");
     assert_ne!(text, other);
@@ -236,7 +236,7 @@ fn a_new_project_builds_and_follows_its_specification() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
     let folder = folder("new project");
-    let ended = end_of(evc(&["new", "hello"]).current_dir(&folder), b"");
+    let ended = run_in(&folder, &["new", "hello"]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     let cargo = |arguments: &[&str]| {
         let mut command = cargo_in(&folder.join("hello"));

@@ -4,9 +4,9 @@ use std::fs;
 
 use expect_test::expect;
 
-use super::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
-use super::versions::edited;
 use crate::command::{end_of, evc, folder};
+use crate::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
+use crate::versions::edited;
 
 /// The exit status of the check of two texts, what it says, and its findings about the upgrade.
 fn check(name: &str, old: &str, new: &str) -> String {

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use super::site::{logs, stop};
 use crate::cluster::{Node, free_port};
 use crate::command::{end_of, evc, folder};
+use crate::site::{logs, stop};
 
 fn text(version: u32) -> String {
     format!(

@@ -1,4 +1,6 @@
 //! One version of a specification takes over from another, as a user does it: with both engines.
+//!
+//! The name of this program is part of the Rust types in the stored folder `released/notes`.
 
 #![cfg(unix)]
 
@@ -14,3 +16,5 @@ mod site;
 mod states;
 mod verifications;
 mod versions;
+
+use evc_tests::{cluster, command};

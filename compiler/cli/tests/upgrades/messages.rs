@@ -1,9 +1,9 @@
 //! The rules for messages between the nodes of two versions, and switches.
 
-use super::site::{ENGINES, Engine, Site, logs, output, stop};
-use super::versions::Version::{Back, Bodies, New, Old, Reduced, Tidied};
 use crate::cluster::{Node, wait_for};
 use crate::command::Ended;
+use crate::site::{ENGINES, Engine, Site, logs, output, stop};
+use crate::versions::Version::{Back, Bodies, New, Old, Reduced, Tidied};
 
 /// The bodies of all outputs `noted` of a node, when the last one is `last`.
 fn noted(node: &Node, last: &str) -> Vec<String> {

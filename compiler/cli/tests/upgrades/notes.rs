@@ -9,7 +9,7 @@ use evc_runtime::{Datum, Fixed, Loc};
 
 #[allow(dead_code, reason = "the tests read no messages")]
 mod spec {
-    evc_macros::event_class!(file = "tests/nodes/upgrades/notes.evml");
+    evc_macros::event_class!(file = "tests/upgrades/notes.evml");
 }
 
 /// Declares a module with a type `Note`: a text, whose bytes end in a zero.

@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::site::logs;
-use super::versions::edited;
 use crate::cluster::{Node, free_port, wait_for};
 use crate::command::{end_of, evc, folder, root};
+use crate::site::logs;
+use crate::versions::edited;
 
 /// The folders of formats 1 and 2, with the sum that `n1` has in them.
 const FOLDERS: [(&str, i64); 2] = [("data", 10), ("data-780aadfc", 7)];

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use expect_test::expect;
 
-use super::notes::{by_path, changed, moved, named, start, start_from, unnamed};
 use crate::cluster::free_port;
 use crate::command::{Ended, end_of, evc, folder, root};
+use crate::notes::{by_path, changed, moved, named, start, start_from, unnamed};
 
 /// A folder with the specification and a configuration, in which `a` begins with one note.
 fn site(name: &str) -> PathBuf {

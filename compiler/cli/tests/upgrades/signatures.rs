@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use super::site::{logs, stop};
 use crate::cluster::{Node, free_port, wait_for};
 use crate::command::{end_of, evc, folder};
+use crate::site::{logs, stop};
 
 const OLD: &str = r"specification witness
 import type Signed

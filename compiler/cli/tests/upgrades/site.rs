@@ -7,9 +7,9 @@ use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
 
-use super::versions::Version;
 use crate::cluster::{Node, free_port, wait_for};
 use crate::command::{Ended, end_of, evc, folder};
+use crate::versions::Version;
 
 /// What runs a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

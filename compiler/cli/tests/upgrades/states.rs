@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use expect_test::expect;
 
-use super::site::{ENGINES, Engine, Site, logs, output, stop};
-use super::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
 use crate::cluster::Node;
+use crate::site::{ENGINES, Engine, Site, logs, output, stop};
+use crate::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
 
 /// Starts the old version, and lets it handle messages. They are on disk when this returns.
 fn used(name: &str, engine: Engine, more: &[&str]) -> (Site, Node) {

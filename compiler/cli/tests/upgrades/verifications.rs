@@ -4,8 +4,8 @@ use std::fs;
 
 use expect_test::expect;
 
-use super::versions::edited;
 use crate::command::{end_of, evc, folder};
+use crate::versions::edited;
 
 const CHAIR: &str = include_str!("chair.evml");
 

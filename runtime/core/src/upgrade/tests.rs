@@ -1,4 +1,4 @@
-//! The rules on descriptions alone. `compiler/cli/tests/nodes` applies them to running nodes.
+//! The rules on descriptions alone. `compiler/cli/tests/upgrades` applies them to running nodes.
 
 use expect_test::expect;
 

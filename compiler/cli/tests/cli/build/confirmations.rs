@@ -8,7 +8,7 @@ use std::path::Path;
 
 use expect_test::expect;
 
-use crate::command::{Ended, end_of, evc, folder};
+use crate::command::{Ended, end_of, evc, file, folder};
 
 const SUM: &str = r"specification sum
 parameter client : Loc
@@ -31,10 +31,6 @@ client = "c"
 
 const PROGRAM: &str = "target/evc/sum-interpreted/sum-interpreted";
 
-fn write(home: &Path, name: &str, text: &str) {
-    fs::write(home.join(name), text).expect("the folder is new");
-}
-
 fn build(home: &Path, options: &[&str]) -> Ended {
     end_of(evc(&["build", "sum.evml"]).args(options).current_dir(home), b"")
 }
@@ -42,8 +38,8 @@ fn build(home: &Path, options: &[&str]) -> Ended {
 #[test]
 fn a_program_is_confirmed_with_the_configurations_that_fit() {
     let home = &folder("confirmed build");
-    write(home, "sum.evml", SUM);
-    write(home, "broken.toml", "[locations]\nn = 1\n");
+    file(home, "sum.evml", SUM);
+    file(home, "broken.toml", "[locations]\nn = 1\n");
     let mut notes = String::new();
     let mut succeeds = |options: &[&str]| {
         let ended = build(home, &[&["--variant", "interpreted"], options].concat());
@@ -51,7 +47,7 @@ fn a_program_is_confirmed_with_the_configurations_that_fit() {
         notes += &format!("{options:?}\n{}", ended.err);
     };
     succeeds(&[]);
-    write(home, "cluster.toml", CLUSTER);
+    file(home, "cluster.toml", CLUSTER);
     succeeds(&[]);
     succeeds(&["--no-confirm"]);
     expect![[r#"
@@ -69,14 +65,14 @@ fn a_program_is_confirmed_with_the_configurations_that_fit() {
 #[test]
 fn a_wrong_program_is_refused_with_its_run() {
     let home = &folder("refused build");
-    write(home, "sum.evml", &SUM.replace("then 12", "then 11"));
+    file(home, "sum.evml", &SUM.replace("then 12", "then 11"));
     assert_eq!(build(home, &["--variant", "interpreted"]).status, Some(0));
     assert_eq!(build(home, &["--confirm", PROGRAM]).status, Some(2), "no configuration");
-    write(home, "sum.toml", CLUSTER);
+    file(home, "sum.toml", CLUSTER);
     assert_eq!(build(home, &["--confirm", PROGRAM]).status, Some(0));
     assert_eq!(build(home, &["--confirm", "missing"]).status, Some(2));
 
-    write(home, "sum.evml", SUM);
+    file(home, "sum.evml", SUM);
     let refused = build(home, &["--confirm", PROGRAM]);
     assert_eq!((refused.status, refused.out.as_str()), (Some(3), ""));
     expect![[r#"

@@ -9,17 +9,13 @@ use std::process::Command;
 use expect_test::{expect, expect_file};
 use serde_json::Value;
 
-use crate::command::{Ended, SPEC, end_of, evc, folder, root, run};
-
-fn new(folder: &Path, name: &str) -> Ended {
-    end_of(evc(&["new", name]).current_dir(folder), b"")
-}
+use crate::command::{Ended, SPEC, end_of, folder, root, run, run_in};
 
 /// The commands in the README of a project that work without cargo.
 #[test]
 fn a_new_project_can_be_simulated() {
     let folder = folder("new");
-    let Ended { status, out, err } = new(&folder, "some/my-protocol");
+    let Ended { status, out, err } = run_in(&folder, &["new", "some/my-protocol"]);
     assert_eq!((status, err.as_str()), (Some(0), ""));
     expect![[r#"
         Created the project some/my-protocol. Try
@@ -32,7 +28,7 @@ fn a_new_project_can_be_simulated() {
     .assert_eq(&out);
     let project = folder.join("some/my-protocol");
     let inside = |arguments: &[&str]| {
-        let ended = end_of(evc(arguments).current_dir(&project), b"");
+        let ended = run_in(&project, arguments);
         assert_eq!((ended.status, ended.err.as_str()), (Some(0), ""), "{arguments:?}");
         ended.out
     };
@@ -52,7 +48,7 @@ fn a_new_project_can_be_simulated() {
 
 /// Creates a project of `evc new`, and a package of `evc build` for each optional feature.
 fn packages(folder: &Path) -> Vec<PathBuf> {
-    assert_eq!(new(folder, "a-project-whose-name-is-rather-long").status, Some(0));
+    assert_eq!(run_in(folder, &["new", "a-project-whose-name-is-rather-long"]).status, Some(0));
     let build = |name: &str, spec: &str, more: &[&str]| {
         let out = folder.join(name);
         let path = out.to_str().expect("a path is text");
@@ -112,7 +108,7 @@ fn packages_are_formatted_and_locked() {
 #[test]
 fn packages_are_locked_to_the_versions_of_evc() {
     let folder = folder("locked");
-    assert_eq!(new(&folder, "NAME").status, Some(0));
+    assert_eq!(run_in(&folder, &["new", "NAME"]).status, Some(0));
     let lock = folder.join("NAME/Cargo.lock");
     fs::copy(root().join("Cargo.lock"), &lock).expect("the project can be changed");
     let update = ["update", "--workspace", "--offline"];
@@ -200,7 +196,7 @@ struct Script {
 
 impl Script {
     fn new(folder: &Path) -> Self {
-        assert_eq!(new(folder, "hello").status, Some(0));
+        assert_eq!(run_in(folder, &["new", "hello"]).status, Some(0));
         let project = folder.join("hello");
         let program = folder.join("build-script");
         let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
@@ -283,7 +279,7 @@ fn a_project_is_never_built_from_an_old_text() {
 #[test]
 fn git_takes_no_private_keys() {
     let folder = folder("keys and git");
-    assert_eq!(new(&folder, "hello").status, Some(0));
+    assert_eq!(run_in(&folder, &["new", "hello"]).status, Some(0));
     // A folder with unrelated files, and one that contains keys with other names.
     fs::create_dir(folder.join("plain")).expect("a new folder");
     let text = fs::read_to_string(folder.join("hello/hello.toml")).expect("it is written");
@@ -291,7 +287,7 @@ fn git_takes_no_private_keys() {
     fs::write(folder.join("plain/plain.toml"), text + paths).expect("a new folder");
     for config in ["hello/hello.toml", "plain/plain.toml"] {
         for command in ["certs", "keys"] {
-            let ended = end_of(evc(&[command, "--config", config]).current_dir(&folder), b"");
+            let ended = run_in(&folder, &[command, "--config", config]);
             assert_eq!(ended.status, Some(0), "{}", ended.err);
         }
     }
@@ -322,7 +318,7 @@ fn names_that_cannot_be_are_refused() {
         ("class", "the name `class` is reserved by evml"),
         ("evc-net", "the name `evc-net` is reserved by cargo or evc"),
     ] {
-        let Ended { status, out, err } = new(&folder, name);
+        let Ended { status, out, err } = run_in(&folder, &["new", name]);
         assert_eq!((status, out.as_str()), (Some(2), ""), "{name}");
         assert!(err.contains(words) && err.contains("\n  help: "), "{err}");
     }

@@ -7,7 +7,7 @@ use std::path::Path;
 use expect_test::expect;
 
 use super::refinement_chain::{chain, with};
-use crate::command::{folder, run};
+use crate::command::{folder, path, run};
 
 /// One acceptor that is its own quorum, and three ballots.
 const ALONE: [(&str, &str); 3] =
@@ -70,10 +70,6 @@ const CREDULOUS: [(&str, &str, &str); 4] = [
 fn lines(text: &str, begin: &[&str]) -> String {
     let is_wanted = |line: &&str| begin.iter().any(|begin| line.starts_with(begin));
     text.lines().filter(is_wanted).map(|line| format!("{line}\n")).collect()
-}
-
-fn path(folder: &Path, file: &str) -> String {
-    folder.join(file).display().to_string()
 }
 
 #[test]

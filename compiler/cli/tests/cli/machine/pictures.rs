@@ -6,7 +6,7 @@ use evc_chart::graph::{Arrow, Block, Graph, svg};
 use evc_runtime::rng::Rng;
 use expect_test::{expect, expect_file};
 
-use crate::command::{folder, root, run};
+use crate::command::{folder, output, root};
 use crate::kit::geometry::Picture;
 
 /// A counter with steps that pass columns, stay in a state, and go beyond a bound.
@@ -49,12 +49,6 @@ a = "a"
 c = "c"
 "#;
 
-fn printed(arguments: &[&str]) -> String {
-    let ended = run(arguments);
-    assert_eq!(ended.status, Some(0), "{arguments:?}: {}", ended.err);
-    ended.out
-}
-
 /// Asserts that nothing in a picture covers anything else, and returns the number of its arrows.
 fn legible(name: &str, svg: &str) -> usize {
     let picture = Picture::read(svg);
@@ -89,7 +83,7 @@ fn machines_are_legible() {
     for with in ["r=4", "r=7"] {
         let commit = ["examples/commit/commit.evml", "--config", "examples/commit/four.toml"];
         let options = ["--with", with, "--format", "svg"];
-        assert!(legible(with, &printed(&[&["machine"], &commit[..], &options].concat())) > 50);
+        assert!(legible(with, &output(&[&["machine"], &commit[..], &options].concat())) > 50);
     }
 }
 
@@ -102,7 +96,7 @@ fn machines_with_many_arrows_between_few_states_are_legible() {
     for (text, bound) in [(SWITCH, "1"), (DIAL, "1"), (DIAL, "5"), (DIAL, "14")] {
         fs::write(spec, text).expect("the folder can be written");
         let options = ["--config", config, "--bound", bound, "--format", "svg"];
-        assert!(legible(bound, &printed(&[&["machine", spec], &options[..]].concat())) > 1);
+        assert!(legible(bound, &output(&[&["machine", spec], &options[..]].concat())) > 1);
     }
 }
 
@@ -110,9 +104,9 @@ fn machines_with_many_arrows_between_few_states_are_legible() {
 fn the_graphs_of_the_examples_are_legible() {
     for name in ["ping-pong", "leader-ring", "commit", "two-thirds", "paxos", "pbft", "aneris"] {
         let spec = format!("examples/{name}/{name}.evml");
-        assert!(legible(name, &printed(&["graph", &spec])) > 2);
-        assert!(legible(name, &printed(&["graph", &spec, "--what", "flow"])) > 0);
-        legible(name, &printed(&["graph", &spec, "--what", "machine"]));
+        assert!(legible(name, &output(&["graph", &spec])) > 2);
+        assert!(legible(name, &output(&["graph", &spec, "--what", "flow"])) > 0);
+        legible(name, &output(&["graph", &spec, "--what", "machine"]));
     }
 }
 
@@ -147,7 +141,7 @@ fn random_graphs_are_legible() {
 /// The pictures of roles in the repository are those of today.
 #[test]
 fn documents_show_the_roles_of_today() {
-    let roles = |name: &str| printed(&["graph", &format!("examples/{name}/{name}.evml")]);
+    let roles = |name: &str| output(&["graph", &format!("examples/{name}/{name}.evml")]);
     expect_file!["../../../../../examples/paxos/roles.svg"].assert_eq(&roles("paxos"));
     expect_file!["../../../../../examples/pbft/roles.svg"].assert_eq(&roles("pbft"));
 }

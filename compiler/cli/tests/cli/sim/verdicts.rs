@@ -6,7 +6,7 @@ use std::path::Path;
 use expect_test::expect;
 
 use crate::CONFIG;
-use crate::command::{Ended, SPEC, folder, root, run};
+use crate::command::{Ended, SPEC, file, folder, root, run};
 
 /// A clock that can be set back.
 const CLOCK: &str = "specification clock
@@ -41,13 +41,8 @@ fn sim(folder: &Path, spec: &str, messages: &[(&str, &str, &str)], more: &[&str]
         format!("[[messages]]\nto = \"{to}\"\nheader = \"{header}\"\nvalue = \"{value}\"\n")
     });
     let config = format!("{TICKS}{}", messages.collect::<String>());
-    let write = |name, text| {
-        let path = folder.join(name);
-        fs::write(&path, text).expect("the folder can be written");
-        path.to_str().expect("a path is text").to_owned()
-    };
-    let spec = write("spec.evml", spec);
-    let config = write("config.toml", &config);
+    let spec = file(folder, "spec.evml", spec);
+    let config = file(folder, "config.toml", &config);
     let always = ["sim", &spec, "--config", &config, "--schedule", "fifo", "--engine", "reference"];
     run(&[&always, more].concat())
 }
@@ -145,48 +140,6 @@ fn a_broken_election_is_found() {
         guarantee declares_for_a_reason: violated
           where e = event 7 at n2, i = (0, client, MSG(``leader``, (1, n2))), s = {epoch := 1; succ := n3; voted := false; elected := false}
     "#]].assert_eq(verdicts(&ended));
-}
-
-/// Properties of an included specification are checked with its arguments.
-#[test]
-fn an_included_class_must_have_one_value() {
-    let folder = folder("included claims");
-    let sum = "specification summing
-parameter Source : Int Class
-class Latest = Memory (\\slf. 0, \\slf. \\n. \\s. n, Source) ;;
-consistency one on a and b in Source == a = b ;;
-main Null
-";
-    fs::write(folder.join("summing.evml"), sum).unwrap();
-    let including = |source: &str| {
-        format!(
-            "specification including
-parameter nodes : Loc Bag
-input tick : Int
-class Ticks = {source} ;;
-include summing where Source = Ticks
-main summing_main @ nodes
-"
-        )
-    };
-    let ticks = [("n", "tick", "4"), ("n", "tick", "1")];
-    let twice = "(\\slf. \\n. {n; n + 1}) o (tick'base)";
-    let ended = sim(&folder, &including("tick'base"), &ticks, &[]);
-    assert_eq!(ended.status, Some(1), "{}", ended.err);
-    expect![[r#"
-        consistency summing_one: violated
-          event 0 at n: a = 4
-          event 1 at n: b = 1
-    "#]]
-    .assert_eq(verdicts(&ended));
-    let ended = sim(&folder, &including(twice), &ticks, &[]);
-    assert_eq!(ended.status, Some(0), "{}", ended.err);
-    expect![[r#"
-        consistency summing_one: vacuous: `Source` has several values at one event
-          event 0 at n: Source = 4
-          event 0 at n: Source = 5
-    "#]]
-    .assert_eq(verdicts(&ended));
 }
 
 /// A trace of version 2 does not say who signed a message, so its replay does not check that.

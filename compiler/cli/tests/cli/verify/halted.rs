@@ -74,19 +74,3 @@ fn claims_are_judged_where_no_process_handles_an_event() {
         }
     }
 }
-
-#[test]
-fn liveness_properties_are_judged_where_no_process_handles_an_event() {
-    let followed = |value: i64| {
-        format!(
-            "let c = forall e1 : Event. offer'base observes 1 @ e1 =>
-               exists e2 : Event. offer'base observes {value} @ e2 ;;\nguarantee c"
-        )
-    };
-    let messages = [("a", 1), ("a", 2), ("b", 3)];
-    for (value, verdict, status) in [(2, "held", 0), (3, "held", 0), (4, "violated", 1)] {
-        let ended = verify("halted liveness", &followed(value), &messages, &[]);
-        assert!(ended.out.contains(&format!("guarantee c: {verdict}")), "{value}: {ended:?}");
-        assert_eq!(ended.status, Some(status), "{ended:?}");
-    }
-}

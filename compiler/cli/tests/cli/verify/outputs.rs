@@ -1,11 +1,10 @@
 //! Claims about outputs: simulated runs, replayed runs and all searches must agree.
 
-use std::fs;
 use std::path::Path;
 
 use expect_test::expect;
 
-use crate::command::{Ended, evc_reading, folder, run};
+use crate::command::{Ended, evc_reading, file, folder, run};
 
 /// `a` reports each request to the client and forwards it; `b` reports the next number.
 const ECHO: &str = "specification echo
@@ -47,13 +46,11 @@ value = \"5\"
 
 /// Writes the specification with a claim, and its configuration.
 fn write(folder: &Path, claim: &str) -> (String, String) {
-    let write = |name, text: &str| {
-        let path = folder.join(name);
-        fs::write(&path, text).expect("the folder can be written");
-        path.to_str().expect("a path is text").to_owned()
-    };
     let main = "main Tell @ {a} || Next @ {b}";
-    (write("echo.evml", &format!("{ECHO}{claim}\n{main}")), write("echo.toml", CONFIG))
+    (
+        file(folder, "echo.evml", &format!("{ECHO}{claim}\n{main}")),
+        file(folder, "echo.toml", CONFIG),
+    )
 }
 
 /// The verdict on the only claim, without its name.
@@ -156,30 +153,6 @@ fn what_remembers_outputs_is_judged_on_runs() {
         violated; violated
         not evaluated: it depends on the order of outputs, and one of them is delayed; not evaluated: it depends on the order of outputs, and one of them is delayed
     "#]].assert_eq(&table);
-}
-
-#[test]
-fn an_output_is_named_by_the_event_that_sends_it() {
-    let folder = folder("outputs-named");
-    let (spec, config) = write(&folder, "invariant below on n in told'base == n < 6 ;;");
-    let sim = ["sim", &spec, "--config", &config];
-    let ended = run(&sim);
-    assert_eq!(ended.status, Some(1), "{}", ended.err);
-    let (_, verdicts) = ended.out.split_once("faults\n").expect("a run ends with its numbers");
-    expect![[r#"
-        invariant below: violated
-          the output of event 3 to c: n = 6
-    "#]]
-    .assert_eq(verdicts);
-    let ended = run(&[&sim[..], &["--json"]].concat());
-    let last = ended.out.lines().last().unwrap_or_default();
-    expect![[r#"
-        {"claim":"below","kind":"invariant","verdict":"violated","events":[{"event":3,"step":3,"loc":"c","output":1,"name":"n","value":6}],"variables":[]}
-    "#]]
-    .assert_eq(&format!("{last}\n"));
-    let ended = run(&["verify", &spec, "--config", &config]);
-    let here = ended.out.lines().find(|line| line.starts_with("Here "));
-    expect!["Here `n` is 6 in the output of event 1 to c."].assert_eq(here.unwrap_or_default());
 }
 
 /// At a client's location, only classes based on outputs observe events.

@@ -1,92 +1,10 @@
 //! Specifications that refine others.
 
 use std::fs;
-use std::path::Path;
 
 use expect_test::expect;
 
-use crate::command::{folder, run};
-
-/// At most one value is chosen.
-const CHOICE: &str = "specification choice
-parameter place : Loc
-parameter values : Int Bag
-action choose : Int
-class Chosen = Memory (\\slf. false, \\slf. \\value. \\chosen. true, choose'base) ;;
-enable choose from (\\slf. \\chosen. if chosen then {} else values) o Chosen ;;
-main Null @ {place}
-";
-
-const SERVER: &str = "specification server
-parameter server : Loc
-parameter client : Loc
-input offer : Int
-output decided : Int
-class Decided = Once (offer'base) ;;
-refines choice where place = server and values = {1; 2; 3} with choose from Decided ;;
-main ((\\slf. \\value. {decided'send client value}) o Decided) @ {server}
-";
-
-const CONFIG: &str = "[locations]\ns = \"127.0.0.1:7001\"\nc = \"127.0.0.1:7002\"
-[groups]\nexternal = [\"c\"]\n[parameters]\nserver = \"s\"\nclient = \"c\"
-[[messages]]\nto = \"s\"\nheader = \"offer\"\nvalue = \"2\"
-[[messages]]\nto = \"s\"\nheader = \"offer\"\nvalue = \"3\"\n";
-
-fn file(folder: &Path, name: &str, text: &str) -> String {
-    let path = folder.join(name);
-    fs::write(&path, text).expect("the file is written");
-    path.to_str().expect("the path is a text").to_owned()
-}
-
-#[test]
-fn a_run_has_to_be_one_of_the_other_specification() {
-    let folder = folder("refinements");
-    file(&folder, "choice.evml", CHOICE);
-    let config = file(&folder, "server.toml", CONFIG);
-    let ran = |name: &str, text: &str, command: &str| {
-        let spec = file(&folder, name, text);
-        let ended = run(&[command, &spec, "--config", &config]);
-        let verdict = ended.out.lines().skip_while(|line| !line.starts_with("refines choice:"));
-        (ended.status, verdict.map(|line| format!("{line}\n")).collect::<String>())
-    };
-    let each = SERVER.replace("Once (offer'base)", "offer'base");
-    assert_eq!(ran("once.evml", SERVER, "sim"), (Some(0), "refines choice: held\n".to_owned()));
-    let (status, verdict) = ran("each.evml", &each, "sim");
-    assert_eq!(status, Some(1));
-    expect![[r#"
-        refines choice: violated
-          event 2 at s: choose = 3
-          `choose` is not enabled in `choice` there
-          where Chosen = true
-    "#]]
-    .assert_eq(&verdict);
-    let (status, verdict) = ran("each.evml", &each, "verify");
-    assert_eq!(status, Some(1));
-    expect![[r#"
-        refines choice: violated
-
-        server: shortest schedule, 3 events
-        violates refines choice
-
-                                 s               c
-        boot                     ●               ┊
-               1   o─ offer 3 ──>│               ┊
-                                 ├─ decided 3 ──>┊
-        choose 2   o─ offer 2 ──>│               ┊
-                                 ├─ decided 2 ──>┊
-                                 s               c
-
-               1  s receives offer 3; sends decided 3 to c
-        choose 2  s receives offer 2; sends decided 2 to c
-
-        This run is not one of `choice`; all runs with fewer than 3 steps are.
-        Here `choose` is 2 in event 2 at s and `Chosen` is true.
-        So `choose` is not enabled in `choice`.
-
-        violated
-    "#]]
-    .assert_eq(&verdict);
-}
+use crate::command::{file, folder, run};
 
 /// Each epoch of the ring of `examples/leader-ring` is a run of the message automaton, with the
 /// links that the epoch has.

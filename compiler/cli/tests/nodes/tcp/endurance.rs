@@ -11,7 +11,7 @@ use evc_cluster::{Addresses, Proxy, Server};
 use evc_runtime::rng::Rng;
 
 use crate::cluster::wait_for;
-use crate::command::{end_of, evc, folder, root};
+use crate::command::{evc, folder, root, run_in};
 
 /// The number of rounds unless `EVC_ROUNDS` gives another. Each has a cut and a kill.
 const ROUNDS: usize = 15;
@@ -99,7 +99,7 @@ fn cuts_and_kills_repeat_nothing_and_lose_nothing_acknowledged() {
     let text = format!("{CONFIGURATION}padding = '\"{}\"'\n", "x".repeat(ITEM_BYTES));
     let addresses = Addresses::fresh(&text).expect("there are free ports");
     fs::write(folder.join("all.toml"), addresses.text()).expect("a new folder");
-    let certified = end_of(evc(&["certs", "--config", "all.toml"]).current_dir(&folder), b"");
+    let certified = run_in(&folder, &["certs", "--config", "all.toml"]);
     assert_eq!(certified.status, Some(0), "{}", certified.err);
     let mut b = Relay::new(folder.clone(), &addresses, "b", "a");
     let mut a = Relay::new(folder, &addresses, "a", "b");

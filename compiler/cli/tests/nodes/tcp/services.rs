@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use expect_test::{expect, expect_file};
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{Ended, SPEC, end_of, evc, folder, root, run};
+use crate::command::{Ended, SPEC, end_of, evc, folder, root, run, run_in};
 
 /// The configuration of the ring of three, relative to the repository's root.
 const RING: &str = "examples/leader-ring/three.toml";
@@ -206,7 +206,7 @@ fn services_run_the_program_of_evc_build_as_a_user_with_a_valid_name() {
     )
     .expect("a new folder");
     fs::copy(root().join(RING), home.join("ring.toml")).expect("a new folder");
-    let inside = |arguments: &[&str]| end_of(evc(arguments).current_dir(&home), b"").out;
+    let inside = |arguments: &[&str]| run_in(&home, arguments).out;
     assert_eq!(inside(&["build", &spec, "--no-compile"]), format!("target/evc/{name}\n"));
     let first = |more: &[&str]| {
         let paths = inside(&[&["service", &spec, "--config", "ring.toml"], more].concat());
@@ -230,7 +230,7 @@ fn a_pod_has_the_keys_that_its_node_needs_and_no_others() {
                key = 'my keys/{name}.key'\n";
     let ring = fs::read_to_string(root().join(RING)).expect("the example is there") + tls;
     fs::write(home.join("ring.toml"), &ring).expect("a new folder");
-    let inside = |arguments: &[&str]| end_of(evc(arguments).current_dir(&home), b"");
+    let inside = |arguments: &[&str]| run_in(&home, arguments);
     assert_eq!(inside(&["certs", "--config", "ring.toml"]).status, Some(0));
     let ring = ring + &inside(&["keys", "n2", "client", "--config", "ring.toml"]).out;
     let made = service_of(&home, |_| ring.clone(), &["--for", "kubernetes", "--image", "ring:1"]);

@@ -8,8 +8,8 @@ use std::sync::{OnceLock, PoisonError};
 
 use serde_json::Value;
 
-use crate::build::native::{WRITER, built, compiled_in, workplace};
 use crate::command::{QUICK, end_of, evc, folder, root};
+use crate::native::{WRITER, built, compiled_in, workplace};
 
 /// The specification, relative to the repository's root.
 pub const TWO_THIRDS: &str = "examples/two-thirds/two-thirds.evml";

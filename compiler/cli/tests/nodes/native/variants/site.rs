@@ -12,7 +12,7 @@ use evc_tests::Spec;
 
 use super::programs::{TWO_THIRDS, program};
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{end_of, evc, folder, root};
+use crate::command::{folder, root, run_in};
 
 /// Only a broken program takes so long.
 const LIMIT: Duration = Duration::from_secs(120);
@@ -66,7 +66,7 @@ impl Site {
 
     /// The report of `evc log` on the data folders.
     pub fn report(&self) -> String {
-        let ended = end_of(evc(&["log", "data"]).current_dir(&self.folder), b"");
+        let ended = run_in(&self.folder, &["log", "data"]);
         assert_eq!(ended.status, Some(0), "{}", ended.err);
         ended.out
     }
