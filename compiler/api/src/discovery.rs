@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use evc_driver::Files;
-use toml::de::DeTable;
 
 use crate::error::{Error, Result};
 
@@ -150,8 +149,7 @@ fn with_table(files: &dyn Files, folder: &Path, name: &str) -> Result<Vec<PathBu
     for path in with_ending(files, folder, "toml")? {
         let text = files.text(&path)?;
         // An invalid TOML file is reported only if it is the requested configuration.
-        let (table, _) = DeTable::parse_recoverable(&text);
-        if table.get_ref().contains_key(name) {
+        if evc_config::fields::has_key(&text, name) {
             found.push(path);
         }
     }

@@ -46,7 +46,7 @@
 //! name of a location. The order of the file is kept: nodes start, and initial messages arrive, in
 //! this order.
 //!
-//! Reading order: `tables` reads the text into a [`Document`], with the rules of TOML in [`syntax`]
+//! Reading order: `tables` reads the text into a [`Document`], with [`fields`] for the types of TOML
 //! and [`Text`] for the places of characters; [`Places`] resolves the names of locations. The
 //! compiler reads another format into the same [`Document`]. A [`node::Config`] is a document without
 //! errors, which evaluates its values.
@@ -54,10 +54,11 @@
 mod address;
 mod document;
 mod failures;
+pub mod fields;
 mod literal;
 pub mod node;
 mod places;
-pub mod syntax;
+mod syntax;
 mod tables;
 mod text;
 mod verify;

@@ -36,16 +36,13 @@
 //! schedules that ignore time count each step as a millisecond.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
-use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
+use evc_base::{Diagnostic, SourceMap, Span};
+use evc_config::fields::{Field, File, Findings, Table, error, missing_key};
 use evc_config::node::Config;
-use evc_config::syntax;
 use evc_runtime::Loc;
-use evc_runtime::rng::{Probability, Rng};
+use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Crash, Delay, Effect, Layer, Links, Network, Recovery, When};
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 
 mod partition;
 #[cfg(test)]
@@ -53,6 +50,7 @@ mod tests;
 mod value;
 
 pub use partition::partitions;
+use value::{delay, milliseconds, probability};
 
 /// The keys that affect messages.
 const EFFECTS: &[&str] = &["delay", "drop", "duplicate", "reorder", "hold", "ordered"];
@@ -118,131 +116,130 @@ pub fn read(
     text: &str,
 ) -> (Environment, Vec<Diagnostic>) {
     let file = sources.add(name, text);
-    let (table, found) = syntax::tables(file, text, "name = value");
-    let is_toml = found.is_empty();
-    let mut reader = Reader { config, file, text, groups: BTreeMap::new(), found };
-    let environment = match is_toml {
-        true => reader.document(table.get_ref()),
-        false => Environment::default(),
+    let (environment, mut found) = match File::parse(file, text, "name = value") {
+        Ok(toml) => {
+            let mut reader = Reader { config, groups: BTreeMap::new(), found: Findings::default() };
+            (reader.document(&toml.table()), reader.found.0)
+        }
+        Err(found) => (Environment::default(), found),
     };
-    reader.found.sort_by_key(|diagnostic| diagnostic.primary.span);
-    (environment, reader.found)
+    found.sort_by_key(|diagnostic| diagnostic.primary.span);
+    (environment, found)
 }
-
-type Value<'t> = Spanned<DeValue<'t>>;
 
 struct Reader<'a> {
     config: &'a Config,
-    file: FileId,
-    text: &'a str,
     groups: BTreeMap<String, BTreeSet<Loc>>,
-    found: Vec<Diagnostic>,
+    found: Findings,
 }
 
 impl Reader<'_> {
-    fn error(&mut self, range: Range<usize>, message: impl Into<String>, here: &str, help: &str) {
-        let diagnostic = Diagnostic::error(codes::CONFIG_SYNTAX, self.span(&range), message);
-        self.found.push(diagnostic.here(here).help(help));
+    fn error(&mut self, span: Span, message: impl Into<String>, here: &str, help: &str) {
+        self.found.add(error(span, message).here(here).help(help));
     }
 
-    fn span(&self, range: &Range<usize>) -> Span {
-        syntax::place(self.file, self.text, range)
-    }
-
-    fn document(&mut self, document: &DeTable<'_>) -> Environment {
+    fn document(&mut self, document: &Table<'_>) -> Environment {
         let parts = ["groups", "network", "links", "partitions", "crashes"];
-        self.keys(document, "a network file", &parts);
+        self.found.check_keys(document, "a network file", &parts);
         // Groups are read first, because the other sections refer to them.
-        if let Some(table) = self.table(document, "groups") {
-            self.groups(table);
+        if let Some(table) = self.found.optional(document, "groups", |it| it.table("groups")) {
+            self.groups(&table);
         }
         let mut network = Network::PERFECT;
-        if let Some(table) = self.table(document, "network") {
-            self.keys(table, "`[network]`", EFFECTS);
-            network = self.effects(table).into_iter().fold(network, Network::with);
+        if let Some(table) = self.found.optional(document, "network", |it| it.table("network")) {
+            self.found.check_keys(&table, "`[network]`", EFFECTS);
+            network = self.effects(&table).into_iter().fold(network, Network::with);
         }
         for link in self.tables(document, "links") {
-            network = self.link(link).into_iter().fold(network, Network::with);
+            network = self.link(&link).into_iter().fold(network, Network::with);
         }
         for partition in self.tables(document, "partitions") {
-            network = self.partition(partition).into_iter().fold(network, Network::with);
+            network = self.partition(&partition).into_iter().fold(network, Network::with);
         }
         let crashes = self.tables(document, "crashes");
-        let crashes = crashes.into_iter().filter_map(|crash| self.crash(crash)).collect();
+        let crashes = crashes.iter().filter_map(|crash| self.crash(crash)).collect();
         Environment { network, crashes }
     }
 
-    fn groups(&mut self, table: &DeTable<'_>) {
+    /// The elements of the array of tables with the given name.
+    fn tables<'t>(&mut self, document: &Table<'t>, name: &str) -> Vec<Table<'t>> {
+        let tables = self.found.optional(document, name, |field| {
+            let tables =
+                field.as_array().and_then(|all| all.into_iter().map(Field::as_table).collect());
+            tables.ok_or_else(|| field.expected_tables())
+        });
+        tables.unwrap_or_default()
+    }
+
+    fn groups(&mut self, table: &Table<'_>) {
         let mut groups = BTreeMap::new();
-        for (name, members) in table {
-            let taken = self.config.places.iter().any(|place| place.loc.name() == name.get_ref());
-            if taken {
-                let message = format!("`{}` is already a location", name.get_ref());
-                self.error(name.span(), message, "taken", "give the group a name of its own");
+        for group in &table.fields {
+            if self.config.places.iter().any(|place| place.loc.name() == group.key) {
+                let message = format!("`{}` is already a location", group.key);
+                self.error(group.key_span, message, "taken", "give the group a name of its own");
             }
-            if let Some(members) = self.places(members) {
-                groups.insert(name.get_ref().to_string(), members);
+            if let Some(members) = self.places(*group) {
+                groups.insert(group.key.to_owned(), members);
             }
         }
         self.groups = groups;
     }
 
     /// The effects on messages that a table describes.
-    fn effects(&mut self, table: &DeTable<'_>) -> Vec<Effect> {
+    fn effects(&mut self, table: &Table<'_>) -> Vec<Effect> {
         let mut effects = Vec::new();
-        effects.extend(self.delay(table, "delay").map(Effect::Delay));
-        let share = self.share(table, "reorder");
-        match (share, self.delay(table, "hold"), table.get("reorder"), table.get("hold")) {
-            (Some(share), Some(hold), ..) => effects.push(Effect::Reordering(share, hold)),
-            (_, _, Some(reorder), None) => {
-                let help = "add how long messages are held back, as in `hold = \"1..50\"`";
-                self.error(reorder.span(), "`reorder` without `hold`", "held back how long?", help);
+        effects.extend(self.found.optional(table, "delay", delay).map(Effect::Delay));
+        let share = self.found.optional(table, "reorder", probability);
+        let hold = self.found.optional(table, "hold", delay);
+        effects.extend(share.zip(hold).map(|(share, hold)| Effect::Reordering(share, hold)));
+        match (table.get("reorder"), table.get("hold")) {
+            (Some(reorder), None) => {
+                self.found.add(missing_key(reorder.span, "`reorder`", "hold", "\"1..50\""));
             }
-            (_, _, None, Some(hold)) => {
-                let help = "add the probability that a message is held back, as in `reorder = 0.1`";
-                self.error(hold.span(), "`hold` without `reorder`", "how many of them?", help);
+            (None, Some(hold)) => {
+                self.found.add(missing_key(hold.span, "`hold`", "reorder", "0.1"))
             }
             _ => {}
         }
-        effects.extend(self.share(table, "drop").map(Effect::Loss));
-        effects.extend(self.share(table, "duplicate").map(Effect::Duplication));
-        effects.extend(self.truth(table, "ordered").filter(|on| *on).map(|_| Effect::InOrder));
+        let found = &mut self.found;
+        effects.extend(found.optional(table, "drop", probability).map(Effect::Loss));
+        effects.extend(found.optional(table, "duplicate", probability).map(Effect::Duplication));
+        if found.optional(table, "ordered", Field::boolean) == Some(true) {
+            effects.push(Effect::InOrder);
+        }
         effects
     }
 
-    fn link(&mut self, table: &DeTable<'_>) -> Vec<Layer> {
+    fn link(&mut self, table: &Table<'_>) -> Vec<Layer> {
         let keys = [&["from", "to", "begins", "ends"], EFFECTS].concat();
-        self.keys(table, "`[[links]]`", &keys);
-        let from = self.set(table, "from");
-        let to = self.set(table, "to");
+        self.found.check_keys(table, "`[[links]]`", &keys);
+        let [from, to] =
+            ["from", "to"].map(|key| Some(self.places(table.get(key)?).unwrap_or_default()));
         let links = Links { from, to };
         let (begins_ms, ends_ms) = self.times(table, "ends");
         let layer = |effect| Layer::from(effect).on(links.clone()).during(begins_ms, ends_ms);
         self.effects(table).into_iter().map(layer).collect()
     }
 
-    fn partition(&mut self, table: &DeTable<'_>) -> Option<Layer> {
-        let known = self.keys(table, "`[[partitions]]`", &["sides", "begins", "heals"]);
+    fn partition(&mut self, table: &Table<'_>) -> Option<Layer> {
+        const EXAMPLE: &str = "[[\"n1\"], [\"n2\", \"n3\"]]";
+        let known = self.found.check_keys(table, "`[[partitions]]`", &["sides", "begins", "heals"]);
         let (begins_ms, ends_ms) = self.times(table, "heals");
-        let help = "write it as in `sides = [[\"n1\"], [\"n2\", \"n3\"]]`";
-        let Some(value) = table.get("sides") else {
-            let range = table.iter().next().map_or(0..0, |(key, _)| key.span());
-            if known {
-                self.error(range, "a partition without `sides`", "between whom?", help);
-            }
-            return None;
-        };
-        let Some(written) = value.get_ref().as_array().filter(|sides| sides.len() > 1) else {
-            self.error(value.span(), "`sides` has the wrong form", "not two sides or more", help);
-            return None;
-        };
+        if known && table.get("sides").is_none() {
+            self.found.add(missing_key(first_key(table), "a partition", "sides", EXAMPLE));
+        }
+        let written = self.found.optional(table, "sides", |field| {
+            let help = format!("write it as in `sides = {EXAMPLE}`");
+            let sides = field.as_array().filter(|sides| sides.len() > 1);
+            sides.ok_or_else(|| field.invalid("not two sides or more", help))
+        })?;
         let mut sides: Vec<BTreeSet<Loc>> = Vec::new();
         for side in written {
             let members = self.places(side)?;
             let twice = sides.iter().find_map(|other| other.intersection(&members).next());
             if let Some(loc) = twice {
                 let message = format!("`{loc}` is on two sides");
-                self.error(side.span(), message, "the second", "remove it from one of them");
+                self.error(side.span, message, "the second", "remove it from one of them");
             }
             sides.push(members);
         }
@@ -250,77 +247,60 @@ impl Reader<'_> {
     }
 
     /// The begin and the end of a table's effects.
-    fn times(&mut self, table: &DeTable<'_>, end: &str) -> (u64, Option<u64>) {
-        let begins_ms = self.number(table, "begins").unwrap_or(0);
-        let ends_ms = self.number(table, end);
-        if let (Some(ends_ms), Some(value)) = (ends_ms, table.get(end))
+    fn times(&mut self, table: &Table<'_>, end: &str) -> (u64, Option<u64>) {
+        let begins_ms = self.found.optional(table, "begins", milliseconds).unwrap_or(0);
+        let ends_ms = self.found.optional(table, end, milliseconds);
+        if let (Some(ends_ms), Some(field)) = (ends_ms, table.get(end))
             && ends_ms <= begins_ms
         {
-            let message = format!("it ends at {ends_ms} ms and begins at {begins_ms} ms");
-            self.error(
-                value.span(),
-                message,
-                "too early",
-                &format!("make `{end}` the greater one"),
-            );
+            let message = format!("`{end}` is {ends_ms} ms, but `begins` is {begins_ms} ms");
+            let help = format!("make `{end}` greater than `begins`");
+            self.error(field.span, message, "too early", &help);
         }
         (begins_ms, ends_ms)
     }
 
-    fn crash(&mut self, table: &DeTable<'_>) -> Option<Outage> {
+    fn crash(&mut self, table: &Table<'_>) -> Option<Outage> {
+        let found = &mut self.found;
         let keys = ["node", "step", "time", "recovers", "state"];
-        let known = self.keys(table, "`[[crashes]]`", &keys);
-        let range = table.iter().next().map_or(0..0, |(key, _)| key.span());
-        let after_ms = self.number(table, "recovers");
-        let state = self.state(table);
+        let known = found.check_keys(table, "`[[crashes]]`", &keys);
+        let after_ms = found.optional(table, "recovers", milliseconds);
+        let state = found.optional(table, "state", |field| field.one_of(["fresh", "kept"]));
+        let state = if state == Some("kept") { Recovery::Kept } else { Recovery::Fresh };
         if let (None, Some(state), true) = (table.get("recovers"), table.get("state"), known) {
-            let help = "add when the node recovers, as in `recovers = 100`";
-            self.error(state.span(), "`state` without `recovers`", "never needed", help);
+            found.add(missing_key(state.span, "`state`", "recovers", "100"));
         }
-        let when = self.when(table, known.then_some(&range));
-        let Some(node) = table.get("node") else {
-            if known {
-                let help = "add the node, as in `node = \"n1\"`";
-                self.error(range, "a crash without `node`", "who crashes?", help);
-            }
-            return None;
-        };
-        let nodes = self.places(node)?.into_iter().collect();
+        let when = self.when(table, known);
+        if known && table.get("node").is_none() {
+            self.found.add(missing_key(first_key(table), "a crash", "node", "\"n1\""));
+        }
+        let nodes = self.places(table.get("node")?)?.into_iter().collect();
         let (timed, after) = when?;
         Some(Outage { nodes, timed, after, recovery: after_ms.map(|after_ms| (after_ms, state)) })
     }
 
-    /// The time or step of a crash. If both are missing, reports an error at `at`, if given.
-    fn when(&mut self, table: &DeTable<'_>, at: Option<&Range<usize>>) -> Option<(bool, Delay)> {
-        let step = self.delay(table, "step");
-        let time = self.delay(table, "time");
-        match (table.get("step"), table.get("time"), at) {
-            (Some(_), None, _) => step.map(|step| (false, step)),
-            (None, Some(_), _) => time.map(|time| (true, time)),
-            (Some(_), Some(time), _) => {
+    /// The time or step of a crash. That both are missing is reported only if all keys are `known`.
+    fn when(&mut self, table: &Table<'_>, known: bool) -> Option<(bool, Delay)> {
+        let step = self.found.optional(table, "step", delay);
+        let time = self.found.optional(table, "time", delay);
+        match (table.get("step"), table.get("time")) {
+            (Some(_), None) => return step.map(|step| (false, step)),
+            (None, Some(_)) => return time.map(|time| (true, time)),
+            (Some(_), Some(time)) => {
                 let help = "leave one of them out";
-                self.error(time.span(), "a crash with `step` and `time`", "the second", help);
-                None
+                self.error(time.span, "a crash with `step` and `time`", "the second", help);
             }
-            (None, None, at) => {
-                if let Some(range) = at {
-                    let help = "add the step or the time, as in `step = 12` or `time = 300`";
-                    self.error(range.clone(), "a crash without `step` or `time`", "when?", help);
-                }
-                None
+            (None, None) if known => {
+                let help = "add `step = 12` or `time = 300`";
+                self.error(first_key(table), "a crash needs `step` or `time`", "incomplete", help);
             }
+            (None, None) => {}
         }
+        None
     }
+}
 
-    fn state(&mut self, table: &DeTable<'_>) -> Recovery {
-        match table.get("state").map(|value| (value, value.get_ref().as_str())) {
-            None | Some((_, Some("fresh"))) => Recovery::Fresh,
-            Some((_, Some("kept"))) => Recovery::Kept,
-            Some((value, _)) => {
-                let help = "write `state = \"fresh\"` or `state = \"kept\"`";
-                self.error(value.span(), "`state` has the wrong form", "unknown", help);
-                Recovery::Fresh
-            }
-        }
-    }
+/// The place where a missing key is reported: the first key of the table in alphabetical order.
+fn first_key(table: &Table<'_>) -> Span {
+    table.fields.iter().min_by_key(|field| field.key).map_or(table.span, |field| field.key_span)
 }

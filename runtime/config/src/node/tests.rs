@@ -130,9 +130,7 @@ header = 'x'
 folder = 'certs'
 ";
     let expected = [
-        "1: a configuration has no `booot`; the parts of a configuration are `boot`, `restart`, \
-         `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, \
-         `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`",
+        "1: a configuration has no `booot`; did you mean `boot`?",
         "2: `restart` has the wrong form: expected `true` or `false`, found a string; write \
          `restart = true` or `restart = false`",
         "5: two locations have the address `h:1`; give one of the two another port",
@@ -143,7 +141,7 @@ folder = 'certs'
         "9: unknown location `nobody`; add it under `[locations]`, as in `nobody = \
          \"127.0.0.1:7000\"`",
         "10: a message needs `value`; add `value = \"…\"`",
-        "14: `[tls]` has no `folder`; it may have `authority`, `certificate` and `key`",
+        "14: `[tls]` has no `folder`; the keys are `authority`, `certificate`, `key`",
     ];
     assert_eq!(error(text), expected.map(|line| format!("c.toml:{line}")).join("\n"));
     let text = error("[locations]\np = 'h:1'\np = 'h:2'");

@@ -1,5 +1,5 @@
 use evc_driver::render::{Format, render};
-use evc_runtime::rng::Rng;
+use evc_runtime::rng::{Probability, Rng};
 use evc_tests::damage::damaged;
 use expect_test::{Expect, expect};
 
@@ -148,11 +148,11 @@ fn wrong_values_are_found() {
             net.toml:2:9: error[EV0401]: `delay` has the wrong form
             net.toml:2:9: error[EV0401]: `delay` has the wrong form
             net.toml:2:9: error[EV0401]: `delay` has the wrong form
-            net.toml:2:11: error[EV0401]: `reorder` without `hold`
-            net.toml:2:8: error[EV0401]: `hold` without `reorder`
+            net.toml:2:11: error[EV0401]: `reorder` needs `hold`
+            net.toml:2:8: error[EV0401]: `hold` needs `reorder`
             net.toml:2:11: error[EV0401]: `reorder` has the wrong form
             net.toml:2:10: error[EV0401]: `begins` has the wrong form
-            net.toml:3:8: error[EV0401]: it ends at 7 ms and begins at 7 ms
+            net.toml:3:8: error[EV0401]: `ends` is 7 ms, but `begins` is 7 ms
         "#]],
     );
 }
@@ -175,8 +175,8 @@ fn wrong_names_are_found() {
             net.toml:4:13: error[EV0402]: unknown location or group `wset`
             net.toml:2:6: error[EV0402]: unknown location or group `somewhere`
             net.toml:2:6: error[EV0407]: `client` is external
-            net.toml:2:6: error[EV0401]: this names no nodes
-            net.toml:2:7: error[EV0401]: this names no nodes
+            net.toml:2:6: error[EV0401]: `to` has the wrong form
+            net.toml:2:7: error[EV0401]: `to` has the wrong form
             net.toml:2:1: error[EV0401]: `n1` is already a location
             net.toml:3:6: error[EV0402]: unknown location or group `a`
         "#]],
@@ -201,16 +201,16 @@ fn wrong_partitions_and_crashes_are_found() {
             "[[crashes]]\nnode = \"n1\"\nstep = -3\n",
         ],
         expect![[r#"
-            net.toml:2:1: error[EV0401]: a partition without `sides`
+            net.toml:2:1: error[EV0401]: a partition needs `sides`
             net.toml:2:9: error[EV0401]: `sides` has the wrong form
             net.toml:2:16: error[EV0401]: `n1` is on two sides
-            net.toml:4:9: error[EV0401]: it ends at 3 ms and begins at 9 ms
-            net.toml:2:1: error[EV0401]: a crash without `node`
-            net.toml:2:1: error[EV0401]: a crash without `step` or `time`
-            net.toml:2:8: error[EV0401]: this names no nodes
+            net.toml:4:9: error[EV0401]: `heals` is 3 ms, but `begins` is 9 ms
+            net.toml:2:1: error[EV0401]: a crash needs `node`
+            net.toml:2:1: error[EV0401]: a crash needs `step` or `time`
+            net.toml:2:8: error[EV0401]: `node` has the wrong form
             net.toml:4:8: error[EV0401]: a crash with `step` and `time`
             net.toml:2:8: error[EV0407]: `client` is external
-            net.toml:4:9: error[EV0401]: `state` without `recovers`
+            net.toml:4:9: error[EV0401]: `state` needs `recovers`
             net.toml:5:9: error[EV0401]: `state` has the wrong form
             net.toml:3:8: error[EV0401]: `step` has the wrong form
         "#]],

@@ -94,7 +94,7 @@ fn what_a_checker_is_told() {
             13 │ drops = 1
                │ ^^^^^ unknown
                │
-               = help: it may have `links`, `drop`, `dup`, `stops`, `crashes`, `recovery`, `cuts`, `delays`, `byzantine`, `copies`, `lies`, `bodies`, `lag`, `local`, `max-states`, `depth`, `memory`, `time`, `[verify.only]` and `[verify.forget]`
+               = help: did you mean `drop`?
 
             error[EV0401]: `dup` has the wrong form
                ┌─ c.toml:14:7
@@ -102,7 +102,7 @@ fn what_a_checker_is_told() {
             14 │ dup = "1"
                │       ^^^ this is a string
                │
-               = expected a number that is not negative
+               = expected a whole number that is not negative
                     found a string
                = help: write it as in `dup = 1`
 
@@ -182,7 +182,7 @@ fn what_a_checker_follows() {
                │
                = expected an expression in quotes
                     found a number
-               = help: write it as a string, as in `wake = "…"`
+               = help: write the value in quotes
 
         "#]],
     );
@@ -209,25 +209,25 @@ fn files_for_tls() {
     check_config(
         &text,
         expect![[r#"
-        error[EV0401]: `[tls]` has no `folder`
-           ┌─ c.toml:11:1
-           │
-        11 │ folder = "certs"
-           │ ^^^^^^ unknown
-           │
-           = help: it may have `authority`, `certificate` and `key`
+            error[EV0401]: `[tls]` has no `folder`
+               ┌─ c.toml:11:1
+               │
+            11 │ folder = "certs"
+               │ ^^^^^^ unknown
+               │
+               = help: the keys are `authority`, `certificate`, `key`
 
-        error[EV0401]: `key` has the wrong form
-           ┌─ c.toml:12:7
-           │
-        12 │ key = 3
-           │       ^ this is a number
-           │
-           = expected a path in quotes
-                found a number
-           = help: write it as a string, as in `key = "…"`
+            error[EV0401]: `key` has the wrong form
+               ┌─ c.toml:12:7
+               │
+            12 │ key = 3
+               │       ^ this is a number
+               │
+               = expected a path in quotes
+                    found a number
+               = help: write the value in quotes
 
-    "#]],
+        "#]],
     );
 }
 
@@ -326,7 +326,7 @@ fn unknown_keys() {
             1 │ seed = 1
               │ ^^^^ unknown
               │
-              = help: the parts of a configuration are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
+              = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
             error[EV0401]: a configuration has no `options`
                ┌─ c.toml:11:2
@@ -334,7 +334,7 @@ fn unknown_keys() {
             11 │ [options]
                │  ^^^^^^^ unknown
                │
-               = help: the parts of a configuration are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
+               = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
         "#]],
     );
@@ -361,7 +361,7 @@ fn unknown_keys() {
             14 │ delay = 5
                │ ^^^^^ unknown
                │
-               = help: a message has `to`, `header` and `value`, and perhaps `signed` and `at`
+               = help: the keys are `to`, `header`, `value`, `signed`, `at`
 
         "#]],
     );
@@ -420,7 +420,7 @@ fn wrong_forms() {
               │
               = expected an array of tables
                    found a date
-              = help: write `[[messages]]` above each message
+              = help: write `[[messages]]` above each entry
 
         "#]],
     );
@@ -448,33 +448,33 @@ fn wrong_forms_inside_sections() {
         "[\"client\"]",
         "[1, \"client\"]",
         expect![[r#"
-        error[EV0401]: `external` has the wrong form
-          ┌─ c.toml:6:13
-          │
-        6 │ external = [1, "client"]
-          │             ^ this is a number
-          │
-          = expected an array of location names
-               found a number
-          = help: write the names in quotes
+            error[EV0401]: `external` has the wrong form
+              ┌─ c.toml:6:13
+              │
+            6 │ external = [1, "client"]
+              │             ^ this is a number
+              │
+              = expected the name of a location
+                   found a number
+              = help: write the value in quotes
 
-    "#]],
+        "#]],
     );
     check_instead(
         "\"{n1; n2}\"",
         "[\"n1\", \"n2\"]",
         expect![[r#"
-        error[EV0401]: `nodes` has the wrong form
-          ┌─ c.toml:8:9
-          │
-        8 │ nodes = ["n1", "n2"]
-          │         ^^^^^^^^^^^^ this is an array
-          │
-          = expected an expression in quotes
-               found an array
-          = help: write it as a string, as in `nodes = "…"`
+            error[EV0401]: `nodes` has the wrong form
+              ┌─ c.toml:8:9
+              │
+            8 │ nodes = ["n1", "n2"]
+              │         ^^^^^^^^^^^^ this is an array
+              │
+              = expected an expression in quotes
+                   found an array
+              = help: write it as a string, as in `nodes = "…"`
 
-    "#]],
+        "#]],
     );
 }
 
@@ -483,32 +483,32 @@ fn wrong_forms_of_messages() {
     check_after(
         "[messages]\nto = \"n1\"\n",
         expect![[r#"
-        error[EV0401]: `messages` has the wrong form
-           ┌─ c.toml:10:1
-           │
-        10 │ [messages]
-           │ ^^^^^^^^^^ this is a table
-           │
-           = expected an array of tables
-                found a table
-           = help: write `[[messages]]` above each message
+            error[EV0401]: `messages` has the wrong form
+               ┌─ c.toml:10:1
+               │
+            10 │ [messages]
+               │ ^^^^^^^^^^ this is a table
+               │
+               = expected an array of tables
+                    found a table
+               = help: write `[[messages]]` above each entry
 
-    "#]],
+        "#]],
     );
     check_config(
         &format!("messages = [1]\n{RIGHT}"),
         expect![[r#"
-        error[EV0401]: `messages` has the wrong form
-          ┌─ c.toml:1:13
-          │
-        1 │ messages = [1]
-          │             ^ this is a number
-          │
-          = expected an array of tables
-               found a number
-          = help: write `[[messages]]` above each message
+            error[EV0401]: `messages` has the wrong form
+              ┌─ c.toml:1:13
+              │
+            1 │ messages = [1]
+              │             ^ this is a number
+              │
+              = expected an array of tables
+                   found a number
+              = help: write `[[messages]]` above each entry
 
-    "#]],
+        "#]],
     );
 }
 
@@ -517,42 +517,42 @@ fn wrong_forms_of_fields() {
     check_after(
         "[[messages]]\nto = 1\nheader = 2\nvalue = 3\n",
         expect![[r#"
-        error[EV0401]: `to` has the wrong form
-           ┌─ c.toml:11:6
-           │
-        11 │ to = 1
-           │      ^ this is a number
-           │
-           = expected the name of a location
-                found a number
-           = help: write the name in quotes
+            error[EV0401]: `to` has the wrong form
+               ┌─ c.toml:11:6
+               │
+            11 │ to = 1
+               │      ^ this is a number
+               │
+               = expected the name of a location
+                    found a number
+               = help: write the value in quotes
 
-        error[EV0401]: `header` has the wrong form
-           ┌─ c.toml:12:10
-           │
-        12 │ header = 2
-           │          ^ this is a number
-           │
-           = expected a string of tokens separated by spaces
-                found a number
-           = help: write the tokens of the header in quotes
+            error[EV0401]: `header` has the wrong form
+               ┌─ c.toml:12:10
+               │
+            12 │ header = 2
+               │          ^ this is a number
+               │
+               = expected a string of tokens separated by spaces
+                    found a number
+               = help: write the value in quotes
 
-    "#]],
+        "#]],
     );
     check_after(
         "[[messages]]\nto = \"n1\"\nheader = \"choose\"\nvalue = 3\n",
         expect![[r#"
-        error[EV0401]: `value` has the wrong form
-           ┌─ c.toml:13:9
-           │
-        13 │ value = 3
-           │         ^ this is a number
-           │
-           = expected an expression in quotes
-                found a number
-           = help: write it as a string, as in `value = "…"`
+            error[EV0401]: `value` has the wrong form
+               ┌─ c.toml:13:9
+               │
+            13 │ value = 3
+               │         ^ this is a number
+               │
+               = expected an expression in quotes
+                    found a number
+               = help: write the value in quotes
 
-    "#]],
+        "#]],
     );
 }
 

@@ -59,23 +59,23 @@ fn keys_that_are_none() {
     check(
         "[signers]\nn1 = 1\n[tls]\nkeys = \"k\"\n",
         expect![[r#"
-        error[EV0412]: the key of `n1` cannot be read
-           ┌─ c.toml:11:6
-           │
-        11 │ n1 = 1
-           │      ^ not a public key in 64 hexadecimal digits
-           │
-           = help: `evc keys` makes keys and prints this table
+            error[EV0412]: the key of `n1` cannot be read
+               ┌─ c.toml:11:6
+               │
+            11 │ n1 = 1
+               │      ^ not a public key in 64 hexadecimal digits
+               │
+               = help: `evc keys` makes keys and prints this table
 
-        error[EV0401]: `[tls]` has no `keys`
-           ┌─ c.toml:13:1
-           │
-        13 │ keys = "k"
-           │ ^^^^ unknown
-           │
-           = help: it may have `authority`, `certificate` and `key`
+            error[EV0401]: `[tls]` has no `keys`
+               ┌─ c.toml:13:1
+               │
+            13 │ keys = "k"
+               │ ^^^^ unknown
+               │
+               = help: did you mean `key`?
 
-    "#]],
+        "#]],
     );
 }
 
@@ -135,16 +135,16 @@ fn signatures_that_are_of_no_use() {
     check(
         &SIGNED.replace("true", "1"),
         expect![[r#"
-        error[EV0401]: `signed` has the wrong form
-           ┌─ c.toml:14:10
-           │
-        14 │ signed = 1
-           │          ^ this is a number
-           │
-           = expected `true` or `false`
-                found a number
-           = help: write `signed = true`, or leave it out
+            error[EV0401]: `signed` has the wrong form
+               ┌─ c.toml:14:10
+               │
+            14 │ signed = 1
+               │          ^ this is a number
+               │
+               = expected `true` or `false`
+                    found a number
+               = help: write `signed = true` or `signed = false`
 
-    "#]],
+        "#]],
     );
 }
