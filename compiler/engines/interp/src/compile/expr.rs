@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
-use evc_ir::{Binary, Expr, ExprKind, Reason, Ty, Unary};
+use evc_ir::{Binary, Expr, ExprKind, Pat, Reason, Ty, Unary};
 use evc_runtime::record::Fields;
 use evc_runtime::{Fault, FaultKind, Loc, Tok, Value};
 
@@ -93,21 +93,9 @@ impl Compiler<'_> {
                 let arms = arms.iter().map(|(shape, arm)| (shape, self.branch(self.expr(arm))));
                 self.choice(value, arms.collect())
             }
-            ExprKind::Let(pat, value, body) => {
-                let pat = pat.clone();
-                let value = self.expr(value);
-                let body = self.expr(body);
-                Box::new(move |frame| {
-                    let value = value(frame)?;
-                    frame.bind_owned(&pat, value);
-                    body(frame)
-                })
-            }
+            ExprKind::Let(pat, value, body) => self.binding(pat, value, || self.expr(body)),
             ExprKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
-                let yes = self.branch(self.expr(yes));
-                let no = self.branch(self.expr(no));
-                Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
+                self.conditional(condition, yes, no, |branch| self.expr(branch))
             }
             ExprKind::Unary(op @ (Unary::ToBag | Unary::ToList), list) => {
                 self.reordered(*op, expr, list)
@@ -124,6 +112,37 @@ impl Compiler<'_> {
                 Box::new(move |frame| Ok(Value::Bool(test(frame)?)))
             }
         }
+    }
+
+    /// A `let`, whose body `compile` compiles.
+    pub(super) fn binding<T: 'static>(
+        &self,
+        pat: &Pat,
+        value: &Expr,
+        compile: impl FnOnce() -> Code<T>,
+    ) -> Code<T> {
+        let pat = pat.clone();
+        let value = self.expr(value);
+        let body = compile();
+        Box::new(move |frame| {
+            let value = value(frame)?;
+            frame.bind_owned(&pat, value);
+            body(frame)
+        })
+    }
+
+    /// An `if`, whose branches `compile` compiles.
+    pub(super) fn conditional<T: 'static>(
+        &self,
+        condition: &Expr,
+        yes: &Expr,
+        no: &Expr,
+        compile: impl Fn(&Expr) -> Code<T>,
+    ) -> Code<T> {
+        let condition = self.test(condition);
+        let yes = self.branch(compile(yes));
+        let no = self.branch(compile(no));
+        Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
     }
 
     /// An expression as an operand.
@@ -227,10 +246,7 @@ impl Compiler<'_> {
                 Box::new(move |frame| Ok(a(frame)? || b(frame)?))
             }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
-                let yes = self.branch(self.test(yes));
-                let no = self.branch(self.test(no));
-                Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
+                self.conditional(condition, yes, no, |branch| self.test(branch))
             }
             ExprKind::Unary(Unary::Not, operand) => {
                 let operand = self.test(operand);

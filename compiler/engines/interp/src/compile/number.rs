@@ -45,10 +45,7 @@ impl Compiler<'_> {
             }
             _ if let Some(place) = Place::of(expr) => Box::new(move |frame| int(place.read(frame))),
             ExprKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
-                let yes = self.branch(self.int(yes));
-                let no = self.branch(self.int(no));
-                Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
+                self.conditional(condition, yes, no, |branch| self.int(branch))
             }
             ExprKind::Unary(Unary::Negate, operand) => {
                 let operand = self.int(operand);

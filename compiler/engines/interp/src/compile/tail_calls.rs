@@ -38,20 +38,10 @@ impl Compiler<'_> {
         let branch = |expr: &Expr| self.branch(self.turn(tail_calls, expr));
         match &expr.kind {
             ExprKind::Let(pat, value, body) => {
-                let pat = pat.clone();
-                let value = self.expr(value);
-                let body = self.turn(tail_calls, body);
-                Box::new(move |frame| {
-                    let value = value(frame)?;
-                    frame.bind_owned(&pat, value);
-                    body(frame)
-                })
+                self.binding(pat, value, || self.turn(tail_calls, body))
             }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
-                let yes = branch(yes);
-                let no = branch(no);
-                Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
+                self.conditional(condition, yes, no, |branch| self.turn(tail_calls, branch))
             }
             ExprKind::Case(value, arms) => {
                 self.choice(value, arms.iter().map(|(shape, arm)| (shape, branch(arm))).collect())
