@@ -9,7 +9,7 @@ use evc_runtime::sim::{Options, Schedule, Step, World};
 use evc_runtime::{Header, Loc, Schema, Value};
 use evc_search::Lie;
 
-use crate::domain::small::{Supply, predefined};
+use crate::domain::small::{Supply, has_small_values};
 use crate::domain::{Common, Domain};
 use crate::filtered::Filtered;
 use crate::listeners::Listeners;
@@ -105,8 +105,8 @@ impl<'a> Universe<'a> {
     fn add_small_values(&mut self) {
         let configuration = &self.deployment.configuration;
         let hir = &configuration.hir;
-        let types = configuration.types.iter();
-        let types = types.filter_map(|(id, ty)| Some((&*hir[*id].name, predefined(hir, *ty)?)));
+        let types = configuration.types.iter().filter(|(_, ty)| has_small_values(hir, *ty));
+        let types = types.map(|(id, ty)| (&*hir[*id].name, evc_lower::closed_type(hir, *ty)));
         let supply = Supply {
             locations: self.deployment.config.places.iter().map(|place| place.loc).collect(),
             parameters: &self.deployment.values,

@@ -149,24 +149,11 @@ impl Supply<'_> {
     }
 }
 
-/// The form that a type of a configuration has in the IR, if it is made of predefined types.
-pub(crate) fn predefined(hir: &Hir, ty: TyId) -> Option<Ty> {
-    let View::Con(con, arguments) = hir.types.view(ty) else { return None };
-    let parts = arguments.iter().map(|argument| predefined(hir, *argument));
-    let parts: Vec<Ty> = parts.collect::<Option<_>>()?;
-    Some(match (con, &parts[..]) {
-        (Con::Unit, _) => Ty::Unit,
-        (Con::Bool, _) => Ty::Bool,
-        (Con::Int, _) => Ty::Int,
-        (Con::Real, _) => Ty::Real,
-        (Con::String, _) => Ty::Str,
-        (Con::Tok, _) => Ty::Tok,
-        (Con::Loc, _) => Ty::Loc,
-        (Con::List, [element]) => Ty::List(element.clone().into()),
-        (Con::Bag, [element]) => Ty::Bag(element.clone().into()),
-        (Con::Sum, [left, right]) => Ty::Sum(left.clone().into(), right.clone().into()),
-        (Con::Product, _) => Ty::product(parts),
-        (Con::Record(fields), _) => Ty::Record(fields.clone(), parts.into()),
-        _ => return None,
-    })
+/// Whether liars can make small values of a type that a configuration gives to a type parameter.
+pub(crate) fn has_small_values(hir: &Hir, ty: TyId) -> bool {
+    use Con::{Bag, Bool, Int, List, Loc, Product, Real, Record, String, Sum, Tok, Unit};
+    let is_atom = |con: &Con| matches!(con, Unit | Bool | Int | Real | String | Tok | Loc);
+    let is_compound = |con: &Con| matches!(con, List | Bag | Sum | Product | Record(_));
+    !hir.types
+        .any(ty, &|view| !matches!(view, View::Con(con, _) if is_atom(con) || is_compound(con)))
 }
