@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 
 use evc_base::Span;
+use evc_hir::normal::{Cases, NormalForm};
 use evc_hir::scope::{Scope, bound, name, reduced, resolved};
 use evc_hir::semantics::{depends_on_events, is_linearizable};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier};
+use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier};
 use evc_reference::judge::Containment;
 
 use crate::formula::{Atom, Formula, Formulas};
@@ -82,25 +83,9 @@ impl<'a> Translation<'a> {
         Err(Refused::at(&self.formulas.reference, self.own_place(span), reason))
     }
 
-    /// The formula that says that a proposition has this truth value.
-    pub(crate) fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
-        self.parts += 1;
-        if self.depth == DEPTH_MAX || self.parts > PARTS_MAX {
-            return self.refuse(expr.span, "it is too large when its definitions are written out");
-        }
-        let outer = self.place.replace(self.own_place(expr.span));
-        self.depth += 1;
-        let built = self.form(expr, truth, scope);
-        self.depth -= 1;
-        self.place = outer;
-        built
-    }
-
     fn form(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         match &expr.kind {
             ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
-            ExprKind::And(a, b) => self.logic(Connective::And, a, b, truth, scope),
-            ExprKind::Or(a, b) => self.logic(Connective::Or, a, b, truth, scope),
             // A false `forall` is an `exists` of the false body, and the reverse.
             ExprKind::Quantified(quantifier, variables, body) => {
                 let is_existential = *quantifier == Quantifier::Exists;
@@ -118,15 +103,8 @@ impl<'a> Translation<'a> {
                 self.member(&resolved(value, scope), &resolved(list, scope), truth)
             }
             ExprKind::Bool(value) => Ok(Formulas::is(*value == truth)),
-            // The condition has one of two values, and the branch for this value decides.
             ExprKind::If(condition, yes, no) => {
-                let mut parts = Vec::new();
-                for (is_met, branch) in [(true, yes), (false, no)] {
-                    let condition = self.proposition(condition, is_met, scope)?;
-                    let branch = self.proposition(branch, truth, scope)?;
-                    parts.push(self.formulas.join(true, [condition, branch]));
-                }
-                Ok(self.formulas.join(false, parts))
+                self.cases(condition, (yes, truth), (no, truth), scope)
             }
             // A boolean that uses nothing of events but their locations is a value like any other.
             _ if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
@@ -148,32 +126,6 @@ impl<'a> Translation<'a> {
             // events, or is refused.
             _ => self.application(expr, truth, scope),
         }
-    }
-
-    fn logic(
-        &mut self,
-        connective: Connective,
-        a: &Expr,
-        b: &Expr,
-        truth: bool,
-        scope: &Scope,
-    ) -> Built {
-        let (is_all, of_a) = match connective {
-            Connective::And | Connective::Conj => (truth, truth),
-            Connective::Or | Connective::Disj => (!truth, truth),
-            Connective::Implies => (!truth, !truth),
-            Connective::Iff => {
-                let mut parts = Vec::new();
-                for of_a in [true, false] {
-                    let a = self.proposition(a, of_a, scope)?;
-                    let b = self.proposition(b, of_a == truth, scope)?;
-                    parts.push(self.formulas.join(true, [a, b]));
-                }
-                return Ok(self.formulas.join(false, parts));
-            }
-        };
-        let parts = [self.proposition(a, of_a, scope)?, self.proposition(b, truth, scope)?];
-        Ok(self.formulas.join(is_all, parts))
     }
 
     /// A choice by patterns: some arm matches, no earlier one does, and its proposition has the
@@ -263,5 +215,29 @@ impl<'a> Translation<'a> {
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
         matches!(self.hir.types.view(ty), View::Con(head, _) if head == con)
+    }
+}
+
+impl NormalForm for Translation<'_> {
+    type Formula = Formula;
+    type Error = Refused;
+    // The alternatives of a formula are the states of its automaton.
+    const CASES: Cases = Cases::Disjunctive;
+
+    fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+        self.parts += 1;
+        if self.depth == DEPTH_MAX || self.parts > PARTS_MAX {
+            return self.refuse(expr.span, "it is too large when its definitions are written out");
+        }
+        let outer = self.place.replace(self.own_place(expr.span));
+        self.depth += 1;
+        let built = self.form(expr, truth, scope);
+        self.depth -= 1;
+        self.place = outer;
+        built
+    }
+
+    fn join(&mut self, is_all: bool, parts: [Formula; 2]) -> Formula {
+        self.formulas.join(is_all, parts)
     }
 }

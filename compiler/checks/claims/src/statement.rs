@@ -1,12 +1,14 @@
 //! The statements of claims: what a run has to satisfy to violate them.
 //!
-//! The six forms of properties are propositions (`properties.md` of the manual), and are translated
-//! like other propositions.
+//! A property is translated from the hypotheses that [`evc_hir::meaning`] gives its form.
 
+use std::collections::BTreeMap;
+
+use evc_hir::meaning::{Event, Hypothesis, Observation};
+use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind, resolved};
 use evc_hir::semantics::{parameters, suppositions, without_conclusion};
-use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, PropertyKind};
+use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property};
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
@@ -21,6 +23,13 @@ pub enum Statement {
     /// The claim applies to a run: the run would violate the claim if its conclusion were false. A
     /// claim without such runs is vacuous.
     Application,
+}
+
+/// The variables that hypotheses have introduced.
+#[derive(Clone, Default)]
+struct Bindings {
+    events: BTreeMap<Event, LocalId>,
+    scope: Scope,
 }
 
 impl Translation<'_> {
@@ -71,16 +80,16 @@ impl Translation<'_> {
     }
 
     fn property(&mut self, property: &Property, statement: Statement) -> Built {
-        if property.kind == PropertyKind::Convergence {
+        let Some(hypotheses) = property.hypotheses() else {
             return Err(Refused::new("it is about the end of a run"));
-        }
+        };
         let (params, single) = suppositions(self.hir, property);
         let mut parts =
             vec![self.constraints(&params)?, self.assumed(property.assumptions.iter())?];
         for class in single {
             parts.push(self.single_valued(class)?);
         }
-        parts.push(self.violation(property, statement)?);
+        parts.push(self.violation(property, &hypotheses, statement)?);
         Ok(self.formulas.join(true, parts))
     }
 
@@ -103,76 +112,62 @@ impl Translation<'_> {
         Ok(single)
     }
 
-    /// That the events of a property happen, and its body is false.
-    fn violation(&mut self, property: &Property, statement: Statement) -> Built {
-        let Property { class, kind, .. } = property;
+    /// That the hypotheses of a property hold, and its body is false.
+    fn violation(
+        &mut self,
+        property: &Property,
+        hypotheses: &[Hypothesis<'_>],
+        statement: Statement,
+    ) -> Built {
         let mut made = Vec::new();
-        let mut parts = Vec::new();
-        let mut scope = self.declare(&property.variables, false, &Scope::new(), &mut made)?;
-        let class = &resolved(class, &scope);
-        let first = self.new_event(&mut made);
-        let with = property.with.as_ref();
-        if let (PropertyKind::Memory, Some(with)) = (kind, with) {
-            let input = self.pattern(with.pattern.as_ref(), &with.class, &mut scope, &mut made)?;
-            parts.push(self.observes(
-                &resolved(&with.class, &scope),
-                false,
-                &input,
-                first,
-                true,
-            )?);
-        }
-        let value = self.pattern(Some(&property.first), class, &mut scope, &mut made)?;
-        parts.push(self.observes(class, false, &value, first, true)?);
-        if *kind != PropertyKind::Invariant {
-            let last = self.new_event(&mut made);
-            let second = property.second.as_ref().unwrap_or(&property.first);
-            let value = self.pattern(Some(second), class, &mut scope, &mut made)?;
-            parts.push(self.observes(class, false, &value, last, true)?);
-            parts.push(self.before(first, last));
-            if let (PropertyKind::Progress, Some(_)) = (kind, with) {
-                parts.push(self.progress(property, first, last, &scope)?);
-            }
-        }
+        let scope = self.declare(&property.variables, false, &Scope::new(), &mut made)?;
+        let mut bindings = Bindings { scope, ..Bindings::default() };
+        let mut parts = self.hypotheses(hypotheses, &mut bindings, &mut made)?;
         if statement == Statement::Violation {
-            parts.push(self.proposition(&property.body, false, &scope)?);
+            parts.push(self.proposition(&property.body, false, &bindings.scope)?);
         }
         let violated = self.formulas.join(true, parts);
         Ok(self.quantify(true, &made, violated))
     }
 
-    /// That an event between two others is progress.
-    fn progress(
+    /// The formulas that say that some hypotheses hold. Their variables are added to `made`.
+    fn hypotheses(
         &mut self,
-        property: &Property,
-        first: LocalId,
-        last: LocalId,
-        scope: &Scope,
-    ) -> Built {
-        let with = property.with.as_ref().expect("progress is about a class");
-        let mut scope = scope.clone();
-        let mut made = Vec::new();
-        let event = self.new_event(&mut made);
-        let input = self.pattern(with.pattern.as_ref(), &with.class, &mut scope, &mut made)?;
-        let mut parts =
-            vec![self.observes(&resolved(&with.class, &scope), false, &input, event, true)?];
-        // A `State` changes at the event, so the event may be `last`; a `Memory` changes after it.
-        let after_first = self.before(first, event);
-        let before_last = self.before(event, last);
-        let edge = if property.is_state { last } else { first };
-        let at_edge = self.formulas.literal(Atom::Same(event, edge), true);
-        parts.extend(match property.is_state {
-            true => [after_first, self.formulas.join(false, [before_last, at_edge])],
-            false => [before_last, self.formulas.join(false, [after_first, at_edge])],
-        });
-        if let Some((pat, condition)) = &with.condition {
-            let state = self.pattern(Some(pat), &property.class, &mut scope, &mut made)?;
-            let class = resolved(&property.class, &scope);
-            parts.push(self.observes(&class, property.is_state, &state, event, true)?);
-            parts.push(self.proposition(condition, true, &scope)?);
+        hypotheses: &[Hypothesis<'_>],
+        bindings: &mut Bindings,
+        made: &mut Vec<LocalId>,
+    ) -> Built<Vec<Formula>> {
+        let mut parts = Vec::new();
+        for hypothesis in hypotheses {
+            let Bindings { events, scope } = bindings;
+            parts.push(match hypothesis {
+                Hypothesis::Happens(event) => {
+                    events.insert(*event, self.new_event(made));
+                    continue;
+                }
+                Hypothesis::Observes(Observation { class, pattern, event, is_before, .. }) => {
+                    let value = match pattern {
+                        Some(pattern) => self.matched(pattern, scope, made)?,
+                        None => self.produced(class, made)?,
+                    };
+                    self.observes(&resolved(class, scope), *is_before, &value, events[event], true)?
+                }
+                Hypothesis::Before(a, b) => self.before(events[a], events[b]),
+                Hypothesis::BeforeOrSame(a, b) => {
+                    let before = self.before(events[a], events[b]);
+                    let same = self.formulas.literal(Atom::Same(events[a], events[b]), true);
+                    self.formulas.join(false, [before, same])
+                }
+                Hypothesis::Holds(condition) => self.proposition(condition, true, scope)?,
+                Hypothesis::Exists(inner) => {
+                    let mut made = Vec::new();
+                    let parts = self.hypotheses(inner, &mut bindings.clone(), &mut made)?;
+                    let all = self.formulas.join(true, parts);
+                    self.quantify(true, &made, all)
+                }
+            });
         }
-        let progress = self.formulas.join(true, parts);
-        Ok(self.quantify(true, &made, progress))
+        Ok(parts)
     }
 
     fn before(&mut self, first: LocalId, second: LocalId) -> Formula {
@@ -182,27 +177,11 @@ impl Translation<'_> {
 
     /// New variables for a value of a class.
     fn produced(&mut self, class: &Expr, made: &mut Vec<LocalId>) -> Built<Expr> {
-        let View::Con(Con::Class, [ty]) = self.hir.types.view(class.ty) else {
-            panic!("the type checker accepts only classes here");
-        };
-        let ty = *ty;
+        let ty = self.hir.value_type(class);
         self.variable(&Expr { kind: ExprKind::Unit, ty, span: class.span }, false, made)
     }
 
     /// The value that a pattern matches, with new variables for those of the pattern.
-    fn pattern(
-        &mut self,
-        pat: Option<&Pat>,
-        class: &Expr,
-        scope: &mut Scope,
-        made: &mut Vec<LocalId>,
-    ) -> Built<Expr> {
-        match pat {
-            None => self.produced(class, made),
-            Some(pat) => self.matched(pat, scope, made),
-        }
-    }
-
     fn matched(&mut self, pat: &Pat, scope: &mut Scope, made: &mut Vec<LocalId>) -> Built<Expr> {
         let like = Expr { kind: ExprKind::Unit, ty: pat.ty, span: pat.span };
         if let PatKind::Tuple(pats) = &pat.kind {

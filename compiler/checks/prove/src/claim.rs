@@ -8,9 +8,10 @@ use std::collections::BTreeMap;
 
 use evc_base::Span;
 use evc_hir::Component;
+use evc_hir::normal::{Cases, NormalForm};
 use evc_hir::scope::{Scope, bind, reduced, resolved};
 use evc_hir::ty::{Con, Scheme, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
+use evc_hir::{Builtin, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
 use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
@@ -126,6 +127,12 @@ impl Translation {
         *self = Self { is_nested: false, is_lemma: self.is_lemma, ..nested };
         Ok(formula)
     }
+}
+
+impl NormalForm for Translation {
+    type Formula = Formula;
+    type Error = Refusal;
+    const CASES: Cases = Cases::Conjunctive;
 
     /// A formula that implies that a proposition has this truth value.
     fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
@@ -141,8 +148,6 @@ impl Translation {
         }
         match &expr.kind {
             ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
-            ExprKind::And(a, b) => self.logic(Connective::And, a, b, truth, scope),
-            ExprKind::Or(a, b) => self.logic(Connective::Or, a, b, truth, scope),
             ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
             ExprKind::Bool(value) => Ok(join(*value == truth, Vec::new())),
             ExprKind::Quantified(quantifier, variables, body) => {
@@ -163,12 +168,7 @@ impl Translation {
                 Ok(Formula::Literal(Atom::Member { value, list }, truth))
             }
             ExprKind::If(condition, yes, no) => {
-                let mut parts = Vec::new();
-                for (is_met, branch) in [(true, yes), (false, no)] {
-                    let other = self.proposition(condition, !is_met, scope)?;
-                    parts.push(Formula::Any(vec![other, self.proposition(branch, truth, scope)?]));
-                }
-                Ok(Formula::All(parts))
+                self.cases(condition, (yes, truth), (no, truth), scope)
             }
             ExprKind::Let(pat, value, body) => {
                 let mut inner = scope.clone();
@@ -182,6 +182,12 @@ impl Translation {
         }
     }
 
+    fn join(&mut self, is_all: bool, parts: [Formula; 2]) -> Formula {
+        join(is_all, parts.into())
+    }
+}
+
+impl Translation {
     /// The boolean for a proposition that only chooses among booleans.
     fn condition(&mut self, expr: &Expr) -> Option<Expr> {
         let ty = self.hir.types.atom(Con::Bool);
@@ -196,36 +202,6 @@ impl Translation {
             _ => return None,
         };
         Some(Expr { kind, ty, span: expr.span })
-    }
-
-    fn logic(
-        &mut self,
-        connective: Connective,
-        a: &Expr,
-        b: &Expr,
-        truth: bool,
-        scope: &Scope,
-    ) -> Built {
-        let (is_all, of_a) = match connective {
-            Connective::And | Connective::Conj => (truth, truth),
-            Connective::Or | Connective::Disj => (!truth, truth),
-            Connective::Implies => (!truth, !truth),
-            Connective::Iff => {
-                let mut parts = Vec::new();
-                for of_a in [true, false] {
-                    let other = self.proposition(a, !of_a, scope)?;
-                    parts.push(Formula::Any(vec![
-                        other,
-                        self.proposition(b, of_a == truth, scope)?,
-                    ]));
-                }
-                return Ok(Formula::All(parts));
-            }
-        };
-        Ok(join(
-            is_all,
-            vec![self.proposition(a, of_a, scope)?, self.proposition(b, truth, scope)?],
-        ))
     }
 
     /// A predicate with its arguments, or a name.

@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{
-    AbstractFunction, ClassForm, Component, DataFunction, DefId, DefKind, Expr, ExprKind,
-    FunctionName, MessageId, Pat, SelfReference, TypeDefId, TypeDefKind,
+    AbstractFunction, ClassForm, Component, Connective, DataFunction, DefId, DefKind, Expr,
+    ExprKind, FunctionName, MessageId, Pat, SelfReference, TypeDefId, TypeDefKind,
 };
 use evc_runtime::{Fault, FaultKind, Tok, Value};
 
@@ -67,8 +67,12 @@ impl Reference {
                 let (arm, env) = self.arm(value, arms, env, expr.span)?;
                 self.eval(arm, &env)
             }
-            ExprKind::And(a, b) => Ok(Meaning::bool(self.truth(a, env)? && self.truth(b, env)?)),
-            ExprKind::Or(a, b) => Ok(Meaning::bool(self.truth(a, env)? || self.truth(b, env)?)),
+            ExprKind::Logic(Connective::BOOLEAN_AND, a, b) => {
+                Ok(Meaning::bool(self.truth(a, env)? && self.truth(b, env)?))
+            }
+            ExprKind::Logic(Connective::BOOLEAN_OR, a, b) => {
+                Ok(Meaning::bool(self.truth(a, env)? || self.truth(b, env)?))
+            }
             ExprKind::Operation(implementation, operation) => {
                 self.operation(implementation, *operation, env)
             }

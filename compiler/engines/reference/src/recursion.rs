@@ -5,7 +5,7 @@
 //! *tail call* is an end of a function's body that applies the function to all its arguments.
 
 use evc_base::Span;
-use evc_hir::{Expr, ExprKind, FunctionName};
+use evc_hir::{Connective, Expr, ExprKind, FunctionName};
 use evc_runtime::depth::TAIL_CALLS_MAX;
 use evc_runtime::{Fault, FaultKind};
 
@@ -64,9 +64,9 @@ impl Reference {
                     env = inner;
                     arm
                 }
-                ExprKind::And(first, last) | ExprKind::Or(first, last) => {
+                ExprKind::Logic(connective, first, last) if connective.is_boolean() => {
                     let holds = self.truth(first, &env)?;
-                    if holds == matches!(expr.kind, ExprKind::Or(..)) {
+                    if holds == (*connective == Connective::BOOLEAN_OR) {
                         return Ok(Turn::Done(Meaning::bool(holds)));
                     }
                     last

@@ -1,9 +1,10 @@
 //! Expressions and patterns, with their types and places.
 
 use evc_base::Span;
-use evc_syntax::ast::{ClassForm, Connective, Quantifier, StateKind};
+use evc_syntax::ast::{ClassForm, Quantifier, StateKind};
 use smol_str::SmolStr;
 
+use crate::connective::Connective;
 use crate::ids::{ConstantId, DefId, LocalId, MessageId, ParamId};
 use crate::ty::{TyId, TypeDefId};
 
@@ -269,10 +270,6 @@ pub enum ExprKind {
     If(Box<Expr>, Box<Expr>, Box<Expr>),
     /// A choice by patterns; the first match is chosen, and there always is one.
     Case(Box<Expr>, Vec<(Pat, Expr)>),
-    /// `a & b`; `b` is evaluated only if `a` holds.
-    And(Box<Expr>, Box<Expr>),
-    /// `a or b`; `b` is evaluated only if `a` does not hold.
-    Or(Box<Expr>, Box<Expr>),
     /// `f o (X1, …, Xn)`, with `Prior(self)` if it is the last component.
     Compose(Box<Expr>, Vec<Expr>, Option<SelfReference>),
     /// `F O (X1, …, Xn)`: the function gets the bags.
@@ -307,7 +304,7 @@ pub enum ExprKind {
     Any(Box<Expr>),
     /// A `Bool` as the proposition that it is true.
     Holds(Box<Expr>),
-    /// A connective of propositions.
+    /// A connective of booleans or of propositions.
     Logic(Connective, Box<Expr>, Box<Expr>),
     /// `forall x y : T. P` or `exists …`
     Quantified(Quantifier, Vec<LocalId>, Box<Expr>),

@@ -4,10 +4,13 @@
 //! lambdas, and every expression has its type in [`Hir::types`]. Syntactic sugar is gone. Event
 //! classes are still there, because the reference evaluator reads their equations from this tree.
 
+mod connective;
 mod expr;
 mod generics;
 mod ids;
 mod library;
+pub mod meaning;
+pub mod normal;
 pub mod scope;
 mod selection;
 pub mod semantics;
@@ -19,9 +22,10 @@ mod walk;
 use std::collections::BTreeSet;
 
 use evc_base::Span;
-pub use evc_syntax::ast::{ClassForm, Connective, Direction, PropertyKind, Quantifier, StateKind};
+pub use evc_syntax::ast::{ClassForm, Direction, PropertyKind, Quantifier, StateKind};
 use smol_str::SmolStr;
 
+pub use crate::connective::{Connective, Spelling};
 pub use crate::expr::{
     AbstractFunction, Builtin, Component, DataFunction, Expr, ExprKind, FunctionName, Operation,
     Pat, PatKind, SelfReference,

@@ -1,11 +1,15 @@
-//! The properties of one class as claims (`properties.md` of the manual).
+//! The properties of one class as claims.
 //!
-//! All their events and values are universal, so a claim is a list of negated hypotheses and the
-//! body.
+//! All their events and values are universal, so a claim is a list of the negated hypotheses of
+//! [`evc_hir::meaning`] and the body.
 
+use std::collections::BTreeMap;
+
+use evc_base::Span;
+use evc_hir::meaning::{Event, Hypothesis, Observation};
+use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind};
-use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, LocalId, Pat, Property, PropertyKind};
+use evc_hir::{Expr, ExprKind, LocalId, Property};
 
 use super::{Atom, Built, Claim, Formula, Translation, locally_before, refuse};
 
@@ -15,91 +19,78 @@ struct Clause {
     /// The negations of its hypotheses.
     parts: Vec<Formula>,
     variables: Vec<LocalId>,
+    events: BTreeMap<Event, LocalId>,
     scope: Scope,
 }
 
 impl Translation {
     /// The claim of a property under some assumptions.
     pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Built<Claim> {
-        if property.kind == PropertyKind::Convergence {
+        let Some(hypotheses) = property.hypotheses() else {
             return refuse(property.span, "it is about the end of a run");
-        }
+        };
         self.claim(assumed, |this| {
-            let mut clause = this.hypotheses(property)?;
+            let mut clause = Clause::default();
+            this.hypotheses(&hypotheses, property.span, &mut clause)?;
             this.universals.extend(clause.variables);
             clause.parts.push(this.proposition(&property.body, true, &clause.scope)?);
             Ok(Formula::Any(clause.parts))
         })
     }
 
-    fn hypotheses(&mut self, property: &Property) -> Built<Clause> {
-        let Property { class, kind, with, .. } = property;
-        let mut clause = Clause::default();
-        let first = self.happens(property, &mut clause)?;
-        if let (PropertyKind::Memory, Some(with)) = (kind, with) {
-            self.produces(&with.class, false, with.pattern.as_ref(), first, &mut clause)?;
-        }
-        self.produces(class, false, Some(&property.first), first, &mut clause)?;
-        if *kind == PropertyKind::Invariant {
-            return Ok(clause);
-        }
-        let last = self.happens(property, &mut clause)?;
-        let second = property.second.as_ref().unwrap_or(&property.first);
-        self.produces(class, false, Some(second), last, &mut clause)?;
-        clause.parts.push(locally_before(first, last, false));
-        let (PropertyKind::Progress, Some(with)) = (kind, with) else { return Ok(clause) };
-
-        // The variables of the event in between are not those of the body.
-        let outer = clause.scope.clone();
-        let between = self.happens(property, &mut clause)?;
-        self.produces(&with.class, false, with.pattern.as_ref(), between, &mut clause)?;
-        let not_after_first = locally_before(first, between, false);
-        let not_before_last = locally_before(between, last, false);
-        // A `State` changes at the event, so the event in between may be the last one. A `Memory`
-        // changes after the event.
-        let edge = if property.is_state { last } else { first };
-        let not_at_edge = Formula::Literal(Atom::Same(between, edge), false);
-        clause.parts.extend(match property.is_state {
-            true => [not_after_first, Formula::All(vec![not_before_last, not_at_edge])],
-            false => [not_before_last, Formula::All(vec![not_after_first, not_at_edge])],
-        });
-        if let Some((pat, condition)) = &with.condition {
-            self.produces(class, property.is_state, Some(pat), between, &mut clause)?;
-            let unmet = self.proposition(condition, false, &clause.scope)?;
-            clause.parts.push(unmet);
-        }
-        clause.scope = outer;
-        Ok(clause)
-    }
-
-    /// Adds the hypothesis that a new event has happened.
-    fn happens(&mut self, property: &Property, clause: &mut Clause) -> Built<LocalId> {
-        let event = self.new_event(property.span, &mut clause.variables)?;
-        clause.parts.push(Formula::Literal(Atom::Happened(event), false));
-        Ok(event)
-    }
-
-    /// Adds the hypothesis that a class produces a new value, which a pattern takes apart.
-    fn produces(
+    /// Adds the negations of some hypotheses of the property at `span`.
+    fn hypotheses(
         &mut self,
-        class: &Expr,
-        before: bool,
-        pat: Option<&Pat>,
-        event: LocalId,
+        hypotheses: &[Hypothesis<'_>],
+        span: Span,
         clause: &mut Clause,
     ) -> Built<()> {
-        let View::Con(Con::Class, [ty]) = self.hir.types.view(class.ty) else {
-            panic!("the type checker accepts only classes here");
-        };
-        let ty = *ty;
-        let span = class.span;
-        let class = self.class(class, before, false)?;
-        let variable = self.new_value(ty, span, &mut clause.variables)?;
-        let value = self.signatures[&variable];
-        let atom = Atom::Observes { class, value, event, is_identical: true };
-        clause.parts.push(Formula::Literal(atom, false));
-        let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };
-        pat.into_iter().for_each(|pat| bind(&self.hir, pat, value.clone(), &mut clause.scope));
+        for hypothesis in hypotheses {
+            let events = &mut clause.events;
+            let negation = match hypothesis {
+                Hypothesis::Happens(event) => {
+                    let variable = self.new_event(span, &mut clause.variables)?;
+                    events.insert(*event, variable);
+                    Formula::Literal(Atom::Happened(variable), false)
+                }
+                Hypothesis::Observes(observation) => {
+                    Formula::Literal(self.observation(observation, clause)?, false)
+                }
+                Hypothesis::Before(a, b) => locally_before(events[a], events[b], false),
+                Hypothesis::BeforeOrSame(a, b) => {
+                    let [a, b] = [events[a], events[b]];
+                    // The newer variable is on the left: the solver's models depend on the order.
+                    let other = Formula::Literal(Atom::Same(a.max(b), a.min(b)), false);
+                    Formula::All(vec![locally_before(a, b, false), other])
+                }
+                Hypothesis::Holds(condition) => {
+                    self.proposition(condition, false, &clause.scope)?
+                }
+                // The negation of `exists` is universal, like the clause.
+                Hypothesis::Exists(inner) => {
+                    let outer = clause.scope.clone();
+                    self.hypotheses(inner, span, clause)?;
+                    clause.scope = outer;
+                    continue;
+                }
+            };
+            clause.parts.push(negation);
+        }
         Ok(())
+    }
+
+    /// The atom that says that a class produces a new value, which a pattern takes apart.
+    fn observation(&mut self, observation: &Observation<'_>, clause: &mut Clause) -> Built<Atom> {
+        let Observation { class, pattern, event, is_before, .. } = *observation;
+        let ty = self.hir.value_type(class);
+        let span = class.span;
+        let class = self.class(class, is_before, false)?;
+        let variable = self.new_value(ty, span, &mut clause.variables)?;
+        if let Some(pattern) = pattern {
+            let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };
+            bind(&self.hir, pattern, value, &mut clause.scope);
+        }
+        let value = self.signatures[&variable];
+        Ok(Atom::Observes { class, value, event: clause.events[&event], is_identical: true })
     }
 }

@@ -79,10 +79,7 @@ impl Translation {
                 holds(premise) || self.takes(id, quantifier, rest)
             }
             (_, Quantifier::Forall) => false,
-            (
-                ExprKind::Logic(Connective::And | Connective::Conj, a, b) | ExprKind::And(a, b),
-                _,
-            ) => holds(a) || holds(b),
+            (ExprKind::Logic(Connective::And(_), a, b), _) => holds(a) || holds(b),
             (ExprKind::Holds(inner), _) => holds(inner),
             (ExprKind::Member(value, _) | ExprKind::Observes(_, value, _), _) => is_part(id, value),
             _ => match body.spine() {

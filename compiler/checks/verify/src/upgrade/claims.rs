@@ -182,7 +182,9 @@ impl SilenceAnalysis<'_> {
             {
                 aside(value, self.observation(class, good))
             }
-            ExprKind::Logic(connective, a, b) => self.connective(*connective, a, b, good),
+            ExprKind::Logic(connective, a, b) if !connective.is_boolean() => {
+                self.connective(*connective, a, b, good)
+            }
             ExprKind::Quantified(quantifier, variables, body) => {
                 let body = self.proposition(body, good);
                 let events = body.events + self.events_among(variables);
@@ -225,8 +227,8 @@ impl SilenceAnalysis<'_> {
     fn connective(&self, connective: Connective, a: &Expr, b: &Expr, good: bool) -> Dependence {
         let of_b = self.proposition(b, good);
         match connective {
-            Connective::And | Connective::Conj => self.proposition(a, good).join(of_b, good),
-            Connective::Or | Connective::Disj => self.proposition(a, good).join(of_b, !good),
+            Connective::And(_) => self.proposition(a, good).join(of_b, good),
+            Connective::Or(_) => self.proposition(a, good).join(of_b, !good),
             Connective::Implies => self.proposition(a, !good).join(of_b, !good),
             Connective::Iff => {
                 let forward = self.proposition(a, !good).join(of_b, !good);

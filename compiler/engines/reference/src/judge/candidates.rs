@@ -342,12 +342,8 @@ impl Goal<'_> {
 fn operands(goal: Goal<'_>) -> Option<(bool, [Goal<'_>; 2])> {
     let Goal { expr, truth } = goal;
     match &expr.kind {
-        ExprKind::Logic(Connective::And | Connective::Conj, a, b) | ExprKind::And(a, b) => {
-            Some((truth, [goal.of(a), goal.of(b)]))
-        }
-        ExprKind::Logic(Connective::Or | Connective::Disj, a, b) | ExprKind::Or(a, b) => {
-            Some((!truth, [goal.of(a), goal.of(b)]))
-        }
+        ExprKind::Logic(Connective::And(_), a, b) => Some((truth, [goal.of(a), goal.of(b)])),
+        ExprKind::Logic(Connective::Or(_), a, b) => Some((!truth, [goal.of(a), goal.of(b)])),
         ExprKind::Logic(Connective::Implies, a, b) => {
             Some((!truth, [Goal { expr: a, truth: !truth }, goal.of(b)]))
         }

@@ -82,7 +82,7 @@ impl Judge<'_> {
     /// Adds the values that the observations and equations of a proposition give to variables.
     fn collect(&mut self, expr: &Expr, found: &mut Comparisons<'_>) -> Option<()> {
         match &expr.kind {
-            ExprKind::Logic(_, a, b) | ExprKind::And(a, b) | ExprKind::Or(a, b) => {
+            ExprKind::Logic(_, a, b) => {
                 self.collect(a, found)?;
                 self.collect(b, found)
             }

@@ -109,10 +109,10 @@ impl Sides<'_> {
             {
                 return self.clauses(operand, !truth);
             }
-            ExprKind::And(a, b) | ExprKind::Logic(Connective::And | Connective::Conj, a, b) => {
+            ExprKind::Logic(Connective::And(_), a, b) => {
                 (self.clauses(a, truth)?, self.clauses(b, truth), truth)
             }
-            ExprKind::Or(a, b) | ExprKind::Logic(Connective::Or | Connective::Disj, a, b) => {
+            ExprKind::Logic(Connective::Or(_), a, b) => {
                 (self.clauses(a, truth)?, self.clauses(b, truth), !truth)
             }
             ExprKind::Logic(Connective::Implies, a, b) => {

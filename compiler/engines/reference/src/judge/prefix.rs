@@ -89,11 +89,10 @@ impl Judge<'_> {
         let reference = self.reference;
         let is_true = Goal { truth: true, ..goal };
         match (&expr.kind, args) {
-            (
-                ExprKind::Logic(Connective::And | Connective::Conj, a, b) | ExprKind::And(a, b),
-                _,
-            ) => self.join(goal.truth, [(goal, a), (goal, b)], env),
-            (ExprKind::Logic(Connective::Or | Connective::Disj, a, b) | ExprKind::Or(a, b), _) => {
+            (ExprKind::Logic(Connective::And(_), a, b), _) => {
+                self.join(goal.truth, [(goal, a), (goal, b)], env)
+            }
+            (ExprKind::Logic(Connective::Or(_), a, b), _) => {
                 self.join(!goal.truth, [(goal, a), (goal, b)], env)
             }
             (ExprKind::Logic(Connective::Implies, a, b), _) => {

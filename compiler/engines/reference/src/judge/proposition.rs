@@ -35,7 +35,9 @@ impl Judge<'_> {
             return Err(self.reference.fault(kind, expr.span).into());
         };
         match &expr.kind {
-            ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, env),
+            ExprKind::Logic(connective, a, b) if !connective.is_boolean() => {
+                self.logic(*connective, a, b, env)
+            }
             ExprKind::Quantified(quantifier, variables, body) => {
                 self.quantified(*quantifier, variables, body, env)
             }
@@ -107,10 +109,8 @@ impl Judge<'_> {
             a => a?,
         };
         match connective {
-            Connective::And | Connective::Conj => {
-                self.either(a.not(), b, env, Truth::not).map(Truth::not)
-            }
-            Connective::Or | Connective::Disj => self.either(a, b, env, |b| b),
+            Connective::And(_) => self.either(a.not(), b, env, Truth::not).map(Truth::not),
+            Connective::Or(_) => self.either(a, b, env, |b| b),
             Connective::Implies => self.either(a.not(), b, env, |b| b),
             Connective::Iff => {
                 let b = self.truth(b, env)?;
@@ -123,8 +123,8 @@ impl Judge<'_> {
     /// may decide alone.
     fn despite(&mut self, open: Trouble, connective: Connective, b: &Expr, env: &Env) -> Decided {
         let decisive = Truth::certainly(match connective {
-            Connective::And | Connective::Conj => false,
-            Connective::Or | Connective::Disj | Connective::Implies => true,
+            Connective::And(_) => false,
+            Connective::Or(_) | Connective::Implies => true,
             Connective::Iff => return Err(open),
         });
         match self.truth(b, env) {

@@ -240,15 +240,16 @@ impl Judge<'_> {
                 found.observed.extend(observed);
                 is_known
             }
-            ExprKind::Logic(connective, a, b) => {
-                let (of_a, of_b) = match (connective, truth) {
-                    (Connective::And | Connective::Conj, true) => (true, true),
-                    (Connective::Or | Connective::Disj, false) => (false, false),
-                    (Connective::Implies, false) => (true, false),
-                    _ => return false,
-                };
-                self.premises(a, of_a, env, found) && self.premises(b, of_b, env, found)
+            ExprKind::Logic(connective, a, b)
+                if let Some(of_a) = match (connective, truth) {
+                    (Connective::And(_), true) | (Connective::Implies, false) => Some(true),
+                    (Connective::Or(_), false) => Some(false),
+                    _ => None,
+                } =>
+            {
+                self.premises(a, of_a, env, found) && self.premises(b, truth, env, found)
             }
+            ExprKind::Logic(connective, ..) if !connective.is_boolean() => false,
             ExprKind::Quantified(quantifier, variables, body)
                 if truth == (*quantifier == Quantifier::Exists) =>
             {
@@ -257,12 +258,6 @@ impl Judge<'_> {
                 false
             }
             ExprKind::Holds(inner) => self.premises(inner, truth, env, found),
-            ExprKind::And(a, b) if truth => {
-                self.premises(a, truth, env, found) && self.premises(b, truth, env, found)
-            }
-            ExprKind::Or(a, b) if !truth => {
-                self.premises(a, truth, env, found) && self.premises(b, truth, env, found)
-            }
             ExprKind::Apply(function, operand)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Negation | Builtin::Not)) =>
             {

@@ -3,7 +3,7 @@
 //! A claim such as `forall e. asked @ e => answered` is vacuous in a run in which nothing is asked.
 //! Such runs are those that satisfy the claim even with `false` as its conclusion.
 
-use crate::{Connective, DefKind, Expr, ExprKind, Hir, Quantifier};
+use crate::{Connective, DefKind, Expr, ExprKind, Hir, Quantifier, Spelling};
 
 /// A claim with `false` in place of its conclusions, the parts after `forall` and `=>`.
 pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
@@ -15,7 +15,7 @@ pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
         ExprKind::Logic(Connective::Implies, hypothesis, conclusion) => {
             ExprKind::Logic(Connective::Implies, hypothesis.clone(), part(conclusion))
         }
-        ExprKind::Logic(connective @ (Connective::And | Connective::Conj), a, b) => {
+        ExprKind::Logic(connective @ Connective::And(Spelling::Logical), a, b) => {
             ExprKind::Logic(*connective, part(a), part(b))
         }
         ExprKind::Let(pat, value, body) => ExprKind::Let(pat.clone(), value.clone(), part(body)),

@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Semantics;
 use super::dependencies::Dependencies;
 use super::statement::{Statement, after, conjunction};
-use crate::ty::{Con, TyId, View};
-use crate::{Expr, ExprKind, Hir, LocalId, Property, PropertyKind, PropertyText, With};
+use crate::meaning::{Event, Hypothesis, Observation, Value};
+use crate::ty::TyId;
+use crate::{Expr, ExprKind, Hir, LocalId, Property, PropertyKind, PropertyText};
 
 impl Semantics<'_> {
     /// The lemma of a property declaration.
@@ -104,45 +105,27 @@ impl<'a> Writer<'a> {
     }
 
     fn write(&self, statement: &mut Statement) {
-        if self.property.kind == PropertyKind::Convergence {
+        let Some(hypotheses) = self.property.hypotheses() else {
             return self.write_convergence(statement);
+        };
+        statement.line(&format!("forall {} : Event.", self.events(&hypotheses)));
+        self.write_variables(statement);
+        let (inputs, values): (Vec<&Observation<'_>>, Vec<_>) =
+            observations(&hypotheses).partition(|observation| observation.value == Value::Input);
+        for group in [values, inputs] {
+            let Some(first) = group.first() else { continue };
+            let names: Vec<_> = group.iter().map(|it| self.value(it.value)).collect();
+            statement.line(&format!("forall {} : {}.", names.join(" "), self.value_type(first)));
         }
-        let property = self.property;
-        let [e1, e2] = ["e1", "e2"].map(|name| self.fresh(name));
-        let [v1, v2] = ["v1", "v2"].map(|name| self.fresh(name));
-        let both = property.second.is_some();
-        let events = if both { format!("{e1} {e2}") } else { e1.clone() };
-        statement.line(&format!("forall {events} : Event."));
-        for id in &property.variables {
+        let texts = [self.assumed(), self.hypotheses(&hypotheses)].concat();
+        statement.implication(&texts, &self.matched(&hypotheses, &self.property.text.body));
+    }
+
+    fn write_variables(&self, statement: &mut Statement) {
+        for id in &self.property.variables {
             let ty = self.show(self.hir[*id].scheme.ty);
             statement.line(&format!("forall {} : {ty}.", self.variable(*id)));
         }
-        let values = if both { format!("{v1} {v2}") } else { v1.clone() };
-        statement.line(&format!("forall {values} : {}.", self.show(property.first.ty)));
-        let input = self.fresh("a");
-        if let (PropertyKind::Memory, Some(with)) = (property.kind, &property.with) {
-            statement.line(&format!("forall {input} : {}.", self.input_type(with)));
-        }
-        let class = self.expr(&property.class);
-        let mut hypotheses = self.assumed();
-        if let (PropertyKind::Progress, Some(with)) = (property.kind, &property.with) {
-            hypotheses.push(self.witness(with, &class, &e1, &e2));
-        }
-        if both {
-            hypotheses.push(format!("{e1} l-before {e2}"));
-        }
-        let mut bindings = Vec::new();
-        if let (PropertyKind::Memory, Some(with)) = (property.kind, &property.with) {
-            hypotheses.push(format!("{} observes {input} @ {e1}", self.expr(&with.class)));
-            bindings.push((property.text.input.as_str(), input.as_str()));
-        }
-        hypotheses.push(format!("{class} observes {v1} @ {e1}"));
-        bindings.push((property.text.first.as_str(), v1.as_str()));
-        if both {
-            hypotheses.push(format!("{class} observes {v2} @ {e2}"));
-            bindings.push((property.text.second.as_str(), v2.as_str()));
-        }
-        statement.implication(&hypotheses, &bound(&bindings, &property.text.body));
     }
 
     /// The statement of a convergence, which is about times and locations instead of events.
@@ -150,10 +133,7 @@ impl<'a> Writer<'a> {
         let property = self.property;
         let [t1, t2, l1, l2, v1, v2] =
             ["t1", "t2", "l1", "l2", "v1", "v2"].map(|name| self.fresh(name));
-        for id in &property.variables {
-            let ty = self.show(self.hir[*id].scheme.ty);
-            statement.line(&format!("forall {} : {ty}.", self.variable(*id)));
-        }
+        self.write_variables(statement);
         statement.line(&format!("exists {t1} : Time. forall {t2} : Time."));
         let (locs, values) = match property.second {
             Some(_) => (format!("{l1} {l2}"), format!("{v1} {v2}")),
@@ -164,13 +144,13 @@ impl<'a> Writer<'a> {
         let class = self.expr(&property.class);
         let mut hypotheses = self.assumed();
         hypotheses.push(format!("{t1} <= {t2}"));
-        let mut bindings = vec![(property.text.first.as_str(), v1.as_str())];
+        let mut bindings = vec![(property.text.first.as_str(), v1.clone())];
         let has = |value: &str, loc: &str| format!("{class} has {value} at {loc} and {t2}");
         if property.second.is_some() {
             hypotheses.push(format!("{l1} <> {l2}"));
             hypotheses.push(has(&v1, &l1));
             hypotheses.push(has(&v2, &l2));
-            bindings.push((property.text.second.as_str(), v2.as_str()));
+            bindings.push((property.text.second.as_str(), v2));
         } else {
             hypotheses.push(has(&v1, &l1));
         }
@@ -186,35 +166,91 @@ impl<'a> Writer<'a> {
         assumed.chain(single).collect()
     }
 
-    /// The hypothesis that an event of the class after `with` lies in between, with the condition
-    /// if there is one. A State shows the effect of an event at the event itself, a Memory only
-    /// after it.
-    fn witness(&self, with: &With, class: &str, e1: &str, e2: &str) -> String {
-        let [a, s, e] = ["a", "s", "e"].map(|name| self.fresh(name));
-        let from_to = if self.property.is_state {
-            format!("{e1} l-before {e} /\\ ({e} l-before {e2} \\/ {e} = {e2})")
-        } else {
-            format!("({e1} l-before {e} \\/ {e1} = {e}) /\\ {e} l-before {e2}")
-        };
-        let mut variables = format!("exists {a} : {}. ", self.input_type(with));
-        let mut parts = vec![from_to, format!("{} observes {a} @ {e}", self.expr(&with.class))];
-        if with.condition.is_some() {
-            let text = &self.property.text;
-            variables.push_str(&format!("exists {s} : {}. ", self.show(self.property.first.ty)));
-            let before = if self.property.is_state { format!("pred {e}") } else { e.clone() };
-            parts.push(format!("{class} observes {s} @ {before}"));
-            let bindings = [(text.input.as_str(), a.as_str()), (text.state.as_str(), s.as_str())];
-            parts.push(format!("{})", after("(", &bound(&bindings, &text.condition))));
+    /// The texts of some hypotheses: first each `exists`, then the order of the events as one
+    /// conjunction, then the others.
+    fn hypotheses(&self, hypotheses: &[Hypothesis<'_>]) -> Vec<String> {
+        let mut texts = Vec::new();
+        let mut order = Vec::new();
+        let mut others = Vec::new();
+        let before = |a, b| format!("{} l-before {}", self.event(a), self.event(b));
+        for hypothesis in hypotheses {
+            match *hypothesis {
+                Hypothesis::Happens(_) => {}
+                Hypothesis::Exists(ref inner) => texts.push(self.exists(inner)),
+                Hypothesis::Before(a, b) => order.push((a, before(a, b))),
+                Hypothesis::BeforeOrSame(a, b) => {
+                    let same = format!("{} = {}", self.event(a), self.event(b));
+                    order.push((a, format!("({} \\/ {same})", before(a, b))));
+                }
+                Hypothesis::Observes(Observation { class, value, event, is_before, .. }) => {
+                    let pred = if is_before { "pred " } else { "" };
+                    let observes = format!("{} observes {}", self.expr(class), self.value(value));
+                    others.push(format!("{observes} @ {pred}{}", self.event(event)));
+                }
+                Hypothesis::Holds(_) => {
+                    let condition = self.matched(hypotheses, &self.property.text.condition);
+                    others.push(format!("{})", after("(", &condition)));
+                }
+            }
         }
-        let body = after("   ", &conjunction(&parts));
-        format!("({variables}exists {e} : Event.\n{body})")
+        order.sort();
+        let order = order.into_iter().map(|(_, text)| text);
+        texts.extend(order.reduce(|a, b| format!("{a} /\\ {b}")));
+        [texts, others].concat()
     }
 
-    fn input_type(&self, with: &With) -> String {
-        match self.hir.types.view(with.class.ty) {
-            View::Con(Con::Class, [element]) => self.show(*element),
-            _ => self.show(with.class.ty),
-        }
+    /// The text that says that some events and values satisfy these hypotheses.
+    fn exists(&self, hypotheses: &[Hypothesis<'_>]) -> String {
+        let values: String = observations(hypotheses)
+            .map(|it| format!("exists {} : {}. ", self.value(it.value), self.value_type(it)))
+            .collect();
+        let body = after("   ", &conjunction(&self.hypotheses(hypotheses)));
+        format!("({values}exists {} : Event.\n{body})", self.events(hypotheses))
+    }
+
+    /// A text inside the bindings of the patterns of some hypotheses.
+    fn matched(&self, hypotheses: &[Hypothesis<'_>], body: &str) -> String {
+        let text = &self.property.text;
+        let binding = |observation: &Observation<'_>| {
+            let pattern = match observation.value {
+                Value::First => &text.first,
+                Value::Second => &text.second,
+                Value::Input => &text.input,
+                Value::State => &text.state,
+            };
+            (pattern.as_str(), self.value(observation.value))
+        };
+        bound(&observations(hypotheses).map(binding).collect::<Vec<_>>(), body)
+    }
+
+    /// The names of the events that some hypotheses introduce.
+    fn events(&self, hypotheses: &[Hypothesis<'_>]) -> String {
+        let names = hypotheses.iter().filter_map(|hypothesis| match hypothesis {
+            Hypothesis::Happens(event) => Some(self.event(*event)),
+            _ => None,
+        });
+        names.collect::<Vec<_>>().join(" ")
+    }
+
+    fn event(&self, event: Event) -> String {
+        self.fresh(match event {
+            Event::First => "e1",
+            Event::Between => "e",
+            Event::Second => "e2",
+        })
+    }
+
+    fn value(&self, value: Value) -> String {
+        self.fresh(match value {
+            Value::First => "v1",
+            Value::Second => "v2",
+            Value::Input => "a",
+            Value::State => "s",
+        })
+    }
+
+    fn value_type(&self, observation: &Observation<'_>) -> String {
+        self.show(self.hir.value_type(observation.class))
     }
 
     fn show(&self, ty: TyId) -> String {
@@ -258,8 +294,18 @@ impl<'a> Writer<'a> {
     }
 }
 
+/// The observations among some hypotheses, without those inside an `exists`.
+fn observations<'a, 'h>(
+    hypotheses: &'a [Hypothesis<'h>],
+) -> impl Iterator<Item = &'a Observation<'h>> {
+    hypotheses.iter().filter_map(|hypothesis| match hypothesis {
+        Hypothesis::Observes(observation) => Some(observation),
+        _ => None,
+    })
+}
+
 /// A text inside the bindings of patterns to values.
-fn bound(bindings: &[(&str, &str)], body: &str) -> String {
+fn bound(bindings: &[(&str, String)], body: &str) -> String {
     let mut out = String::new();
     for (pattern, value) in bindings {
         out.push_str(&format!("let {} = {value} in\n", after("    ", pattern).trim_start()));

@@ -87,7 +87,7 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::ToInt(inner) | hir::ExprKind::Wait(_, inner) => {
                 self.eval(inner, env, out)
             }
-            hir::ExprKind::And(a, b) | hir::ExprKind::Or(a, b) => {
+            hir::ExprKind::Logic(connective, a, b) if connective.is_boolean() => {
                 self.connective(expr, a, b, env, out)
             }
             hir::ExprKind::Operation(implementation, operation) => {
@@ -312,7 +312,7 @@ impl<'a> Lowering<'a> {
         self.hir.types.any(expr.ty, &may) && holds_class(&self.ty(expr.ty, env))
     }
 
-    /// `/\` and `\/`, without operands that need not be evaluated.
+    /// `&` and `or`, without operands that need not be evaluated.
     fn connective(
         &mut self,
         expr: &'a hir::Expr,
@@ -324,7 +324,7 @@ impl<'a> Lowering<'a> {
         let a = self.eval_expr(a, env, out)?;
         let b = self.closed_expr(b, env)?;
         let kind = match &expr.kind {
-            hir::ExprKind::And(..) => ExprKind::And(a.into(), b.into()),
+            hir::ExprKind::Logic(hir::Connective::And(_), ..) => ExprKind::And(a.into(), b.into()),
             _ => ExprKind::Or(a.into(), b.into()),
         };
         Ok(Value::Dynamic(Expr::new(kind, Ty::Bool, self.at(expr.span))))

@@ -355,10 +355,8 @@ fn tail_calls(itself: hir::FunctionName, code: &hir::Expr) -> Vec<Span> {
     let mut ends = vec![body];
     while let Some(end) = ends.pop() {
         match &end.kind {
-            ExprKind::Let(_, _, last)
-            | ExprKind::LetRec(_, _, last)
-            | ExprKind::And(_, last)
-            | ExprKind::Or(_, last) => ends.push(last),
+            ExprKind::Let(_, _, last) | ExprKind::LetRec(_, _, last) => ends.push(last),
+            ExprKind::Logic(connective, _, last) if connective.is_boolean() => ends.push(last),
             ExprKind::If(_, yes, no) => ends.extend([&**yes, &**no]),
             ExprKind::Case(_, arms) => ends.extend(arms.iter().map(|(_, arm)| arm)),
             _ => {

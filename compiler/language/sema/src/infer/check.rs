@@ -7,7 +7,7 @@ use evc_base::{Diagnostic, Span};
 use evc_syntax::ast;
 
 use super::{Infer, Reason};
-use crate::hir::{Expr, ExprKind};
+use crate::hir::{Connective, Expr, ExprKind};
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
@@ -100,7 +100,11 @@ impl Infer {
                 let why = "an operand of a boolean operator is a `Bool`";
                 let operands = [self.check_bool(left, why), self.check_bool(right, why)];
                 let [left, right] = operands.map(Box::new);
-                Expr { kind: ExprKind::Or(left, right), ty: expected, span }
+                Expr {
+                    kind: ExprKind::Logic(Connective::BOOLEAN_OR, left, right),
+                    ty: expected,
+                    span,
+                }
             }
             (ast::ExprKind::Row(first, rest), Con::Class | Con::Bool, _)
                 if rest.iter().any(|(op, _)| self.class_operator_of(op).is_some()) =>

@@ -4,12 +4,12 @@
 //! A quantifier of a proposition stands for a quantifier over a type, bounded by membership.
 
 use evc_base::Span;
-use evc_syntax::ast::{self, Collected, Connective, Quantifier};
+use evc_syntax::ast::{self, Collected, Quantifier};
 
 use super::build::conditional;
 use super::waiting::{Need, Waiting};
 use super::{Infer, Reason};
-use crate::hir::{Builtin, Expr, ExprKind, Pat, PatKind};
+use crate::hir::{Builtin, Connective, Expr, ExprKind, Pat, PatKind, Spelling};
 use crate::prelude::{FLAT_MAP, FOLD};
 use crate::ty::{Con, TyId, View};
 
@@ -214,15 +214,13 @@ impl Infer {
         let span = proposition.span;
         let kind = match &proposition.kind {
             ExprKind::Holds(condition) => return Some((**condition).clone()),
-            ExprKind::Logic(connective, a, b) => {
+            ExprKind::Logic(connective, a, b) if !connective.is_boolean() => {
                 let a = self.as_boolean(a)?;
                 let b = self.as_boolean(b)?;
                 match connective {
-                    Connective::And | Connective::Conj => ExprKind::And(a.into(), b.into()),
-                    Connective::Or | Connective::Disj => ExprKind::Or(a.into(), b.into()),
-                    Connective::Implies => {
-                        ExprKind::Or(self.call_builtin(Builtin::Not, a).into(), b.into())
-                    }
+                    Connective::And(_) => both(a, b),
+                    Connective::Or(_) => either(a, b),
+                    Connective::Implies => either(self.call_builtin(Builtin::Not, a), b),
                     Connective::Iff => {
                         let equal = self.builtin(span, Builtin::Equal);
                         return Some(self.call(span, equal, [a, b]));
@@ -244,8 +242,6 @@ impl Infer {
     ) -> Expr {
         let is_all = quantifier == Quantifier::Forall;
         let bool = self.atom(Con::Bool);
-        let both = |a: Expr, b: Expr| ExprKind::And(a.into(), b.into());
-        let either = |a: Expr, b: Expr| ExprKind::Or(a.into(), b.into());
         clauses.into_iter().rev().fold(body, |rest, clause| {
             let expr = |kind| Expr { kind, ty: bool, span };
             match clause {
@@ -273,7 +269,7 @@ impl Infer {
     ) -> Expr {
         let connective = match quantifier {
             Quantifier::Forall => Connective::Implies,
-            Quantifier::Exists => Connective::Conj,
+            Quantifier::Exists => Connective::And(Spelling::Logical),
         };
         clauses.into_iter().rev().fold(body, |mut rest, clause| {
             let mut variables = Vec::new();
@@ -311,4 +307,14 @@ fn is_written_out(pat: &Pat) -> bool {
         PatKind::Tuple(parts) => parts.iter().all(is_written_out),
         _ => true,
     }
+}
+
+/// `a & b`
+fn both(a: Expr, b: Expr) -> ExprKind {
+    ExprKind::Logic(Connective::BOOLEAN_AND, a.into(), b.into())
+}
+
+/// `a or b`
+fn either(a: Expr, b: Expr) -> ExprKind {
+    ExprKind::Logic(Connective::BOOLEAN_OR, a.into(), b.into())
 }

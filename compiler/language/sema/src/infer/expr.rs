@@ -1,11 +1,11 @@
 //! Expressions.
 
 use evc_base::{Diagnostic, Span, codes};
-use evc_syntax::ast::{self, Connective, LetKind, Literal};
+use evc_syntax::ast::{self, LetKind, Literal};
 
 use super::Infer;
 use super::reason::{Reason, Why};
-use crate::hir::{Builtin, Direction, Expr, ExprKind};
+use crate::hir::{Builtin, Connective, Direction, Expr, ExprKind};
 use crate::names::Entry;
 use crate::prelude;
 use crate::problems;
@@ -37,13 +37,13 @@ impl Infer {
             ast::ExprKind::Apply(function, argument) => self.application(span, function, argument),
             ast::ExprKind::Infix(left, op, right) => self.infix(span, left, op, right),
             ast::ExprKind::Row(first, rest) => self.row(span, first, rest, None),
-            ast::ExprKind::Connective(Connective::Implies, left, _)
+            ast::ExprKind::Connective(ast::Connective::Implies, left, _)
                 if self.is_arrow_function(left) =>
             {
                 self.error(span)
             }
             ast::ExprKind::Connective(connective, left, right) => {
-                self.connective(span, *connective, left, right)
+                self.connective(span, (*connective).into(), left, right)
             }
             ast::ExprKind::Ascribe(inner, ty) => self.ascribed(inner, ty),
             ast::ExprKind::Lambda(pat, body) => {
@@ -523,18 +523,15 @@ impl Infer {
         left: &ast::Expr,
         right: &ast::Expr,
     ) -> Expr {
-        let build: fn(Box<Expr>, Box<Expr>) -> ExprKind = match connective {
-            Connective::And => ExprKind::And,
-            Connective::Or => ExprKind::Or,
-            Connective::Conj | Connective::Disj | Connective::Implies | Connective::Iff => {
-                return self.logic(span, connective, left, right);
-            }
-        };
+        if !connective.is_boolean() {
+            return self.logic(span, connective, left, right);
+        }
         let before = self.diagnostics.len();
         let left = self.check_bool(left, "an operand of a boolean operator is a `Bool`");
         let right = self.check_bool(right, "an operand of a boolean operator is a `Bool`");
         let ty = self.atom(Con::Bool);
-        self.boolean(before, Expr { kind: build(left.into(), right.into()), ty, span })
+        let kind = ExprKind::Logic(connective, left.into(), right.into());
+        self.boolean(before, Expr { kind, ty, span })
     }
 
     /// A function whose argument has a type, for a given reason.

@@ -4,10 +4,10 @@
 //! true. Both are accepted in propositional positions only.
 
 use evc_base::{Span, codes};
-use evc_syntax::ast::{self, Connective, Quantifier};
+use evc_syntax::ast::{self, Quantifier};
 
 use super::{Infer, Reason};
-use crate::hir::{Builtin, Expr, ExprKind};
+use crate::hir::{Builtin, Connective, Expr, ExprKind};
 use crate::problems::{self, BooleanOperator};
 use crate::ty::{Con, View};
 
@@ -117,7 +117,9 @@ impl Infer {
     pub(super) fn is_logical(&self, expr: &Expr) -> bool {
         match &expr.kind {
             ExprKind::Holds(_) | ExprKind::Error => false,
-            ExprKind::Logic(_, left, right) => self.is_logical(left) || self.is_logical(right),
+            ExprKind::Logic(connective, left, right) if !connective.is_boolean() => {
+                self.is_logical(left) || self.is_logical(right)
+            }
             ExprKind::Apply(_, operand) if names_negation(expr) => self.is_logical(operand),
             _ => matches!(self.hir.types.view(expr.ty), View::Con(Con::Prop, _)),
         }
@@ -128,8 +130,12 @@ impl Infer {
     /// diagnostics, and the result is a proposition.
     pub(super) fn boolean(&mut self, before: usize, expr: Expr) -> Expr {
         let (operator, operands) = match &expr.kind {
-            ExprKind::And(left, right) => (BooleanOperator::And, vec![left, right]),
-            ExprKind::Or(left, right) => (BooleanOperator::Or, vec![left, right]),
+            ExprKind::Logic(Connective::BOOLEAN_AND, left, right) => {
+                (BooleanOperator::And, vec![left, right])
+            }
+            ExprKind::Logic(Connective::BOOLEAN_OR, left, right) => {
+                (BooleanOperator::Or, vec![left, right])
+            }
             ExprKind::Apply(not, operand) => (BooleanOperator::Not(not.span), vec![operand]),
             _ => return expr,
         };
@@ -152,10 +158,10 @@ impl Infer {
             return false;
         }
         let help = match &expr.kind {
-            ast::ExprKind::Connective(Connective::Conj, ..) => "write `&` instead of `/\\`",
-            ast::ExprKind::Connective(Connective::Disj, ..) => "write `or` instead of `\\/`",
-            ast::ExprKind::Connective(Connective::Implies, ..) => "write `!(a) or b`",
-            ast::ExprKind::Connective(Connective::Iff, ..) => "compare the two with `=`",
+            ast::ExprKind::Connective(ast::Connective::Conj, ..) => "write `&` instead of `/\\`",
+            ast::ExprKind::Connective(ast::Connective::Disj, ..) => "write `or` instead of `\\/`",
+            ast::ExprKind::Connective(ast::Connective::Implies, ..) => "write `!(a) or b`",
+            ast::ExprKind::Connective(ast::Connective::Iff, ..) => "compare the two with `=`",
             ast::ExprKind::Quantified { .. } => {
                 "only a property can quantify over a type: write `forall x in xs : …` instead"
             }
@@ -182,6 +188,6 @@ fn names_negation(expr: &Expr) -> bool {
 fn is_boolean(expr: &Expr) -> bool {
     match &expr.kind {
         ExprKind::Apply(function, _) => matches!(function.kind, ExprKind::Builtin(Builtin::Not)),
-        kind => matches!(kind, ExprKind::And(..) | ExprKind::Or(..)),
+        kind => matches!(kind, ExprKind::Logic(connective, ..) if connective.is_boolean()),
     }
 }

@@ -1,0 +1,167 @@
+//! The propositions that the forms of properties stand for (`properties.md` of the manual).
+//!
+//! Each form but `convergence` says: for all events and values that satisfy some hypotheses, the
+//! body holds. The search and the prover translate these hypotheses, and [`crate::semantics`]
+//! prints them. The judge of `evc-reference` must not use them: it evaluates the forms by its own
+//! code, and so checks these definitions.
+
+use crate::ty::{Con, TyId, View};
+use crate::{Expr, Hir, Pat, Property, PropertyKind, With};
+
+/// A variable for an event. The variants are in the order of time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Event {
+    /// The event of the first value.
+    First,
+    /// The event that makes progress.
+    Between,
+    /// The event of the second value.
+    Second,
+}
+
+/// A variable for a value of a class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Value {
+    /// The first value.
+    First,
+    /// The second value.
+    Second,
+    /// The value of the class after `with`.
+    Input,
+    /// The state in the condition of a `progress`.
+    State,
+}
+
+/// A hypothesis. The variables that it introduces are in scope in the hypotheses that follow it,
+/// and in the body.
+#[derive(Clone, Debug)]
+pub enum Hypothesis<'h> {
+    /// An event happens. This introduces the variable.
+    Happens(Event),
+    /// A class has a value. This introduces the variables of the value.
+    Observes(Observation<'h>),
+    /// The first event precedes the second at the same location.
+    Before(Event, Event),
+    /// The first event precedes the second at the same location, or is the second.
+    BeforeOrSame(Event, Event),
+    /// A proposition of the text holds.
+    Holds(&'h Expr),
+    /// Some events and values satisfy these hypotheses. Their variables are not in scope outside.
+    Exists(Vec<Hypothesis<'h>>),
+}
+
+/// The value of a class at an event.
+#[derive(Clone, Copy, Debug)]
+pub struct Observation<'h> {
+    /// The class, applied to its arguments.
+    pub class: &'h Expr,
+    /// The variable for the value.
+    pub value: Value,
+    /// The pattern that takes the value apart, if the text has one.
+    pub pattern: Option<&'h Pat>,
+    /// The event.
+    pub event: Event,
+    /// Whether it is the value that a `State` has before the event, instead of after it.
+    pub is_before: bool,
+}
+
+impl Property {
+    /// The hypotheses under which the body has to hold, for all values of [`Self::variables`].
+    /// `None` for a `convergence`, which is about the end of a run and not about events.
+    pub fn hypotheses(&self) -> Option<Vec<Hypothesis<'_>>> {
+        let first = Hypothesis::Observes(self.first_value());
+        let mut hypotheses = vec![Hypothesis::Happens(Event::First)];
+        match self.kind {
+            PropertyKind::Invariant => hypotheses.push(first),
+            PropertyKind::Ordering | PropertyKind::Consistency => {
+                hypotheses.push(first);
+                hypotheses.extend(self.later_value());
+            }
+            PropertyKind::Memory => {
+                hypotheses.extend([self.input(Event::First), first]);
+                hypotheses.extend(self.later_value());
+            }
+            PropertyKind::Progress => {
+                hypotheses.push(first);
+                hypotheses.extend(self.later_value());
+                hypotheses.push(Hypothesis::Exists(self.progress()));
+            }
+            PropertyKind::Convergence => return None,
+        }
+        Some(hypotheses)
+    }
+
+    fn first_value(&self) -> Observation<'_> {
+        Observation {
+            class: &self.class,
+            value: Value::First,
+            pattern: Some(&self.first),
+            event: Event::First,
+            is_before: false,
+        }
+    }
+
+    /// The hypotheses that the class has the second value at a later event of the same location.
+    fn later_value(&self) -> [Hypothesis<'_>; 3] {
+        let second = Observation {
+            value: Value::Second,
+            pattern: Some(self.second.as_ref().expect("the grammar requires two patterns")),
+            event: Event::Second,
+            ..self.first_value()
+        };
+        [
+            Hypothesis::Happens(Event::Second),
+            Hypothesis::Observes(second),
+            Hypothesis::Before(Event::First, Event::Second),
+        ]
+    }
+
+    /// The hypothesis that the class after `with` has a value at an event.
+    fn input(&self, event: Event) -> Hypothesis<'_> {
+        let With { class, pattern, .. } = self.required_with();
+        let pattern = pattern.as_ref();
+        let value = Value::Input;
+        Hypothesis::Observes(Observation { class, value, pattern, event, is_before: false })
+    }
+
+    /// The hypotheses about the event that makes progress.
+    fn progress(&self) -> Vec<Hypothesis<'_>> {
+        use Event::{Between, First, Second};
+        let mut hypotheses = vec![Hypothesis::Happens(Between), self.input(Between)];
+        // A `State` shows the effect of an event at the event itself, a `Memory` only after it.
+        hypotheses.extend(match self.is_state {
+            true => [Hypothesis::Before(First, Between), Hypothesis::BeforeOrSame(Between, Second)],
+            false => {
+                [Hypothesis::Before(Between, Second), Hypothesis::BeforeOrSame(First, Between)]
+            }
+        });
+        if let Some((pattern, condition)) = &self.required_with().condition {
+            let state = Observation {
+                class: &self.class,
+                value: Value::State,
+                pattern: Some(pattern),
+                event: Between,
+                is_before: self.is_state,
+            };
+            hypotheses.extend([Hypothesis::Observes(state), Hypothesis::Holds(condition)]);
+        }
+        hypotheses
+    }
+
+    fn required_with(&self) -> &With {
+        self.with.as_ref().expect("the grammar requires `with` in `progress` and `memory`")
+    }
+}
+
+impl Hir {
+    /// The type of the values of a class.
+    ///
+    /// # Panics
+    /// If the expression is no class: a tree without errors observes only classes.
+    pub fn value_type(&self, class: &Expr) -> TyId {
+        let View::Con(Con::Class, [ty]) = self.types.view(class.ty) else {
+            panic!("the type checker accepts only classes here");
+        };
+        *ty
+    }
+}
