@@ -1,7 +1,7 @@
 //! The runs of another program.
 //!
-//! [`conform`] searches for a run of the specification that explains a log, and judges the claims on
-//! that run. [`follow`] does the same for lines that the caller reads as they are written. A
+//! [`conform`] searches for a run of the specification that explains a log, and judges the claims
+//! on that run. [`follow`] does the same for lines that the caller reads as they are written. A
 //! [`Subject`] is what a log or a driven program is compared with.
 
 mod claims;

@@ -1,8 +1,8 @@
 //! Chosen runs: by a seed, a trace, an attacker or a person.
 //!
 //! [`simulate`] makes one run and judges the claims on it. [`survey`] does so for many seeds,
-//! [`attack()`] orders the deliveries so that a claim stays open, and [`play()`] leaves each step to
-//! the caller.
+//! [`attack()`] orders the deliveries so that a claim stays open, and [`play()`] leaves each step
+//! to the caller.
 
 mod attack;
 mod play;

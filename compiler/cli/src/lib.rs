@@ -2,9 +2,9 @@
 //! its dependencies are finished.
 //!
 //! Each module of `cmd` is one command: its arguments, one call, and its output. The commands that
-//! check something call [`evc_api`], whose `host` is this machine. Diagnostics about a specification
-//! are printed to standard error in the format of `--message-format`, with exit status 1. Errors of
-//! files, ports and tools have status 2, an incomplete search status 3.
+//! check something call [`evc_api`], whose `host` is this machine. Diagnostics about a
+//! specification are printed to standard error in the format of `--message-format`, with exit
+//! status 1. Errors of files, ports and tools have status 2, an incomplete search status 3.
 
 mod call;
 mod cmd;

@@ -46,10 +46,10 @@
 //! name of a location. The order of the file is kept: nodes start, and initial messages arrive, in
 //! this order.
 //!
-//! Reading order: `tables` reads the text into a [`Document`], with [`fields`] for the types of TOML
-//! and [`Text`] for the places of characters; [`Places`] resolves the names of locations. The
-//! compiler reads another format into the same [`Document`]. A [`node::Config`] is a document without
-//! errors, which evaluates its values.
+//! Reading order: `tables` reads the text into a [`Document`], with [`fields`] for the types of
+//! TOML and [`Text`] for the places of characters; [`Places`] resolves the names of locations. The
+//! compiler reads another format into the same [`Document`]. A [`node::Config`] is a document
+//! without errors, which evaluates its values.
 
 mod address;
 mod document;

@@ -8,8 +8,8 @@
 //! command and generated programs run on an [`ample`] stack, which is enough for every value that a
 //! specification builds.
 //!
-//! WebAssembly has no threads, so all code runs on the stack of the module. The limits are the same,
-//! and a module whose stack is too small traps.
+//! WebAssembly has no threads, so all code runs on the stack of the module. The limits are the
+//! same, and a module whose stack is too small traps.
 
 use std::cell::Cell;
 use std::sync::OnceLock;

@@ -6,9 +6,8 @@ use evc_chart::sequence::{Chart, Violated};
 use evc_conform::{Certainty, Explanation, Model, Refusal, Setting};
 use evc_deployment::machines;
 use evc_driver::Silent;
-use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Hir, LibraryType, TypeDefId, TypeDefKind};
-use evc_ir::{System, Ty};
+use evc_ir::System;
+use evc_lower::closed_type;
 use evc_runtime::trace::Trace;
 use evc_sim::Run;
 
@@ -51,7 +50,9 @@ impl Subject {
             boot: deployment.config.boot,
             initial: deployment.messages(&schema)?,
             requests: deployment.clients(&schema)?.into_iter().flat_map(|it| it.requests).collect(),
-            types: types.map(|(id, ty)| (hir[*id].name.to_string(), closed(hir, *ty))).collect(),
+            types: types
+                .map(|(id, ty)| (hir[*id].name.to_string(), closed_type(hir, *ty)))
+                .collect(),
         };
         let model = Model::new(&system, schema, setting);
         Ok(Self { deployment: Arc::new(deployment), system, model })
@@ -107,38 +108,6 @@ impl Replay {
             (None, _) => chart,
         };
         format.draw(&part)
-    }
-}
-
-/// The type that a configuration gives to a type parameter.
-fn closed(hir: &Hir, ty: TyId) -> Ty {
-    let View::Con(con, arguments) = hir.types.view(ty) else {
-        panic!("the types of a configuration have no variables")
-    };
-    let parts: Vec<Ty> = arguments.iter().map(|part| closed(hir, *part)).collect();
-    let library = |id: TypeDefId| match hir[id].kind {
-        TypeDefKind::Constant { library, .. } => library,
-        _ => None,
-    };
-    match (con, &parts[..]) {
-        (Con::Int | Con::Nat, _) => Ty::Int,
-        (Con::Bool, _) => Ty::Bool,
-        (Con::Unit, _) => Ty::Unit,
-        (Con::String, _) => Ty::Str,
-        (Con::Tok, _) => Ty::Tok,
-        (Con::Loc, _) => Ty::Loc,
-        (Con::Real, _) => Ty::Real,
-        (Con::List, [element]) => Ty::List(element.clone().into()),
-        (Con::Bag, [element]) => Ty::Bag(element.clone().into()),
-        (Con::Sum, [left, right]) => Ty::Sum(left.clone().into(), right.clone().into()),
-        (Con::Product, _) => Ty::product(parts),
-        (Con::Record(fields), _) => Ty::Record(fields.clone(), parts.into()),
-        (Con::Named(id, _), [key, value]) if library(*id) == Some(LibraryType::Map) => {
-            Ty::Map(key.clone().into(), value.clone().into())
-        }
-        (Con::Named(_, name), _) => Ty::Named(name.clone()),
-        // Values of other types are compared in the form in which traces write them.
-        _ => Ty::Named(hir.types.show(ty).into()),
     }
 }
 

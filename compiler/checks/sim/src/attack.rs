@@ -1,9 +1,9 @@
 //! An attacker that keeps a claim open by the order in which messages arrive.
 //!
 //! A deterministic protocol that decides although one process may stop has a run that never decides
-//! (Fischer, Lynch and Paterson 1985). The attacker follows the constructive proofs of Völzer (2004)
-//! and Constable (2011), with a few sample runs in the place of their witness function. It loses no
-//! message. If it gives up, that proves nothing.
+//! (Fischer, Lynch and Paterson 1985). The attacker follows the constructive proofs of Völzer
+//! (2004) and Constable (2011), with a few sample runs in the place of their witness function. It
+//! loses no message. If it gives up, that proves nothing.
 //!
 //! | term | is |
 //! |---|---|

@@ -32,7 +32,7 @@
 //!
 //! # From the text of a claim to its verdict
 //!
-//! | in `compiler` | does |
+//! | in `compiler/checks` | does |
 //! |---|---|
 //! | `claims/src/statement.rs` | states what violates the claim |
 //! | `claims/src/normal.rs` | replaces names, predicates, `if`, `let` and `case` |

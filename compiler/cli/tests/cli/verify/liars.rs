@@ -48,8 +48,8 @@ fn one_liar_breaks_what_bears_crashes() {
     assert_eq!(ended.status, Some(1), "{ended:?}");
 }
 
-/// Who has two votes for a number, or a proof of them, believes it. Proofs can be made in many ways,
-/// and most are none.
+/// Who has two votes for a number, or a proof of them, believes it. Proofs can be made in many
+/// ways, and most are none.
 const PROVEN: &str = "specification proven
 import bl-exists content list_accum map-empty map-put map-values set-add set-elements set-empty
 import set-size sign signer
