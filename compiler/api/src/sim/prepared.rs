@@ -28,6 +28,9 @@ const HEAD_MAX: u64 = 1 << 16;
 /// The greatest number of events for which each step of a violating run is described.
 const STEPS_EVENTS_MAX: usize = 40;
 
+/// A function that opens the files of a trace.
+type Open = fn(&Arc<dyn Files>, &[PathBuf], &Config) -> Result<Recorded>;
+
 /// The inputs that all runs of a simulation share.
 pub(super) struct Prepared<'a> {
     settings: &'a Settings,
@@ -64,7 +67,7 @@ impl<'a> Prepared<'a> {
         deployment: &Deployment,
         settings: &'a Settings,
         host: &'a dyn Host,
-        open: fn(&Arc<dyn Files>, &[PathBuf], &Config) -> Result<Recorded>,
+        open: Open,
     ) -> Result<Self> {
         let files = &deployment.files;
         let analysis = &deployment.analysis;
