@@ -7,6 +7,8 @@
 //! The ordinary tests check a few protocols, and `.ci/campaign` checks others for as long as one
 //! wants. Each difference is printed with the command that reproduces it; its files are kept.
 
+#![expect(clippy::indexing_slicing, reason = "a wrong number has to fail the test")]
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};

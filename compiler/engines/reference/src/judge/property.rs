@@ -9,15 +9,16 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use evc_hir::{Expr, LocalId, Property, PropertyKind, With};
+use evc_hir::{Expr, LocalId, Property, PropertyKind, StateKind, With};
 use evc_runtime::Value;
 
 use super::conflict::Conflicts;
 use super::proposition::Truth;
 use super::{Decided, Judge, Obstacle, Sighting, Trouble, Vacuity, Verdict, Violation};
 use crate::equality::structure;
-use crate::meaning::{Env, Meaning, Part};
+use crate::meaning::{Bag, Env, Form, Meaning, Part};
 use crate::partial::Gap;
+use crate::past::Here;
 
 mod convergence;
 
@@ -300,7 +301,11 @@ impl Judge<'_> {
                     Some(pattern) => self.reference.bind(pattern, input.clone(), env.clone())?,
                     None => env.clone(),
                 };
-                for value in self.observed(class, state_at)?.iter() {
+                let states = match property.is_state && self.run.event(*at).place == 0 {
+                    true => self.state_at_restart(class, *at)?,
+                    false => self.observed(class, state_at)?,
+                };
+                for value in states.iter() {
                     let env = self.reference.bind(state, value.clone(), env.clone())?;
                     let truth = self.final_truth(true, condition, &env)?;
                     tally.truth.certain &= truth.certain;
@@ -311,6 +316,17 @@ impl Judge<'_> {
             }
         }
         Ok(found)
+    }
+
+    /// The value of a `State` before the first event of a life. The node has lost the value that it
+    /// had at its previous event.
+    fn state_at_restart(&mut self, class: &Part, at: usize) -> Decided<Bag> {
+        let Form::State(StateKind::State, state) = &class.form else {
+            return Err(Trouble::Unknown);
+        };
+        let past = self.pasts.get_mut(self.run.event(at).life).ok_or(Trouble::Unknown)?;
+        let order = past.order();
+        Ok(Here { reference: self.reference, past }.before(state, class, &order, 0)?)
     }
 
     /// Adds the values of the class at an event, as the first of two.
