@@ -1,10 +1,12 @@
 //! The runs of another program.
 //!
 //! [`conform`] searches for a run of the specification that explains a log, and judges the claims
-//! on that run. [`follow`] does the same for lines that the caller reads as they are written. A
-//! [`Subject`] is what a log or a driven program is compared with.
+//! on that run. [`follow`] does the same for lines that the caller reads as they are written.
+//! [`drive`] questions a program in the place of a node. Both compare the program with a
+//! [`Subject`].
 
 mod claims;
+pub mod drive;
 mod examination;
 mod log;
 mod report;
@@ -15,4 +17,4 @@ pub use claims::answer as claim_answer;
 pub use examination::{Ending, Settings, conform, follow};
 pub use log::{Log, check_plain, unreadable};
 pub use report::Report;
-pub use subject::{Replay, Subject, answer as refusal_answer};
+pub use subject::{Replay, Subject};

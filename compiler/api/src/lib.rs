@@ -49,6 +49,7 @@ mod drawing;
 mod error;
 mod host;
 mod json;
+pub mod parts;
 pub mod prove;
 pub mod sim;
 mod specification;

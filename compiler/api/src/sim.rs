@@ -67,7 +67,6 @@ pub fn survey(
         let simulation = prepared.simulation();
         let claims = || Claims::of(simulation.deployment, &settings.check, settings.no_claims);
         let survey = evc_sim::survey(&simulation, system, &claims, runs)?;
-        survey.notes().lines().for_each(|note| host.note(note));
         let worst = survey.worst.as_ref().map(|worst| prepared.simulate(worst.seed)).transpose()?;
         let network = settings.network.as_ref().map(|_| format!("{:?}", simulation.environment));
         Ok(SurveyReport { survey, worst, network })

@@ -8,8 +8,10 @@ use evc_deployment::{Deployment, Reading};
 use evc_driver::config::Format;
 use evc_driver::{Analysis, Disk};
 use evc_interp::Program;
-use evc_ir::System;
+use evc_ir::{Direction, System};
 use evc_net::config::Tls;
+use evc_runtime::dynamic::Message;
+use evc_runtime::{Header, Schema, Value};
 
 use crate::failure::{Outcome, environment, input, write};
 use crate::output::Output;
@@ -104,6 +106,31 @@ impl Session {
         let warning = deployment.forgotten_clients(&system);
         output.show(&deployment.analysis.sources, warning.as_slice());
         Ok(Self { deployment, system })
+    }
+
+    /// The header of a message that nodes can send to an external location: an output, or an
+    /// internal message. Another header is an error, because the run would never stop.
+    pub fn output_header(&self, text: &str) -> Outcome<Header> {
+        let header = Header::new(text.split_whitespace());
+        // Parameters may determine headers.
+        let schema = self.program()?.schema();
+        let messages = self.system.messages.iter().enumerate();
+        let outputs = messages
+            .filter(|(_, message)| {
+                matches!(message.direction, Direction::Output | Direction::Internal)
+            })
+            .map(|(index, _)| {
+                let index = Some(index as u32);
+                let body = Value::Unit;
+                schema.header(&Message { index, body, authentic: false }).clone()
+            });
+        let outputs: Vec<_> = outputs.collect();
+        if outputs.contains(&header) {
+            return Ok(header);
+        }
+        let known: Vec<_> = outputs.iter().map(Header::to_string).collect();
+        let help = evc_base::alternatives(text, "output", "outputs", &known);
+        Err(input(format!("no output has the header `{text}`: {help}")))
     }
 
     /// The program for the interpreter.

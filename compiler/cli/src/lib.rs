@@ -20,7 +20,6 @@ mod line;
 mod output;
 mod overwrite;
 mod package;
-mod part;
 mod predecessor;
 mod run_files;
 mod script;

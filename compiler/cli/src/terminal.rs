@@ -1,4 +1,4 @@
-//! Determines the width of the terminal, and whether to use colours.
+//! The terminal: its command line, its width, and whether to use colours.
 //!
 //! Standard output and standard error are checked separately, because they may have different
 //! destinations. The rules are those of <https://no-color.org>: `--color` has priority, then
@@ -58,6 +58,11 @@ pub fn asked(arguments: impl IntoIterator<Item = OsString>) -> Option<Color> {
         asked = value.and_then(|value| Color::from_str(value, false).ok()).or(asked);
     }
     asked
+}
+
+/// The words of the command line after `evc`.
+pub fn arguments() -> Vec<String> {
+    std::env::args_os().skip(1).map(|argument| argument.to_string_lossy().into_owned()).collect()
 }
 
 /// Whether standard output is coloured.

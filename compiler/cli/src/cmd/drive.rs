@@ -6,27 +6,20 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use evc_api::conform::{Subject, refusal_answer};
+use evc_api::conform::drive::{self, Report, Settings};
 use evc_api::discovery::{self, Pair};
-use evc_api::{Answer, Disk};
-use evc_base::counted;
-use evc_chart::sequence;
-use evc_config::{Failures, Recoveries, Selection};
-use evc_conform::Origin;
-use evc_conform::drive::{self, Broken, Difference, Driver, Environment, Exchange};
+use evc_api::{Disk, Failures};
+use evc_config::{Recoveries, Selection};
 use evc_runtime::rng::Probability;
 
 use crate::deployment::{configure, load};
-use crate::failure::{Failure, Outcome, answered, environment, input};
+use crate::failure::{Outcome, answered};
 use crate::host::Local;
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::run_files::RunFiles;
 use crate::terminal;
 use program::Program;
-
-/// The greatest number of requests in a run from a client without a limit.
-const REQUESTS_MAX: u32 = 10;
 
 /// Test a program in the place of one node, in simulated runs
 #[derive(Debug, clap::Args)]
@@ -75,108 +68,35 @@ pub struct Arguments {
     command: Vec<OsString>,
 }
 
+impl Arguments {
+    fn settings(&self) -> Settings {
+        let crashes = self.crashes.clone();
+        Settings {
+            node: self.node.clone(),
+            seed: self.seed,
+            runs: self.runs,
+            steps: self.steps,
+            drop_rate: self.drop_rate,
+            dup_rate: self.dup_rate,
+            failures: Failures { crashes, recovery: self.recovery.clone(), ..Failures::default() },
+            tick_ms: self.tick,
+            keeps_states: self.files.show_states(),
+        }
+    }
+}
+
 /// Makes the runs, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(&Disk, Path::new(&arguments.file), arguments.config.as_deref())?;
     let deployment = configure(&load(&specification, output)?, &configuration, output)?;
-    let subject = &Subject::new(&deployment, &Local::new(output))?;
     arguments.files.check(&Inputs::of(&deployment.analysis).and([&configuration]))?;
-    let model = &subject.model;
-    let node = model.node(&arguments.node).map_err(input)?;
-    let surroundings = surroundings(arguments, subject)?;
-    let names = deployment.analysis.hir.params.iter().map(|param| param.name.to_string());
-    let mut parameters: Vec<_> = names.zip(deployment.values.iter().cloned()).collect();
-    parameters.retain(|(_, value)| !matches!(value, evc_runtime::Value::Function(_)));
     let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
-    let ask = &mut |question: &str| program.ask(question);
-    let mut driver = Driver { model, node, parameters: &parameters, tick_ms: arguments.tick, ask };
-    let mut answers = 0;
-    for seed in (0..arguments.runs).map(|run| arguments.seed.wrapping_add(run)) {
-        match driver.run(&surroundings, seed, arguments.steps).map_err(|it| broken(it, seed))? {
-            // The first answer is that to `start`.
-            drive::Outcome::Followed(count) => answers += count as u64 - 1,
-            drive::Outcome::Differed(difference) => {
-                let difference = driver.shorten(difference).map_err(|it| broken(it, seed))?;
-                show(arguments, subject, &difference, seed)?;
-                return answered(refusal_answer(&difference.refusal));
-            }
-        }
+    let ask = |question: &str| program.ask(question);
+    let report = drive::drive(&deployment, &arguments.settings(), &Local::new(output), ask)?;
+    if let Report::Differed(difference) = &report {
+        arguments.files.write(&difference.run)?;
     }
-    if answers == 0 {
-        let help =
-            "add `[[messages]]` or `[[clients]]` to the configuration, or choose another node";
-        return Err(input(format!("`{node}` has had no event in any run")).help(help));
-    }
-    let runs = counted(arguments.runs, "run");
-    print(&format!(
-        "{}: the program follows it as {node} in {runs}, with {}\n",
-        deployment.name(),
-        counted(answers, "answer")
-    ))
-}
-
-fn surroundings(arguments: &Arguments, subject: &Subject) -> Outcome<Environment> {
-    let mut deployment = (*subject.deployment).clone();
-    deployment.allow(Failures {
-        crashes: arguments.crashes.clone(),
-        recovery: arguments.recovery.clone(),
-        ..Failures::default()
-    })?;
-    let failures = &deployment.environment;
-    let restarting = deployment.config.internal().filter(|node| failures.crashes.includes(*node));
-    let restarting: Vec<_> = restarting.map(|node| (node, failures.recovery(node))).collect();
-    let clients = deployment.clients(&deployment.program(&subject.system)?.schema())?.into_iter();
-    let clients = clients.filter(|client| !client.requests.is_empty());
-    Ok(Environment {
-        loss: arguments.drop_rate,
-        duplication: arguments.dup_rate,
-        is_ordered: failures.is_ordered,
-        restarts: if restarting.is_empty() { 0 } else { failures.crashes.count },
-        restarting,
-        clients: clients
-            .map(|client| (client.times.unwrap_or(REQUESTS_MAX), client.requests))
-            .collect(),
-    })
-}
-
-fn broken(broken: Broken, seed: u64) -> Failure {
-    match broken {
-        Broken::Silent { question, reason } => environment(format!(
-            "with the seed {seed}, the program does not answer {question}: {reason}"
-        )),
-        Broken::Malformed(Exchange { question, answer }, reason) => {
-            let message = format!(
-                "with the seed {seed}, an answer is invalid: {reason}\n  question  {question}\n  answer    {answer}"
-            );
-            input(message).help(
-                r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
-            )
-        }
-    }
-}
-
-/// Prints a run with a difference, and writes its files.
-fn show(arguments: &Arguments, subject: &Subject, difference: &Difference, seed: u64) -> Outcome {
-    let Difference { dialogue, refusal, .. } = difference;
-    let place = |origin: Origin| format!("answer {}", origin.number);
-    let run = subject.replay(&refusal.explanation(), arguments.files.show_states());
-    let chart = run.chart();
-    arguments.files.write(&run.refused(refusal, &place(refusal.origin())))?;
-    let palette = terminal::output_palette();
-    print(&sequence::painted(&chart, terminal::width(), &palette))?;
-    print("\n")?;
-    for (Exchange { question, answer }, number) in dialogue.iter().zip(1..) {
-        print(&format!("{number:3}  asked     {question}\n     answered  {answer}\n"))?;
-    }
-    let bad = palette.bad;
-    let name = subject.deployment.name();
-    let verdict = if refusal_answer(refusal) == Answer::Unknown {
-        format!("found no run of `{name}` that")
-    } else {
-        format!("no run of `{name}`")
-    };
-    print(&format!("\n{}: {bad}{verdict} explains it{bad:#}\n", place(refusal.origin())))?;
-    print(&refusal.report(&subject.model, "the program", &place))?;
-    print(&format!("no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"))
+    print(&report.text(&terminal::style()))?;
+    answered(report.answer())
 }

@@ -1,17 +1,18 @@
 //! `evc machine`
 
+mod machines;
+
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use evc_base::Diagnostic;
 use evc_chart::graph;
-use evc_chart::machine::{Bound, Options, Refusal, StateMachine};
+use evc_chart::machine::{Bound, Options};
 use evc_driver::config;
-use evc_ir::TypeKind;
 
 use crate::deployment::Session;
-use crate::failure::{Failure, Outcome, environment, input, write};
+use crate::failure::{Outcome, environment, input, write};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 
@@ -102,10 +103,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         explains: matches!(format, Format::Text | Format::Html),
     };
     let text = match format {
-        Format::Rust => module(&deployment, options, output)?,
+        Format::Rust => machines::module(&deployment, options)?,
         _ => {
-            let machine =
-                StateMachine::of(&deployment, &deployment.system, &options).map_err(refused)?;
+            let machine = machines::machine(&deployment, &options)?;
             let write = match format {
                 Format::Text => evc_chart::machine::text,
                 Format::Svg => evc_chart::machine::picture,
@@ -123,40 +123,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Some(out) => write(out, &text),
         None => print(&text),
     }
-}
-
-/// The module with the machines of the chosen location, or of all.
-fn module(deployment: &Session, options: Options, output: &Output) -> Outcome<String> {
-    let program = deployment.program()?;
-    let mut names = Vec::new();
-    for (loc, process) in evc_deployment::machines(&program, deployment.config.internal())? {
-        names.extend(process.map(|_| loc.name().to_owned()));
-    }
-    let names = options.at.clone().map_or(names, |name| vec![name]);
-    let machine = |name: String| {
-        let options = Options { at: Some(name), ..options.clone() };
-        StateMachine::of(deployment, &deployment.system, &options)
-    };
-    let machines =
-        names.into_iter().map(machine).collect::<Result<Vec<_>, _>>().map_err(refused)?;
-    let depends =
-        deployment.system.messages.iter().any(|message| message.header.literal().is_none());
-    let is_open = deployment.system.types.iter().any(|ty| ty.kind == TypeKind::Parameter);
-    if depends || is_open {
-        let what = if depends { "headers" } else { "types" };
-        let message = format!("`--format rust` needs messages whose {what} are not parameters");
-        return Err(
-            input(message).help("compute the machine at run time, with `evc_runtime::machine`")
-        );
-    }
-    let rust = evc_codegen::generate(&deployment.system, &deployment.analysis.sources);
-    let rust = rust.or_else(|found| {
-        output.report(&deployment.analysis.sources, &found)?;
-        Err(Failure::Reported)
-    })?;
-    evc_chart::machine::rust(&machines, &rust.module(), &program.schema()).map_err(|value| {
-        input(format!("a message contains `{value}`, which cannot be written as Rust"))
-    })
 }
 
 /// Splits `NAME=VALUE`.
@@ -179,8 +145,7 @@ fn replace(deployment: &mut Session, given: &str, output: &Output) -> Outcome {
     let ty = configuration.hir[parameter].ty;
     let (value, found) = config::check_value(&mut sources, configuration, &from, value, ty);
     if found.iter().any(Diagnostic::is_error) {
-        output.report(&sources, &found)?;
-        return Err(Failure::Reported);
+        return output.report(&sources, &found);
     }
     Ok(deployment.give(parameter, value)?)
 }
@@ -196,11 +161,4 @@ fn bound(given: &str) -> Outcome<Bound> {
             .help("write `--bound 3` for all variables, or `--bound NAME=3` for one")
     })?;
     Ok(Bound { variable: variable.map(str::to_owned), max })
-}
-
-fn refused(refusal: Refusal) -> Failure {
-    match refusal {
-        Refusal::DeploymentError(error) => error.into(),
-        Refusal::Other { message, help } => input(message).help(help),
-    }
 }

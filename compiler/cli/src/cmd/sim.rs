@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use evc_api::discovery::{self, Pair};
+use evc_api::parts::Origin;
 use evc_api::sim::{self, Report};
-use evc_api::{ChartFormat, Disk};
+use evc_api::{ChartFormat, Disk, Host};
 
 use crate::deployment::{configure, load};
 use crate::failure::{Outcome, answered, write, write_with};
@@ -50,8 +51,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         host.runs.clear();
         let report = report?;
         print(&report.survey.text())?;
+        report.survey.notes().lines().for_each(|note| host.note(note));
         if let Some(part) = arguments.part {
-            part.report(deployment, report.network.as_deref(), &report.survey)?;
+            let network = report.network.as_deref();
+            let origin = Origin { deployment, arguments: terminal::arguments(), network };
+            print(&part.line(origin, &report.survey))?;
         }
         return report.worst.map_or(Ok(()), |worst| show(&worst, arguments));
     }

@@ -1,6 +1,7 @@
 //! `evc verify`
 
 use evc_api::discovery::{self, Pair};
+use evc_api::parts::Origin;
 use evc_api::verify::{self, Case, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Disk, Trace};
 
@@ -52,7 +53,8 @@ fn search(deployment: &Deployment, arguments: &Arguments, host: &Local) -> Outco
     let report = verify::verify_each(deployment, &arguments.settings(), host, show)?;
     print(&if arguments.json { report.json() } else { report.conclusion(&terminal::style()) })?;
     if let Some(part) = arguments.part {
-        part.report(deployment, None, &Tally::of(&report, arguments.seed()))?;
+        let origin = Origin { deployment, arguments: terminal::arguments(), network: None };
+        print(&part.line(origin, &Tally::of(&report, arguments.seed())))?;
     }
     Ok(report.answer())
 }

@@ -5,12 +5,12 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_api::ChartFormat;
+use evc_api::parts::Part;
 use evc_api::sim::{self, Attack, Delay, Keep, RunSettings, Schedule, Settings, Window};
 use evc_runtime::rng::Probability;
 
 use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
-use crate::part::Part;
 
 /// Which message is delivered next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_api::Failures;
+use evc_api::parts::Part;
 use evc_api::verify::{
     self, Byzantine, Delays, Keeping, Limits, Question, ReductionKind, SearchSettings, Settings,
     Strategy, Upgrade,
@@ -13,7 +14,6 @@ use evc_search::Network;
 
 use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
-use crate::part::Part;
 
 /// An engine that steps the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -1,13 +1,10 @@
-//! The parts of a search that runs on several machines, and the reports that `evc join` reads.
+//! A part of a search, and the line with its results.
 
 use std::ops::Range;
 use std::str::FromStr;
 
 use evc_deployment::Deployment;
 use serde::{Deserialize, Serialize};
-
-use crate::failure::Outcome;
-use crate::output::print;
 
 /// The text with which the line of a report begins.
 pub const REPORT_START: &str = r#"{"evc-part":"#;
@@ -44,17 +41,22 @@ impl Part {
         bound(self.index)..bound(self.index + 1)
     }
 
-    /// Prints the line with the results of this part. `network` is what a network file says.
-    pub fn report(
-        self,
-        deployment: &Deployment,
-        network: Option<&str>,
-        results: &impl Serialize,
-    ) -> Outcome {
-        let search = Search::of(deployment, network);
-        let report = Report { format: FORMAT, part: self, search, results };
-        print(&(serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"))
+    /// The line with the results of this part: a [`Survey`](crate::sim::Survey) or a
+    /// [`Tally`](crate::verify::Tally).
+    pub fn line(self, origin: Origin<'_>, results: &impl Serialize) -> String {
+        let report = Report { format: FORMAT, part: self, search: Search::of(origin), results };
+        serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"
     }
+}
+
+/// The search to which a part belongs.
+pub struct Origin<'a> {
+    /// The specification with its configuration.
+    pub deployment: &'a Deployment,
+    /// The arguments of `evc`, with or without `--part`.
+    pub arguments: Vec<String>,
+    /// A description of the network file, if there is one.
+    pub network: Option<&'a str>,
 }
 
 /// The results of a part.
@@ -81,9 +83,8 @@ pub struct Search {
 }
 
 impl Search {
-    fn of(deployment: &Deployment, network: Option<&str>) -> Self {
-        let mut given =
-            std::env::args_os().skip(1).map(|argument| argument.to_string_lossy().into_owned());
+    fn of(Origin { deployment, arguments, network }: Origin<'_>) -> Self {
+        let mut given = arguments.into_iter();
         let mut arguments = Vec::new();
         while let Some(argument) = given.next() {
             if argument == "--part" {

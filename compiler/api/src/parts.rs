@@ -1,0 +1,9 @@
+//! Searches that run in parts on several machines.
+//!
+//! Each [`Part`] prints a line with its results, and [`join()`] adds up these lines.
+
+mod join;
+mod part;
+
+pub use join::{Joined, join};
+pub use part::{Origin, Part};

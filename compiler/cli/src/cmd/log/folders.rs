@@ -1,0 +1,26 @@
+//! The folders of the nodes in a data folder.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::failure::{Outcome, environment, input};
+
+/// The folders of the nodes, in the order of their names.
+pub fn folders(data: &Path) -> Outcome<Vec<PathBuf>> {
+    let mut folders = entries(data)?;
+    // Each node has a folder of its own, which it locks.
+    folders.retain(|folder| folder.join("lock").exists());
+    folders.sort();
+    if folders.is_empty() {
+        return Err(input(format!("`{}` is not a folder for `--data`", data.display())));
+    }
+    Ok(folders)
+}
+
+/// The paths of all that a folder contains.
+pub fn entries(folder: &Path) -> Outcome<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder).and_then(|all| all.map(|entry| Ok(entry?.path())).collect());
+    paths.map_err(|error| {
+        environment(format!("cannot read the folder `{}`: {error}", folder.display()))
+    })
+}

@@ -1,0 +1,175 @@
+//! The contents of the folders of nodes, as text and as a trace.
+
+use std::path::Path;
+
+use evc_net::journal::history::{self, Contents, Happened, Logged};
+use evc_net::{DataError, Predecessor, printable};
+use evc_runtime::rust_type::TypeNames;
+use evc_runtime::trace::live::{self, Origin};
+use evc_runtime::{Loc, Record};
+
+use crate::deployment::Session;
+use crate::failure::{Outcome, input};
+
+/// What the folders of some nodes contain.
+#[derive(Default)]
+pub struct Listing {
+    /// The sizes of each folder, and its events if there is a specification.
+    pub text: String,
+    /// The events as a trace of real nodes.
+    pub trace: String,
+    /// For each node that would not start, the reason.
+    pub refusals: Vec<String>,
+}
+
+impl Listing {
+    /// Lists the folders of some nodes. With a reader, it repeats their events.
+    pub fn of(nodes: &[Contents], reader: Option<&Reader<'_>>) -> Outcome<Self> {
+        let mut listing = Self::default();
+        let Self { text, trace, refusals } = &mut listing;
+        for contents in nodes {
+            *text += &summary(contents);
+            let refusal = match (reader, &contents.rust_types) {
+                (None, _) => None,
+                (Some(reader), None) => reader.events(contents, text, trace)?.err(),
+                (Some(reader), Some(labels)) => reader.entries(contents, labels, text)?.err(),
+            };
+            refusals.extend(refusal.map(|error| format!("{}: {error}", printable(&contents.at))));
+        }
+        Ok(listing)
+    }
+}
+
+/// Checks that the interpreter can repeat the events of a node.
+pub fn can_be_repeated(contents: &Contents) -> Outcome {
+    let Some(labels) = &contents.rust_types else { return Ok(()) };
+    let at = printable(&contents.at);
+    let problem = format!(
+        "only the program of `{at}` can repeat its events: it has the Rust types `{labels}`"
+    );
+    Err(input(problem).help("leave out `--from` and `--trace`"))
+}
+
+fn summary(contents: &Contents) -> String {
+    let Contents { at, state, writes: (writes, bytes), notices, .. } = contents;
+    let state = match state {
+        Some((events, bytes)) => format!("the state after {events} events ({bytes} bytes), and "),
+        None => String::new(),
+    };
+    let mut text =
+        line(format!("{at}: {state}{writes} writes with events ({bytes} bytes); intact"));
+    text.extend(notices.iter().map(|notice| line(format!("  {notice}"))));
+    text
+}
+
+/// One line of the output, whatever characters its names and values have.
+fn line(text: String) -> String {
+    printable(&text) + "\n"
+}
+
+/// A specification that reads a data folder.
+pub struct Reader<'r> {
+    /// The data folder.
+    pub folder: &'r Path,
+    /// The specification with its configuration.
+    pub deployment: &'r Session,
+    /// The code that has written the folder, if it is another.
+    pub old: Option<&'r Predecessor>,
+}
+
+impl Reader<'_> {
+    /// Adds the events of a node as text and as a trace, and its takeover if there would be one.
+    /// Returns the error with which the node would not start.
+    fn events(
+        &self,
+        contents: &Contents,
+        text: &mut String,
+        trace: &mut String,
+    ) -> Outcome<Result<(), DataError>> {
+        let Self { folder, deployment, old: predecessor } = *self;
+        let at = deployment.named(&contents.at)?;
+        let program =
+            deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
+        let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
+        let process = installed
+            .ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
+        let config = &deployment.config;
+        let schema = &program.schema();
+        live::write_start(contents.run, 0, trace);
+        let mut see = |age: u64, happened: Happened| match happened {
+            Happened::Event(record, origin) => {
+                write_event(age, &record, origin, text);
+                live::write_event(&record, origin, trace);
+            }
+            Happened::Departed(sent) => live::write_departed(at, age, sent, trace),
+        };
+        let node = history::Node { at, config, schema, process, predecessor };
+        Ok(history::replay(folder, node, &mut see).map(|takeover| {
+            if let Some(takeover) = takeover {
+                *text += &line(format!("  fits: {takeover}"));
+                text.extend(
+                    takeover.warnings().map(|warning| line(format!("  warning: {warning}"))),
+                );
+            }
+        }))
+    }
+
+    /// Adds the events of a node with Rust types, which the interpreter cannot repeat.
+    fn entries(
+        &self,
+        contents: &Contents,
+        labels: &str,
+        text: &mut String,
+    ) -> Outcome<Result<(), DataError>> {
+        let Self { folder, deployment, .. } = *self;
+        let at = deployment.named(&contents.at)?;
+        let schema = deployment.program()?.schema();
+        let schema = schema.with_rust_types(&deployment.system, labels, TypeNames::default());
+        *text +=
+            &line(format!("  its program has the Rust types `{labels}`, so sends are not shown"));
+        let listed = history::list(folder, at, &schema, &mut |age, logged| {
+            *text += &line(format!("{age:>8} ms  {}", shown(logged)));
+        });
+        Ok(listed.map(|has_lengths| {
+            if !has_lengths {
+                *text += "  an older evc has written this log: `bytes` may include later events\n";
+            }
+        }))
+    }
+}
+
+/// An event that is not repeated.
+fn shown(logged: Logged) -> String {
+    match logged {
+        Logged::Initial(header, body) => format!("{header} {body:#}  (at the start)"),
+        Logged::Received(from, header, body) => format!("{header} {body:#}  (from {from})"),
+        Logged::Action(header, body) => format!("{header} {body:#}  (an action)"),
+        Logged::Own => "a message  (from itself)".to_owned(),
+        Logged::Due => "a delayed message is due".to_owned(),
+    }
+}
+
+/// An event, and below it the messages that it has sent.
+fn write_event(age: u64, record: &Record, origin: Origin, text: &mut String) {
+    let from = match origin {
+        Origin::Start => "at the start".to_owned(),
+        Origin::Action(_) => "an action".to_owned(),
+        Origin::Client(from) | Origin::Node { from, .. } if from != record.loc => {
+            format!("from {from}")
+        }
+        Origin::Client(_) | Origin::Node { .. } => "from itself".to_owned(),
+    };
+    let Record { header, value, sends, fault, .. } = record;
+    *text += &line(format!("{age:>8} ms  {header} {value:#}  ({from})"));
+    if let Some(fault) = fault {
+        *text += &line(format!("{:13}{fault}", ""));
+    }
+    for send in sends {
+        let delay = match send.delay_ms {
+            0 => String::new(),
+            delay => format!(" after {delay} ms"),
+        };
+        let to: Loc = send.to;
+        *text += &line(format!("{:13}-> {to}  {} {:#}{delay}", "", send.header, send.value));
+    }
+}

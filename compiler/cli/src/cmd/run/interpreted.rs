@@ -1,0 +1,63 @@
+//! Runs interpreted nodes in this process.
+
+use std::sync::Arc;
+
+use evc_api::upgrade::OldVersion;
+use evc_deployment::machines;
+use evc_net::{Console, Gateways, Log, Options};
+use evc_node::Nodes;
+use evc_runtime::{Header, Loc};
+
+use super::arguments::Arguments;
+use crate::deployment::Session;
+use crate::failure::{Outcome, environment, input, status};
+use crate::{predecessor, terminal};
+
+/// Runs the nodes until they are stopped, or send an output with the header `until`.
+pub fn run(
+    arguments: &Arguments,
+    deployment: &Session,
+    old: Option<OldVersion>,
+    until: Option<Header>,
+    gateways: &Gateways,
+) -> Outcome {
+    let level = arguments.level().parse().map_err(environment)?;
+    let colours = terminal::colours_errors();
+    Log { level, time: arguments.log_time, colours }.start();
+    let program = deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
+    let nodes = machines(&program, chosen(arguments, deployment)?)?;
+    let listen = arguments.listen.clone();
+    let metrics = arguments.metrics.clone();
+    let trace = arguments.trace.clone();
+    let data = arguments.data.clone();
+    let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
+    let failed = |error: evc_net::RunError| status(&error, error.exit_code());
+    let schema = program.schema();
+    let mut config = deployment.config.clone();
+    if arguments.only_inputs {
+        config.only_inputs = Some(true);
+    }
+    if let Some(names) = &arguments.byzantine {
+        let liars = evc_sim::named_liars(names, deployment)?;
+        let nodes =
+            Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
+        return nodes.run(&config, schema, options).map_err(failed);
+    }
+    let old = Some(predecessor::of(deployment, old)?);
+    evc_net::run_with_gateways(&config, schema, nodes, options, old, gateways).map_err(failed)
+}
+
+/// The nodes to run: all if none is chosen.
+fn chosen(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
+    let named = arguments.node.iter().map(|name| deployment.named(name));
+    let mut locs = named.collect::<Result<Vec<_>, _>>()?;
+    if let Some(number) = arguments.node_number {
+        locs.push(deployment.config.numbered(number).map_err(input)?);
+    }
+    locs.sort_unstable();
+    locs.dedup();
+    match locs.is_empty() {
+        true => Ok(deployment.config.internal().collect()),
+        false => Ok(locs),
+    }
+}

@@ -1,0 +1,86 @@
+//! Runs nodes in a generated program.
+
+use evc_api::upgrade::OldVersion;
+
+use super::arguments::Arguments;
+use crate::deployment::Session;
+use crate::failure::{Outcome, environment};
+use crate::generated::{self, Modules};
+use crate::terminal;
+use crate::variant::Variant;
+
+/// Builds the node program, and replaces this process by it.
+pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>) -> Outcome {
+    let rust = generated::rust(&deployment.system, &deployment.analysis.sources)?;
+    let before = old.map(|old| generated::rust(&old.system, &old.analysis.sources)).transpose()?;
+    let modules = Modules {
+        system: &deployment.system,
+        rust: &rust,
+        old: old.map(|old| &old.system).zip(before.as_ref()),
+        variant: Variant::Default,
+    };
+    let package =
+        generated::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
+    let binary = package.compile()?;
+    let mut command = std::process::Command::new(&binary);
+    command.arg("--config").arg(package.configuration(deployment, &arguments.config)?);
+    for name in &arguments.node {
+        command.args(["--node", name]);
+    }
+    if let Some(number) = arguments.node_number {
+        command.args(["--node-number", &number.to_string()]);
+    }
+    if let Some(listen) = &arguments.listen {
+        command.args(["--listen", listen]);
+    }
+    if let Some(until) = &arguments.until {
+        command.args(["--until", until]);
+    }
+    for gateway in &arguments.gateway {
+        command.arg(format!("--gateway={gateway}"));
+    }
+    if arguments.only_inputs {
+        command.arg("--only-inputs");
+    }
+    if let Some(metrics) = &arguments.metrics {
+        command.args(["--metrics", metrics]);
+    }
+    if let Some(data) = &arguments.data {
+        command.arg("--data").arg(data);
+    }
+    if let Some(trace) = &arguments.trace {
+        command.arg("--trace").arg(trace);
+    }
+    command.args(["--log", arguments.level()]);
+    if arguments.log_time {
+        command.arg("--log-time");
+    }
+    // The program has no option for colours, but it respects these variables.
+    match terminal::colours_errors() {
+        true => command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1"),
+        false => command.env("NO_COLOR", "1"),
+    };
+    Err(become_program(command, &binary))
+}
+
+/// Replaces this process, so that the node receives signals itself and determines the exit status.
+#[cfg(unix)]
+fn become_program(
+    mut command: std::process::Command,
+    binary: &std::path::Path,
+) -> crate::failure::Failure {
+    let error = std::os::unix::process::CommandExt::exec(&mut command);
+    environment(format!("cannot run `{}`: {error}", binary.display()))
+}
+
+/// Runs the program, and exits with its status.
+#[cfg(not(unix))]
+fn become_program(
+    mut command: std::process::Command,
+    binary: &std::path::Path,
+) -> crate::failure::Failure {
+    match command.status() {
+        Ok(status) => std::process::exit(status.code().unwrap_or(2)),
+        Err(error) => environment(format!("cannot run `{}`: {error}", binary.display())),
+    }
+}

@@ -1,0 +1,37 @@
+//! The options of `evc send`.
+
+use std::path::PathBuf;
+
+/// Send a message to a node as a client, and print the answers
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// The specification
+    pub file: String,
+    /// The configuration
+    #[arg(long, short, value_name = "CONFIG")]
+    pub config: PathBuf,
+    /// The node to send to
+    #[arg(long, value_name = "NODE", required_unless_present = "when_upgraded")]
+    pub to: Option<String>,
+    /// Send to all nodes if all run this version, and otherwise to none; from then on they refuse
+    /// older versions
+    #[arg(long, conflicts_with = "to")]
+    pub when_upgraded: bool,
+    /// The header: its tokens, separated by spaces
+    pub header: String,
+    /// The body, an evml expression
+    #[arg(default_value = "()")]
+    pub value: String,
+    /// The external location to act as [default: the only one of the configuration]
+    #[arg(long, value_name = "NAME")]
+    pub from: Option<String>,
+    /// Wait for an answer with this header
+    #[arg(long, value_name = "HEADER")]
+    pub wait: Option<String>,
+    /// Sign the message with the key of the location to act as
+    #[arg(long)]
+    pub sign: bool,
+    /// How long to try to reach the node, and to wait for an answer, in seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 10)]
+    pub timeout: u64,
+}

@@ -1,0 +1,89 @@
+//! Sends a message to a node, and prints the answers as they come.
+
+use std::time::Duration;
+
+use evc_interp::Messages;
+use evc_ir::TypeKind;
+use evc_net::client::messages_of;
+use evc_net::{Client, ClientError, printable};
+use evc_runtime::{Header, Loc};
+
+use super::arguments::Arguments;
+use crate::deployment::Session;
+use crate::failure::{Outcome, environment, status};
+use crate::output::print;
+
+/// How long to wait for further messages after the expected one.
+const AFTERWARDS: Duration = Duration::from_millis(300);
+
+/// The greatest number of further messages to print, so that an endless stream does not block.
+const FURTHER_MAX: u32 = 100;
+
+/// The messages with the Rust types that the destination has for type parameters, if it has any.
+pub async fn as_at_node(
+    deployment: &Session,
+    from: Loc,
+    to: Option<Loc>,
+    schema: Messages,
+    patience: Duration,
+) -> Outcome<Messages> {
+    let system = &deployment.system;
+    let is_generic = system.types.iter().any(|def| def.kind == TypeKind::Parameter);
+    let node = to.or_else(|| deployment.config.internal().next());
+    let Some(node) = node.filter(|_| is_generic) else { return Ok(schema) };
+    let table = messages_of(&deployment.config, from, node, &schema, patience).await;
+    let table = table.map_err(|error| status(&error, error.exit_code()))?;
+    Ok(match table.rust_types() {
+        Some(labels) => schema.with_rust_types(system, labels, table.type_names.clone()),
+        None => schema,
+    })
+}
+
+/// Sends a message, and waits for an answer if the options ask for that. Without a destination, all
+/// nodes get it when they are upgraded.
+pub async fn exchange(
+    deployment: &Session,
+    from: Loc,
+    to: Option<Loc>,
+    msg: &evc_interp::Message,
+    schema: Messages,
+    arguments: &Arguments,
+    patience: Duration,
+) -> Outcome {
+    let opened = Client::open(&deployment.config, from, schema).await;
+    let failed = |error: ClientError| status(&error, error.exit_code());
+    let mut client = opened.map_err(failed)?;
+    match to {
+        Some(to) if arguments.sign => {
+            client.send_signed(to, msg, patience).await.map_err(failed)?
+        }
+        Some(to) => client.send(to, msg, patience).await.map_err(failed)?,
+        None => {
+            let switched = client.switch(deployment.system.version, msg, arguments.sign, patience);
+            switched.await.map_err(environment)?;
+        }
+    }
+    let Some(wait) = &arguments.wait else { return Ok(()) };
+    let wanted = Header::new(wait.split_whitespace());
+    let mut found = false;
+    let mut patience = patience;
+    let mut further = 0;
+    while let Some((from, header, value)) = client.receive(patience).await {
+        print(&(printable(&format!("{from}  {header} {value:#}")) + "\n"))?;
+        found |= header == wanted;
+        // Messages that were queued for the client arrive first; the effects of this message
+        // follow.
+        if found {
+            patience = AFTERWARDS;
+            further += 1;
+        }
+        if further > FURTHER_MAX {
+            break;
+        }
+    }
+    if found {
+        return Ok(());
+    }
+    let seconds = arguments.timeout;
+    Err(environment(format!("no `{wait}` arrived within {seconds} s")))
+}
