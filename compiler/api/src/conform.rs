@@ -2,7 +2,7 @@
 //!
 //! [`conform`] searches for a run of the specification that explains a log, and judges the claims
 //! on that run. [`follow`] does the same for lines that the caller reads as they are written.
-//! [`drive`] questions a program in the place of a node. Both compare the program with a
+//! [`drive`] questions a program in the place of a node. All compare the program with a
 //! [`Subject`].
 
 mod claims;
