@@ -152,7 +152,8 @@ fn the_library_has_no_files_clock_threads_or_output() {
         "std::process",
         "stdout",
         "stderr",
-        "print",
+        "print!",
+        "println!",
     ];
     let is_code = |line: &&str| !line.trim_start().starts_with("//");
     let sources: Vec<_> = texts()
