@@ -74,6 +74,10 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
     if files.is_file(&namesake(&file)) {
         return Ok(Pair::new(&file, namesake(&file)));
     }
+    if file == Path::new("-") {
+        let message = "a specification on standard input has no configuration beside it";
+        return Err(Error::environment(message).help("name one with `--config`"));
+    }
     // If the specification is missing, that is the error.
     files.text(&file)?;
     let specifications = with_ending(files, folder(files, &file), "evml")?;

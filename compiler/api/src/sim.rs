@@ -74,7 +74,8 @@ pub fn survey(
 }
 
 impl SurveyReport {
-    /// [`Answer::No`] if a run violates a claim.
+    /// [`Answer::No`] if a run violates a claim, and otherwise [`Answer::Yes`]. That does not say
+    /// that each claim held: see [`Survey::is_evaluated`].
     pub fn answer(&self) -> Answer {
         self.worst.as_ref().map_or(Answer::Yes, Report::answer)
     }

@@ -39,7 +39,8 @@ pub(super) enum Order {
 }
 
 impl Report {
-    /// [`Answer::No`] if the run violates a claim.
+    /// [`Answer::No`] if the run violates a claim, and otherwise [`Answer::Yes`]. That does not say
+    /// that each claim held: the [verdicts](Self::verdicts) tell which were not evaluated.
     pub fn answer(&self) -> Answer {
         match self.verdicts().and_then(verdicts::violated) {
             Some(_) => Answer::No,

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use expect_test::{expect, expect_file};
 
-use crate::command::{folder, root, run, run_in};
+use crate::command::{end_of, evc, folder, root, run, run_in};
 use crate::kit::sketch::lines;
 
 fn shop(file: &str) -> String {
@@ -96,4 +96,14 @@ fn a_specification_with_own_configurations_leaves_the_others_to_that_of_the_fold
         let expected = format!("configuration: {configuration}\n");
         assert_eq!(lines(&verified.out, "configuration"), expected);
     }
+}
+
+/// The search for a configuration must not consume the specification.
+#[test]
+fn standard_input_has_no_configuration_beside_it() {
+    let folder = corrected("discovery-standard-input", &[("shop.toml", "")]);
+    let ended = end_of(evc(&["sim", "-"]).current_dir(&folder), shop("shop.evml").as_bytes());
+    let told = "error: a specification on standard input has no configuration beside it\n  \
+                help: name one with `--config`\n";
+    assert_eq!((ended.status, &*ended.err), (Some(2), told));
 }
