@@ -89,6 +89,11 @@ impl MessageId {
     }
 }
 
+impl ComponentId {
+    /// No component. It is greater than all components.
+    pub(crate) const NONE: Self = Self(u32::MAX);
+}
+
 impl SpanId {
     /// No time: something can happen now.
     pub(crate) const NOW: Self = Self(0);

@@ -11,6 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_runtime::{Loc, Process, Send};
+use smallvec::SmallVec;
 
 use crate::automaton::Automaton;
 use crate::bijection::{Pairing, Shown};
@@ -291,11 +292,13 @@ impl Monitor {
     /// Updates the marks for a sight.
     pub(crate) fn follow(&self, sight: SightId, marks: &mut [u64]) {
         let Some(rules) = self.sights.get(sight) else { return };
-        let is_set = |mark: &Option<usize>| mark.is_none_or(|mark| has(marks, mark));
-        let sets: Vec<usize> =
-            rules.sets.iter().filter(|(after, _)| is_set(after)).map(|(_, mark)| *mark).collect();
+        let before = SmallVec::<[u64; 16]>::from_slice(marks);
         rules.ends.iter().for_each(|mark| put(marks, *mark, false));
-        sets.iter().for_each(|mark| put(marks, *mark, true));
+        for (after, mark) in &rules.sets {
+            if after.is_none_or(|after| has(&before, after)) {
+                put(marks, *mark, true);
+            }
+        }
     }
 
     /// Whether steps with these sights change nothing for a path with those marks, wherever on the

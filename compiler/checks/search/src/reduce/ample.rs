@@ -16,6 +16,7 @@
 //! - If a reduced set of choices leads back to a state that the search has left, the search
 //!   explores all choices, so that none is postponed for ever.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -29,15 +30,19 @@ use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
 use crate::space::collapse::{CollapsedStates, Successors, keep};
 use crate::space::expand::StateExpander;
-use crate::space::kind::{Chosen, Kind};
-use crate::space::packed::PackedState;
 use crate::space::steps::{Outcome, TransitionCache};
+use crate::threads::at_once;
+use selection::{Buffers, Dependencies, Selection, Unknown};
 
+mod selection;
 #[cfg(test)]
 mod tests;
 
 /// The maximum number of messages for which the reduction is worth its cost.
 const MESSAGES_MAX: usize = 3_000;
+
+/// The number of states that a thread takes at a time.
+const PART: usize = 256;
 
 /// Computes which messages may be handled first.
 pub struct Ample<P: Process> {
@@ -45,17 +50,10 @@ pub struct Ample<P: Process> {
     /// The equivalence of processes, if it is known.
     quotient: Option<Rc<Bisimulation<P>>>,
     links: Links,
-    /// For each message of the local analysis, the messages that can result from it.
-    descendants: IdVec<MessageId, FixedBitSet>,
-    /// For each message, those that do not commute with it, computed when first needed. The inner
-    /// `None` means that the message can never be the only choice.
-    conflicts: IdVec<MessageId, Option<Option<FixedBitSet>>>,
+    dependencies: Dependencies,
     /// For each sight of the local analysis, its visibility.
     order: IdVec<SightId, Visibility>,
-    /// For each message of the search, its number in the local analysis.
-    numbers: IdVec<MessageId, Option<MessageId>>,
-    /// Buffers for a state and its choices.
-    room: (PackedState, Vec<Chosen>),
+    buffers: Buffers,
 }
 
 impl<P: Process> Ample<P> {
@@ -89,44 +87,57 @@ impl<P: Process> Ample<P> {
             }
         }
         close(&mut descendants);
-        let descendants = descendants.into_iter().collect();
-        let conflicts = reachability.cache.messages().map(|_| None).collect();
-        let numbers = IdVec::new();
-        let room = Default::default();
+        let dependencies = Dependencies {
+            descendants: descendants.into_iter().collect(),
+            conflicts: reachability.cache.messages().map(|_| None).collect(),
+            numbers: IdVec::new(),
+            has_actions: reachability.has_actions,
+        };
         let order = order.into_iter().collect();
         let reachability = reachability.clone();
-        Some(Self { reachability, quotient, links, descendants, conflicts, order, numbers, room })
+        let buffers = Buffers::default();
+        Some(Self { reachability, quotient, links, dependencies, order, buffers })
     }
 
     /// Prepares the reduction for another search, which may number messages differently.
     pub(crate) fn begin(&mut self) {
-        self.numbers = IdVec::new();
+        self.dependencies.numbers = IdVec::new();
     }
 
     /// Whether every run ends, with all messages delivered: no message can result from itself, and
     /// there are no actions, which need not happen.
     pub(crate) fn is_finite(&self) -> bool {
-        let mut all = self.descendants.ids();
+        let mut all = self.dependencies.descendants.entries();
         !self.reachability.has_actions
-            && all.all(|message| !self.descendants[message].contains(message.index()))
+            && all.all(|(message, descendants)| !descendants.contains(message.index()))
     }
 
-    /// A sufficient subset of the choices in the state of a row; `None` if all are needed.
+    /// For the state of each row, the message or action whose choices are sufficient; `None` if all
+    /// choices are needed. Missing entries of the cache are computed in the order of the rows, so
+    /// their numbers do not depend on the number of threads.
     pub(crate) fn enough(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
-        row: &[u32],
+        rows: &[Cow<'_, [u32]>],
         watcher: &mut dyn Observer<P>,
-    ) -> Option<Vec<Chosen>> {
-        let (mut state, mut moves) = std::mem::take(&mut self.room);
-        collapsed.unfold(row, &mut state);
-        cache.moves(&state, &mut moves);
-        let is_determined = !self.reachability.has_actions || cache.actions_of(&state, &mut moves);
-        let is_choice = is_determined && moves.len() > 1;
-        let enough = is_choice.then(|| self.choose(cache, &state, &moves, watcher)).flatten();
-        self.room = (state, moves);
-        enough
+        threads: usize,
+    ) -> Vec<Option<MessageId>> {
+        self.number_messages(cache);
+        let choices = cache.choices();
+        let dependencies = &self.dependencies;
+        let mut selections: Vec<Selection> = vec![Ok(None); rows.len()];
+        let parts = rows.chunks(PART).zip(selections.chunks_mut(PART));
+        at_once(threads.min(parts.len()), parts, |(rows, selections)| {
+            let mut buffers = Buffers::default();
+            for (row, selection) in rows.iter().zip(selections) {
+                *selection = dependencies.select(&choices, collapsed, row, &mut buffers);
+            }
+        });
+        let complete = |(row, selection): (&Cow<'_, [u32]>, Selection)| {
+            selection.unwrap_or_else(|_| self.select(cache, collapsed, row, watcher))
+        };
+        rows.iter().zip(selections).map(complete).collect()
     }
 
     /// Removes the successors of a state that need not be explored.
@@ -138,73 +149,46 @@ impl<P: Process> Ample<P> {
         found: &mut Successors,
     ) {
         let (known, collapsed) = expander.parts();
-        if let Some(only) = self.enough(known, collapsed, row, watcher) {
-            keep(found, 0, row.len(), collapsed, &only);
+        if let Some(only) = self.select(known, collapsed, row, watcher) {
+            keep(found, 0, row.len(), collapsed, only);
         }
     }
 
-    /// Selects a sufficient subset of the choices; `None` if all are needed.
-    fn choose(
+    /// Selects a message in the state of a row, and computes the entries that are missing for that.
+    fn select(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
-        state: &PackedState,
-        moves: &[Chosen],
+        collapsed: &CollapsedStates,
+        row: &[u32],
         watcher: &mut dyn Observer<P>,
-    ) -> Option<Vec<Chosen>> {
-        // A node that has not booted does nothing before it boots.
-        let boots = state.nodes.entries().filter(|(_, node)| node.boots());
-        let mut future = FixedBitSet::with_capacity(self.descendants.len());
-        for (node, _) in boots {
-            future.union_with(&self.descendants[MessageId::boot(node)]);
-        }
-        let actions = moves.iter().filter(|(kind, _)| *kind == Kind::Act).map(|(_, action)| action);
-        for pending in state.flights.iter().map(|(flight, _)| flight).chain(actions) {
-            let pending = self.number(cache, *pending)?;
-            future.insert(pending.index());
-            future.union_with(&self.descendants[pending]);
-        }
-        for (kind, pending) in moves {
-            match kind {
-                // If a node may crash or a message may be lost, nothing commutes.
-                Kind::Crash | Kind::Lose | Kind::Cut | Kind::Offer | Kind::Lie => return None,
-                Kind::Duplicate => continue,
-                // It need not arrive, and may prevent requests to other nodes.
-                Kind::Deliver if cache.turn(*pending).is_request() => continue,
-                // It stays in flight, so nothing happens, and the others remain possible.
-                Kind::Deliver if cache.changes_nothing(state, *pending, watcher) => continue,
-                Kind::Boot | Kind::Deliver | Kind::Act => {}
-            }
-            let message = self.number(cache, *pending)?;
-            let Some(conflicts) = self.conflicts(message) else { continue };
-            if *kind == Kind::Boot || conflicts.is_disjoint(&future) {
-                return Some(moves.iter().copied().filter(|(_, other)| other == pending).collect());
+    ) -> Option<MessageId> {
+        loop {
+            self.number_messages(cache);
+            match self.dependencies.select(&cache.choices(), collapsed, row, &mut self.buffers) {
+                Ok(selected) => return selected,
+                Err(Unknown::Cache(entry)) => cache.compute(entry, watcher),
+                Err(Unknown::Conflicts(message)) => {
+                    self.dependencies.conflicts[message] = Some(self.find_conflicts(message));
+                }
             }
         }
-        None
     }
 
-    /// The number in the local analysis of a message of the search.
-    fn number(&mut self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
-        while self.numbers.len() <= pending.index() {
-            let next = MessageId::new(self.numbers.len() as u32);
-            self.numbers.push(self.reachability.cache.same_pending(cache, next));
+    /// Looks up the new messages of the search in the local analysis.
+    fn number_messages(&mut self, cache: &TransitionCache<'_, P>) {
+        let numbers = &mut self.dependencies.numbers;
+        while numbers.len() < cache.messages().len() {
+            let next = MessageId::new(numbers.len() as u32);
+            numbers.push(self.reachability.cache.same_pending(cache, next));
         }
-        self.numbers[pending]
     }
 
-    /// The messages that do not commute with a message.
-    fn conflicts(&mut self, message: MessageId) -> Option<&FixedBitSet> {
-        if self.conflicts[message].is_none() {
-            self.conflicts[message] = Some(self.find_conflicts(message));
-        }
-        self.conflicts[message].as_ref()?.as_ref()
-    }
-
+    /// The messages that do not commute with a message; `None` if it can never be the only choice.
     fn find_conflicts(&self, message: MessageId) -> Option<FixedBitSet> {
         let node = self.reachability.cache.destination(message);
         let processes = &self.reachability.processes[node].all;
         let messages = &self.reachability.messages[node].all;
-        let mut conflicts = FixedBitSet::with_capacity(self.descendants.len());
+        let mut conflicts = FixedBitSet::with_capacity(self.dependencies.descendants.len());
         for process in processes {
             let Some(outcome) = outcome(&self.reachability, *process, message) else { continue };
             if outcome.effect.sights.iter().any(|sight| self.worth(*sight) == Visibility::Global) {

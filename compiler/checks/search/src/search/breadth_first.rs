@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, Id as _, NodeId, SightId};
+use crate::ids::{EventId, Id as _, MessageId, NodeId, SightId};
 use crate::observer::{Blind, Monitor, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
@@ -26,7 +26,6 @@ use crate::search::workers::{self, ExpansionContext, SuccessorBatch, Wrong};
 use crate::space::actions::Actions;
 use crate::space::collapse::{CollapsedStates, Lack};
 use crate::space::hash_index::hash;
-use crate::space::kind::Chosen;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
 use crate::system::System;
@@ -529,16 +528,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// With partial-order reduction, for each state a sufficient subset of its choices, or `None`
-    /// if all are needed. On an infinite path on which no state repeats, a choice could be
+    /// With partial-order reduction, for each state the message whose choices are sufficient, or
+    /// `None` if all are needed. On an infinite path on which no state repeats, a choice could be
     /// postponed for ever. So at some depths all choices are explored.
-    fn enough(&mut self, sources: &[StateId], depth: u32) -> Option<Vec<Option<Vec<Chosen>>>> {
+    fn enough(&mut self, sources: &[StateId], depth: u32) -> Option<Vec<Option<MessageId>>> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
-        let enough = |source: &StateId| {
-            let row = self.visited.row(*source);
-            ample.enough(&mut self.cache, &self.collapsed, &row, &mut *self.watcher)
-        };
-        Some(sources.iter().map(enough).collect())
+        let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
+        let threads = self.successor_batches.len() - 1;
+        Some(ample.enough(&mut self.cache, &self.collapsed, &rows, self.watcher, threads))
     }
 
     /// Explores the states that missed cache entries, and computes these entries. They can be
@@ -546,13 +543,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn explore_late(
         &mut self,
         sources: &[StateId],
-        only: Option<&[Option<Vec<Chosen>>]>,
+        only: Option<&[Option<MessageId>]>,
     ) -> ControlFlow<End> {
         let (batch, others) =
             self.successor_batches.split_last_mut().expect("one is for what is late");
+        let visited_bytes = self.visited.bytes();
         for at in others.iter().flat_map(|successor_batch| &successor_batch.late) {
             let source = sources[*at];
-            let only = only.and_then(|only| only[*at].as_deref());
+            let only = only.and_then(|only| only[*at]);
             loop {
                 let field = ExpansionContext {
                     collapsed: &self.collapsed,
@@ -602,7 +600,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                         (Lack::Stage(stage, sight), _) => self.watcher.extend(stage, sight),
                         _ => self.collapsed.work_out(missing, &mut self.cache, self.watcher),
                     }
-                    let bytes = self.visited.bytes() + self.collapsed.bytes() + self.cache.bytes();
+                    let bytes = visited_bytes + self.collapsed.bytes() + self.cache.bytes();
                     if bytes > self.options.memory_max_bytes {
                         let limit = Limit::Memory(self.options.memory_max_bytes);
                         return ControlFlow::Break(End::Limit(limit));
@@ -622,12 +620,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         ControlFlow::Continue(())
     }
 
-    /// The limit that adding `more` states would exceed, if any.
+    /// The limit that adding `more` successors might exceed, if any.
     fn limit(&self, more: usize) -> Option<Limit> {
         let states = self.visited.len();
         let more = more as u64;
         let memory_max = self.options.memory_max_bytes;
-        if states + more > self.states_max() {
+        // Most successors were visited before, but counting the others takes time.
+        let unvisited = || workers::unvisited(&self.visited, &self.successor_batches);
+        if states + more > self.states_max() && states + unvisited() > self.states_max() {
             Some(Limit::States(self.states_max()))
         } else if !(self.collapsed.has_room() && self.cache.has_room()) {
             Some(Limit::States(states))

@@ -73,14 +73,14 @@ pub(crate) struct Batch<'a> {
 
 impl<'a> Batch<'a> {
     /// A state by its index.
-    #[inline(always)]
     pub(crate) fn reached(self, index: usize) -> Reached<'a> {
-        Reached {
-            row: self.row(index),
-            hash: hash(self.row(index)),
-            from: self.from[index],
-            marks: self.marks(index),
-        }
+        self.reached_with(index, hash(self.row(index)))
+    }
+
+    /// A state by its index, if its hash is known.
+    #[inline(always)]
+    fn reached_with(self, index: usize, hash: u64) -> Reached<'a> {
+        Reached { row: self.row(index), hash, from: self.from[index], marks: self.marks(index) }
     }
 
     /// The row of a state.
@@ -131,6 +131,17 @@ fn hash_all<'h>(rows: &[u32], width: usize, hashes: &'h mut [u64; TOGETHER]) -> 
         },
     );
     &hashes[..TOGETHER.min(rows.len() / width)]
+}
+
+/// Appends the marks of a state to others. Most searches have at most one word of marks, which is
+/// copied without a call.
+#[inline(always)]
+pub(crate) fn append_marks(all: &mut Vec<u64>, marks: &[u64]) {
+    match marks {
+        [] => {}
+        [word] => all.push(*word),
+        _ => all.extend_from_slice(marks),
+    }
 }
 
 /// Reserves room for `more` elements, but grows by a quarter rather than doubling.
@@ -217,37 +228,38 @@ impl Shard {
     pub(crate) fn search(&self, hash: u64, row: &[u32]) -> Result<u32, Vacancy> {
         assert_eq!(row.len(), self.width, "all states have as many places");
         self.slots.search(hash, |number| match self.in_memory(number) {
-            Some(at) => are_equal(&self.rows[at * self.width..][..self.width], row),
+            Some(at) => are_equal(&self.rows[at * row.len()..][..row.len()], row),
             None => self.spilled.has_row(number as usize, row, hash),
         })
     }
 
-    /// Adds the states of a batch, in order.
-    pub(crate) fn add_all(&mut self, batch: Batch<'_>) {
-        for start in (0..batch.from.len()).step_by(TOGETHER) {
-            let mut open = 0;
-            with_width(
-                batch.width,
-                #[inline(always)]
-                |width| open = self.uncovered(Batch { width, ..batch }, start),
-            );
-            while open != 0 {
-                self.add(batch.reached(start + open.trailing_zeros() as usize));
-                open &= open - 1;
-            }
-        }
+    /// Adds the states of a batch, which have these hashes, in order.
+    pub(crate) fn add_all(&mut self, batch: Batch<'_>, hashes: &[u64]) {
+        with_width(
+            batch.width,
+            #[inline(always)]
+            |width| {
+                let batch = Batch { width, ..batch };
+                for (start, part) in (0..).step_by(TOGETHER).zip(hashes.chunks(TOGETHER)) {
+                    let mut open = self.uncovered(batch, start, part);
+                    while open != 0 {
+                        let index = start + open.trailing_zeros() as usize;
+                        self.add(batch.reached_with(index, hashes[index]));
+                        open &= open - 1;
+                    }
+                }
+            },
+        );
     }
 
-    /// A bit mask of the next [`TOGETHER`] states of a batch: a bit is set if adding its state may
-    /// change the shard.
+    /// A bit mask of the states of a batch from `start` on, which have these hashes: a bit is set
+    /// if adding its state may change the shard.
     ///
     /// Most states were visited before, and change nothing. Loops without unpredictable branches
     /// filter them out. The shortest loops only read, so that the processor fetches many states at
     /// once.
     #[inline(always)]
-    fn uncovered(&self, batch: Batch<'_>, start: usize) -> u64 {
-        let mut hashes = [0; TOGETHER];
-        let hashes = hash_all(&batch.rows[start * batch.width..], batch.width, &mut hashes);
+    fn uncovered(&self, batch: Batch<'_>, start: usize, hashes: &[u64]) -> u64 {
         black_box(hashes.iter().fold(0, |all, hash| all ^ self.slots.touch(*hash)));
         let mut guesses = [0; TOGETHER];
         let guesses = &mut guesses[..hashes.len()];
@@ -256,8 +268,11 @@ impl Shard {
         }
         let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
         touch(&self.rows, batch.width, guesses.iter().map(in_memory));
-        if self.words > 0 {
-            touch(&self.marks, self.words, guesses.iter().map(|guess| *guess as usize));
+        let numbers = guesses.iter().map(|guess| *guess as usize);
+        match self.words {
+            0 => {}
+            1 => touch(&self.marks, 1, numbers),
+            words => touch(&self.marks, words, numbers),
         }
         let mut open = 0;
         for (bit, guess) in guesses.iter().enumerate() {
@@ -274,12 +289,15 @@ impl Shard {
             return false;
         };
         let is_equal = are_equal(&self.rows[at * batch.width..][..batch.width], batch.row(index));
-        if self.words == 0 {
-            return is_equal;
-        }
-        let stored = &self.marks[number as usize * self.words..][..self.words];
-        let marks = stored.iter().zip(batch.marks(index));
-        is_equal & (marks.fold(0, |missing, (old, new)| missing | new & !old) == 0)
+        let missing = match self.words {
+            0 => 0,
+            1 => batch.marks[index] & !self.marks[number as usize],
+            _ => {
+                let marks = self.marks(number).iter().zip(batch.marks(index));
+                marks.fold(0, |missing, (old, new)| missing | new & !old)
+            }
+        };
+        is_equal & (missing == 0)
     }
 
     /// Moves the states before a number to disk.
@@ -334,13 +352,13 @@ impl Shard {
     #[inline(always)]
     fn add_new(&mut self, vacancy: Vacancy, Reached { row, from, marks, .. }: Reached<'_>) {
         self.slots.occupy(vacancy, self.len());
-        reserve(&mut self.rows, self.width);
+        reserve(&mut self.rows, row.len());
         hash_index::append(&mut self.rows, row);
         reserve(&mut self.parents, 1);
         self.parents.push(from);
         if self.words > 0 {
             reserve(&mut self.marks, self.words);
-            self.marks.extend_from_slice(marks);
+            append_marks(&mut self.marks, marks);
             self.waits.push(true);
         }
     }

@@ -8,19 +8,17 @@ use std::ops::Range;
 
 use evc_runtime::Process;
 
-use crate::ids::{ComponentId, EventId, NodeId, NodeState};
+use crate::ids::{ComponentId, EventId, MessageId, NodeId, NodeState};
 use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::search::partition::Partition;
-use crate::search::shard::{Batch, StateId, StateSize};
+use crate::search::shard::{Batch, StateId, StateSize, append_marks};
 use crate::search::visited::{SHARDS, Visited, place};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
-use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors};
-use crate::space::collapse::{is_among, keep};
-use crate::space::kind::Chosen;
+use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors, keep};
 use crate::threads::at_once;
 
 /// For fewer states, waking threads costs more than it saves.
@@ -139,7 +137,7 @@ impl SuccessorBatch {
         &mut self,
         source: StateId,
         field: ExpansionContext<'_>,
-        only: Option<&[Chosen]>,
+        only: Option<MessageId>,
     ) -> Vec<Missing> {
         let row = &*field.visited.row(source);
         let width = row.len();
@@ -189,6 +187,12 @@ impl SuccessorBatch {
         let width = field.visited.size().width;
         let mut tally = Tally::default();
         let before = field.visited.marks(source);
+        let events = &self.found.events[start..];
+        if field.orbits.is_none() && events.iter().all(|event| field.collapsed.is_plain(*event)) {
+            self.from.extend(events.iter().map(|_| source));
+            events.iter().for_each(|_| append_marks(&mut self.marks, before));
+            return Tally { transitions: events.len() as u64, ..tally };
+        }
         let mut marks = std::mem::take(&mut self.followed);
         for at in start..self.found.events.len() {
             let number = self.found.events[at];
@@ -249,8 +253,7 @@ impl SuccessorBatch {
         let automorphism = field.orbits.and_then(settle);
         match field.orbits.zip(automorphism) {
             Some((orbits, automorphism)) => orbits.mark(automorphism, marks, &mut self.marks),
-            None if marks.is_empty() => {}
-            None => self.marks.extend_from_slice(marks),
+            None => append_marks(&mut self.marks, marks),
         }
         self.from.push(from);
     }
@@ -292,17 +295,17 @@ impl SuccessorBatch {
         }
     }
 
-    /// Whether one of the choices in `only` leads to a state that the search has left. Then these
+    /// Whether one of the choices for `only` leads to a state that the search has left. Then these
     /// choices are not sufficient, because the others could be postponed for ever.
     fn comes_back(
         &mut self,
         start: usize,
         width: usize,
         field: ExpansionContext<'_>,
-        only: &[Chosen],
+        only: MessageId,
     ) -> bool {
         let rows = self.found.rows.chunks_exact(width).zip(&self.found.events).skip(start);
-        let mut chosen = rows.filter(|(_, event)| is_among(field.collapsed, **event, only));
+        let mut chosen = rows.filter(|(_, event)| field.collapsed.event(**event).pending == only);
         chosen.any(|(row, _)| {
             let mut row = row.to_vec();
             field.orbits.and_then(|orbits| orbits.images.settle(&mut row, &mut self.room));
@@ -315,18 +318,18 @@ impl SuccessorBatch {
     }
 }
 
-/// Explores states, each thread a part of them. With partial-order reduction, `only` contains the
-/// sufficient choices of each state, if not all are needed.
+/// Explores states, each thread a part of them. With partial-order reduction, `only` has for each
+/// state the message whose choices are sufficient, if not all choices are needed.
 pub(crate) fn explore(
     sources: &[StateId],
-    only: Option<&[Option<Vec<Chosen>>]>,
+    only: Option<&[Option<MessageId>]>,
     field: ExpansionContext<'_>,
     successor_batches: &mut [SuccessorBatch],
 ) {
     let explore = |first: usize, sources: &[StateId], successor_batch: &mut SuccessorBatch| {
         successor_batch.clear();
         for (at, source) in sources.iter().enumerate() {
-            let only = only.and_then(|only| only[first + at].as_deref());
+            let only = only.and_then(|only| only[first + at]);
             if !successor_batch.explore(*source, field, only).is_empty() {
                 successor_batch.late.push(first + at);
             }
@@ -369,6 +372,15 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
     found.into_iter().flatten().collect()
 }
 
+/// The number of successors that are not among the visited states. Some of them may be equal.
+pub(crate) fn unvisited(visited: &Visited, successor_batches: &[SuccessorBatch]) -> u64 {
+    let rows = successor_batches.iter().flat_map(|batch| {
+        let states = batch.states(visited.size());
+        (0..batch.len()).map(move |at| states.row(at))
+    });
+    rows.filter(|row| visited.find(row).is_none()).count() as u64
+}
+
 /// Adds the successors to the visited states.
 pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], threads: usize) {
     let size = visited.size();
@@ -379,7 +391,8 @@ pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], t
     // One shard after the other, so that its index and its newest rows stay in the cache.
     at_once(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
         for successors in successor_batches {
-            shard.add_all(successors.partition.of_shard(number, size));
+            let (states, hashes) = successors.partition.of_shard(number, size);
+            shard.add_all(states, hashes);
         }
     });
 }

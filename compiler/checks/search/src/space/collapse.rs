@@ -23,8 +23,8 @@ use crate::space::channel::pause;
 use crate::space::clock::Clock;
 use crate::space::component::{ComponentTable, LocalTransition};
 use crate::space::environment;
-use crate::space::hash_index::append;
-use crate::space::kind::{Chosen, Kind};
+use crate::space::hash_index::{append, with_width};
+use crate::space::kind::Kind;
 use crate::space::packed::{BUDGETS, PackedState};
 use crate::space::steps::TransitionCache;
 
@@ -198,11 +198,10 @@ impl CollapsedStates {
                 continue;
             }
             state.nodes.push(NodeState::of(place));
-            let flights = messages(place);
-            match self.network.links {
-                Links::Unordered => flights.for_each(|flight| state.add(flight, u32::MAX)),
-                Links::Fifo => flights.for_each(|flight| state.push(flight)),
-            }
+            messages(place).for_each(|flight| state.push(flight));
+        }
+        if self.network.links == Links::Unordered {
+            state.flights.sort_unstable_by_key(|(flight, _)| *flight);
         }
     }
 
@@ -270,6 +269,13 @@ impl CollapsedStates {
         &self.sights[first as usize..end as usize]
     }
 
+    /// Whether an event has neither sights nor a fault.
+    #[inline(always)]
+    pub(crate) fn is_plain(&self, event: EventId) -> bool {
+        let Event { sights: (first, end), faults, .. } = self.events[event];
+        (first == end) & !faults
+    }
+
     /// Whether any process has taken an action whose step is not cached.
     pub(crate) fn has_leaps(&self) -> bool {
         !self.leaps.is_empty()
@@ -290,6 +296,15 @@ impl CollapsedStates {
 
     /// Appends the successors of a state.
     pub(crate) fn successors(&self, row: &[u32], found: &mut Successors) {
+        with_width(
+            row.len(),
+            #[inline(always)]
+            |width| self.successors_with_width(&row[..width], found),
+        );
+    }
+
+    #[inline(always)]
+    fn successors_with_width(&self, row: &[u32], found: &mut Successors) {
         let open = self.left(row);
         self.tell(row, &mut found.told);
         for (column, collapsed) in self.columns.entries().take(self.nodes) {
@@ -300,8 +315,9 @@ impl CollapsedStates {
             };
             for step in local_transitions {
                 let event = &self.events[step.event];
-                let mut facts = self.needs(step.event).iter();
-                let can_be_told = facts.all(|fact| found.told.contains(*fact as usize));
+                let is_told = |fact: &Fact| found.told.contains(*fact as usize);
+                let (first, end) = event.facts;
+                let can_be_told = first == end || self.needs(step.event).iter().all(is_told);
                 if event.needs & !open == 0 && can_be_told {
                     self.reach(column, *step, row, found);
                 }
@@ -334,8 +350,10 @@ impl CollapsedStates {
     #[inline(always)]
     fn add(&self, event: &Event, row: &mut [u32]) -> Result<(), Missing> {
         let (first, end) = event.additions;
-        let additions = &self.additions[first as usize..end as usize];
-        additions.iter().try_for_each(|(column, what)| self.put(row, *column, *what))
+        for (column, what) in &self.additions[first as usize..end as usize] {
+            self.put(row, *column, *what)?;
+        }
+        Ok(())
     }
 
     #[inline(always)]
@@ -401,18 +419,18 @@ impl CollapsedStates {
     }
 }
 
-/// Removes the successors from index `start` on whose choices are not in `only`.
+/// Removes the successors from index `start` on whose choices concern other messages than `only`.
 pub(crate) fn keep(
     found: &mut Successors,
     start: usize,
     width: usize,
     collapsed: &CollapsedStates,
-    only: &[Chosen],
+    only: MessageId,
 ) {
     let mut kept = start;
     for at in start..found.events.len() {
         let event = found.events[at];
-        if is_among(collapsed, event, only) {
+        if collapsed.event(event).pending == only {
             found.events.swap(kept, at);
             found.rows.copy_within(at * width..at * width + width, kept * width);
             kept += 1;
@@ -420,9 +438,4 @@ pub(crate) fn keep(
     }
     found.events.truncate(kept);
     found.rows.truncate(kept * width);
-}
-
-pub(crate) fn is_among(collapsed: &CollapsedStates, event: EventId, only: &[Chosen]) -> bool {
-    let event = collapsed.event(event);
-    only.contains(&(event.kind, event.pending))
 }

@@ -5,8 +5,6 @@
 //! comparisons. The smaller the numbers, the longer the tags. Rows are always compared in full, so
 //! hash collisions cannot merge two of them.
 
-use std::hint::select_unpredictable;
-
 #[cfg(test)]
 mod tests;
 
@@ -81,7 +79,9 @@ impl HashIndex {
         let tag = self.tag(hash);
         let start = self.first(hash).min(self.all.len() - GUESSED);
         let numbers = self.all[start..start + GUESSED].iter().map(|entry| entry ^ tag);
-        let matches = numbers.map(|number| select_unpredictable(number < self.numbers, number, 0));
+        // All bits or none. In this form, the slots are compared as vectors.
+        let is_match = |number: u32| u32::from(number & !self.numbers == 0).wrapping_neg();
+        let matches = numbers.map(|number| number & is_match(number));
         matches.fold(0, |found, number| found | number)
     }
 

@@ -13,13 +13,13 @@ use crate::ids::{
     messages,
 };
 use crate::lies::Fact;
-use crate::model::{Delays, Links, Network, Outputs};
+use crate::model::{Delays, Links, Outputs};
 use crate::observer::Observer;
 use crate::offers::offers;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent, Taken};
 use crate::space::interner::{Interner, Pairs};
-use crate::space::kind::{Chosen, Kind};
+use crate::space::kind::Kind;
 use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
 use crate::state::{InFlight, Node, Output, State};
@@ -27,6 +27,7 @@ use crate::system::{Choice, System};
 use ahead::{Ahead, taken};
 
 mod ahead;
+pub(crate) mod choices;
 mod distinct_lies;
 mod network;
 
@@ -77,6 +78,24 @@ impl Route {
     /// The route of something that does not pass the network.
     fn local(to: NodeId) -> Self {
         Self { to, is_local: true, turn: DeliveryConstraint::Free, is_lossy: false }
+    }
+
+    /// Whether the network can lose the message.
+    fn can_be_lost(self) -> bool {
+        !self.is_local && !self.turn.is_request()
+    }
+
+    /// The kind of the choice that loses the message.
+    fn loss(self) -> Kind {
+        if self.is_lossy { Kind::Cut } else { Kind::Lose }
+    }
+
+    /// The sender, if the message is on a FIFO link.
+    fn link(self) -> Option<Loc> {
+        match self.turn {
+            DeliveryConstraint::Link(from) => Some(from),
+            _ => None,
+        }
     }
 }
 
@@ -359,79 +378,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// The initial state of a node, if it has a process.
     pub(crate) fn fresh(&self, node: NodeId) -> Option<NodeState> {
         self.origins[node]
-    }
-
-    /// The choices in a state, in their fixed order, without those of actions.
-    pub(crate) fn moves(&self, state: &PackedState, moves: &mut Vec<Chosen>) {
-        moves.clear();
-        let boots = state.nodes.entries().filter(|(_, node)| node.boots());
-        moves.extend(boots.map(|(node, _)| (Kind::Boot, MessageId::boot(node))));
-        let network = self.system.network;
-        let ready = |to: NodeId| self.is_ready(state.nodes[to]);
-        let is_next = |at: usize| network.links == Links::Unordered || self.is_next(state, at);
-        let flights = || {
-            let flights = state.flights.iter().enumerate().filter(|(at, _)| is_next(*at));
-            flights.map(|(_, (flight, _))| (*flight, self.route(*flight)))
-        };
-        let arriving = flights().filter(|(_, route)| ready(route.to));
-        moves.extend(arriving.map(|(flight, _)| (Kind::Deliver, flight)));
-        let [lost, duplicated, crashed, _] = state.spent;
-        if network.duplicate != Network::ANY && duplicated < network.duplicate {
-            let repeats = |route: &Route| !route.is_local && route.turn == DeliveryConstraint::Free;
-            let passing = flights().filter(|(_, route)| repeats(route) && ready(route.to));
-            moves.extend(passing.map(|(flight, _)| (Kind::Duplicate, flight)));
-        }
-        let passing = flights().filter(|(flight, route)| {
-            route.is_lossy || lost < network.drop && self.can_be_lost(*flight)
-        });
-        moves.extend(passing.map(|(flight, _)| (self.loss(flight), flight)));
-        if crashed < network.crash {
-            let crashing = self.locs.ids().filter(|node| self.may_crash(*node));
-            moves.extend(crashing.map(|node| (Kind::Crash, MessageId::boot(node))));
-        }
-    }
-
-    /// Whether the delivery of a message changes nothing: it stays in flight, and what its receiver
-    /// sends is in flight already.
-    pub(crate) fn changes_nothing(
-        &mut self,
-        state: &PackedState,
-        pending: MessageId,
-        watcher: &mut dyn Observer<P>,
-    ) -> bool {
-        if !self.keeps(pending) {
-            return false;
-        }
-        let process = state.nodes[self.destination(pending)].process();
-        let step = self.alone(process, pending, watcher);
-        let step = step.expect("a message is only delivered to who listens");
-        let Outcome { process: after, effect } = self.outcome(step);
-        let is_there = |sent: &MessageId| {
-            self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
-        };
-        *after == process && effect.sights.is_empty() && effect.flights.iter().all(is_there)
-    }
-
-    /// Appends the actions that the processes of a state offer. Returns whether all processes can
-    /// determine them.
-    pub(crate) fn actions_of(&mut self, state: &PackedState, moves: &mut Vec<Chosen>) -> bool {
-        let mut is_determined = true;
-        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
-            let offers = self.offers(node, local.process());
-            moves.extend(offers.actions.iter().map(|action| (Kind::Act, *action)));
-            is_determined &= offers.fault.is_none();
-        }
-        is_determined
-    }
-
-    /// Whether a message is the first on its link.
-    fn is_next(&self, state: &PackedState, at: usize) -> bool {
-        let link = |at: usize| {
-            let (flight, _) = state.flights[at];
-            Some((self.destination(flight), self.link(flight)?))
-        };
-        let current = link(at);
-        current.is_none() || at.checked_sub(1).and_then(link) != current
     }
 
     /// The receiver of a pending message.

@@ -2,11 +2,12 @@
 //!
 //! A search replaces each state by the least of its images, and there may be many automorphisms.
 //! Only some of them compute images directly; each of the others composes two earlier ones.
-//! Automorphisms are not compared one by one either: those with equal images of a component are
-//! compared together. The comparison goes node by node, and keeps only the automorphisms that give
-//! the least component.
+//! The comparison goes node by node, and keeps only the automorphisms that give the least
+//! component. For the first node, where all automorphisms take part, a table has the result for
+//! each component.
 
 use std::collections::BTreeMap;
+use std::hint::select_unpredictable;
 
 use evc_runtime::Process;
 
@@ -26,20 +27,43 @@ pub(crate) struct Images {
     sources: Vec<IdVec<NodeId, NodeId>>,
     /// The nodes in the order in which they are compared: first those that automorphisms move.
     order: Vec<NodeId>,
-    /// For each target node, in that order, and each source node, the automorphisms that map the
-    /// source to the target, as bits like those of `sets`.
-    movers: Vec<IdVec<NodeId, u128>>,
     /// For each node, the images of each of its components under all automorphisms.
     components: IdVec<NodeId, Vec<ComponentId>>,
-    /// For each component and each node that it can be mapped to, its distinct images there in
-    /// ascending order, each with the number of the set of automorphisms that produce it.
-    different: IdVec<NodeId, Vec<(ComponentId, u32)>>,
-    /// Where each of those lists ends.
-    ends: IdVec<NodeId, Vec<u32>>,
-    /// Sets of automorphisms, as bits: automorphism `m` has bit `m + 1`, and the lowest bit stands
-    /// for the identity.
-    sets: Vec<u128>,
-    numbers: BTreeMap<u128, u32>,
+    /// For each component, its least image at the first node of `order`, with the number of the set
+    /// of automorphisms that produce it. The set is empty if the component has no image there.
+    least: IdVec<NodeId, IdVec<ComponentId, (ComponentId, u32)>>,
+    sets: Vec<Set>,
+    numbers: BTreeMap<Set, u32>,
+}
+
+/// A set of automorphisms, as bits: automorphism `m` has bit `m + 1`.
+type Set = u128;
+
+/// The set that has only the identity.
+const IDENTITY: Set = 1;
+
+/// The first automorphism of a set that is not empty; `None` for the identity.
+fn first_of(set: Set) -> Option<usize> {
+    (set.trailing_zeros() as usize).checked_sub(1)
+}
+
+/// The least of some images, with the automorphisms that produce it.
+struct Least {
+    image: ComponentId,
+    set: Set,
+}
+
+impl Least {
+    /// The least of no images.
+    const NONE: Self = Self { image: ComponentId::NONE, set: 0 };
+
+    /// Adds an image. The processor cannot predict the comparisons, so there are no branches.
+    #[inline(always)]
+    fn add(&mut self, image: ComponentId, set: Set) {
+        self.set = select_unpredictable(self.image <= image, self.set, 0)
+            | select_unpredictable(image <= self.image, set, 0);
+        self.image = self.image.min(image);
+    }
 }
 
 impl Images {
@@ -56,23 +80,13 @@ impl Images {
         };
         let (last, mut order): (Vec<_>, Vec<_>) = nodes().partition(stays);
         order.extend(last);
-        let movers = |to: &NodeId| {
-            let moves = |(at, automorphism): (u32, &Automorphism), node| {
-                if automorphism.node(node) == *to { 2 << at } else { 0 }
-            };
-            let movers =
-                |node| (0..).zip(automorphisms).map(|entry| moves(entry, node)).sum::<u128>();
-            nodes().map(|node| movers(node) | u128::from(node == *to)).collect()
-        };
         Self {
-            movers: order.iter().map(movers).collect(),
             count: automorphisms.len(),
             parts: parts(automorphisms),
             sources: automorphisms.iter().map(sources).collect(),
             order,
             components: nodes().map(|_| Vec::new()).collect(),
-            different: nodes().map(|_| Vec::new()).collect(),
-            ends: nodes().map(|_| Vec::new()).collect(),
+            least: nodes().map(|_| IdVec::new()).collect(),
             sets: Vec::new(),
             numbers: BTreeMap::new(),
         }
@@ -85,9 +99,13 @@ impl Images {
         cache: &TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
     ) -> bool {
+        let is_known = |(node, least): (_, &IdVec<_, _>)| least.len() == collapsed.count(node);
+        if self.count == 0 || self.least.entries().all(is_known) {
+            return true;
+        }
         let whole: Vec<usize> =
             (0..self.count).filter(|automorphism| self.parts[*automorphism].is_none()).collect();
-        let mut is_done = self.count == 0;
+        let mut is_done = false;
         while !is_done {
             is_done = true;
             for node in self.components.ids() {
@@ -98,7 +116,7 @@ impl Images {
                     let place = images.len() / self.count;
                     let place = collapsed.place(node, ComponentId::new(place as u32)).to_vec();
                     // Each placeholder is replaced, here or by `compose`.
-                    images.resize(start + self.count, ComponentId::new(u32::MAX));
+                    images.resize(start + self.count, ComponentId::NONE);
                     for at in &whole {
                         let automorphism = &automorphisms[*at];
                         let Some(image) = automorphism.place(node, &place, cache) else {
@@ -113,7 +131,7 @@ impl Images {
             }
         }
         self.compose(automorphisms);
-        self.compare(automorphisms);
+        self.compare();
         true
     }
 
@@ -123,7 +141,7 @@ impl Images {
             let Some([first, second]) = *parts else { continue };
             for node in self.components.ids() {
                 let between = automorphisms[first].node(node);
-                let known = self.ends[node].len() / self.order.len();
+                let known = self.least[node].len();
                 let all = self.components[node].len() / self.count;
                 for place in known..all {
                     let image = self.place(node, ComponentId::new(place as u32), first);
@@ -134,43 +152,26 @@ impl Images {
         }
     }
 
-    /// Groups the automorphisms that have the same image of a new component.
-    fn compare(&mut self, automorphisms: &[Automorphism]) {
-        let Self { order, components, different, ends, sets, numbers, .. } = self;
-        for (node, images) in components.entries() {
-            let different = &mut different[node];
-            let ends = &mut ends[node];
-            let known = ends.len() / order.len();
-            let places = images.chunks(self.count.max(1)).enumerate().skip(known);
-            for (place, images) in places {
-                for to in order.iter() {
-                    let mut makers: BTreeMap<ComponentId, u128> = BTreeMap::new();
-                    let component = ComponentId::new(place as u32);
-                    makers.extend((node == *to).then_some((component, 1)));
-                    for (at, (image, automorphism)) in images.iter().zip(automorphisms).enumerate()
-                    {
-                        if automorphism.node(node) == *to {
-                            *makers.entry(*image).or_default() |= 2 << at;
-                        }
-                    }
-                    different.extend(makers.into_iter().map(|(image, set)| {
-                        let number = *numbers.entry(set).or_insert_with(|| {
-                            sets.push(set);
-                            sets.len() as u32 - 1
-                        });
-                        (image, number)
-                    }));
-                    ends.push(different.len() as u32);
+    /// Finds the least images of the new components at the first node.
+    fn compare(&mut self) {
+        let first = self.order[0];
+        for node in self.components.ids() {
+            for place in self.least[node].len()..self.components[node].len() / self.count {
+                let place = ComponentId::new(place as u32);
+                let mut least = Least::NONE;
+                if node == first {
+                    least.add(place, IDENTITY);
                 }
+                for at in (0..self.count).filter(|at| self.sources[*at][first] == node) {
+                    least.add(self.place(node, place, at), 2 << at);
+                }
+                let number = *self.numbers.entry(least.set).or_insert_with(|| {
+                    self.sets.push(least.set);
+                    self.sets.len() as u32 - 1
+                });
+                self.least[node].push((least.image, number));
             }
         }
-    }
-
-    /// The distinct images of a component at a node, which is given by its index in `order`.
-    fn different(&self, node: NodeId, place: ComponentId, to: usize) -> &[(ComponentId, u32)] {
-        let list = place.index() * self.order.len() + to;
-        let end = |list: usize| self.ends[node][list] as usize;
-        &self.different[node][list.checked_sub(1).map_or(0, end)..end(list)]
     }
 
     /// The image of a component under an automorphism.
@@ -187,27 +188,25 @@ impl Images {
     /// Replaces a state by the least of its images. Returns the automorphism that produces it,
     /// unless that is the identity.
     pub(crate) fn settle(&self, row: &mut [u32], room: &mut Vec<u32>) -> Option<usize> {
-        let mut left = u128::MAX;
-        for (to, movers) in self.movers.iter().enumerate() {
-            if left.is_power_of_two() {
+        let (_, others) = self.order.split_first().filter(|_| self.count > 0)?;
+        let mut least = Least::NONE;
+        for (node, components) in self.least.entries() {
+            let (image, set) = components[component(row, node.column())];
+            least.add(image, self.sets[set as usize]);
+        }
+        for node in others {
+            if least.set.is_power_of_two() {
                 break;
             }
-            let mut least = (ComponentId::new(u32::MAX), 0);
-            for (node, _) in movers.entries().filter(|(_, movers)| **movers & left != 0) {
-                for (image, set) in self.different(node, component(row, node.column()), to) {
-                    let set = self.sets[*set as usize] & left;
-                    if *image > least.0 {
-                        break;
-                    } else if set != 0 {
-                        let others = if *image == least.0 { least.1 } else { 0 };
-                        least = (*image, set | others);
-                        break;
-                    }
-                }
+            let mut left = std::mem::replace(&mut least, Least::NONE).set;
+            while left != 0 {
+                let bit = left & left.wrapping_neg();
+                let image = |automorphism| self.image(row, automorphism, *node);
+                least.add(first_of(bit).map_or(component(row, node.column()), image), bit);
+                left ^= bit;
             }
-            left = least.1;
         }
-        let automorphism = (left.trailing_zeros() as usize).checked_sub(1)?;
+        let automorphism = first_of(least.set)?;
         room.clear();
         room.extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
         row.iter_mut().zip(room).for_each(|(cell, image)| *cell = *image);
@@ -217,9 +216,8 @@ impl Images {
     /// The memory they take, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let places: usize = self.components.iter().map(Vec::capacity).sum();
-        let ends: usize = self.ends.iter().map(Vec::capacity).sum();
-        let different: usize = self.different.iter().map(Vec::capacity).sum();
-        ((places + ends + 2 * different) * size_of::<u32>()) as u64
+        let least: usize = self.least.iter().map(IdVec::capacity).sum();
+        ((places + 2 * least) * size_of::<u32>()) as u64
     }
 }
 

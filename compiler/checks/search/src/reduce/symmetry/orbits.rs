@@ -11,7 +11,7 @@
 use evc_runtime::Process;
 
 use crate::ids::{Id as _, MessageId, OutcomeId};
-use crate::observer::{Monitor, Observer, has, put};
+use crate::observer::{Monitor, Observer, put};
 use crate::reduce::symmetry::automorphism::Automorphism;
 use crate::reduce::symmetry::canonical::Images;
 use crate::space::collapse::CollapsedStates;
@@ -38,8 +38,8 @@ pub(crate) struct Orbits {
     pub(crate) automorphisms: Vec<Automorphism>,
     /// The images of components.
     pub(crate) images: Images,
-    /// For each automorphism, the mark that it maps to each mark; empty if there are no marks.
-    marks: Vec<Vec<usize>>,
+    /// For each automorphism, the marks to which it maps each mark.
+    marks: Vec<Vec<Vec<usize>>>,
     /// The number of process steps that all automorphisms have mapped.
     followed: usize,
     /// The number of changes of the monitor, and of mapped sights, when the images of marks were
@@ -127,7 +127,7 @@ impl Orbits {
         let mut all = Vec::new();
         self.keep(Flaw::Monitor, |automorphism| {
             let marks = rules.reflected(automorphism.shown());
-            marks.map(|marks| all.push(marks)).is_some()
+            marks.map(|sources| all.push(inverse(&sources))).is_some()
         });
         self.marks = all;
     }
@@ -136,8 +136,14 @@ impl Orbits {
     pub(crate) fn mark(&self, automorphism: usize, marks: &[u64], images: &mut Vec<u64>) {
         let start = images.len();
         images.resize(start + marks.len(), 0);
-        for (mark, source) in self.marks[automorphism].iter().enumerate() {
-            put(&mut images[start..], mark, has(marks, *source));
+        // Few marks are set.
+        for (at, word) in marks.iter().enumerate() {
+            let mut left = *word;
+            while left != 0 {
+                let targets = &self.marks[automorphism][at * 64 + left.trailing_zeros() as usize];
+                targets.iter().for_each(|mark| put(&mut images[start..], *mark, true));
+                left &= left - 1;
+            }
         }
     }
 
@@ -146,4 +152,11 @@ impl Orbits {
         let automorphisms: u64 = self.automorphisms.iter().map(Automorphism::bytes).sum();
         self.images.bytes() + automorphisms
     }
+}
+
+/// For each mark, the marks of which it is the source.
+fn inverse(sources: &[usize]) -> Vec<Vec<usize>> {
+    let mut targets = vec![Vec::new(); sources.len()];
+    sources.iter().enumerate().for_each(|(mark, source)| targets[*source].push(mark));
+    targets
 }

@@ -25,12 +25,12 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// Whether the network can lose a message.
     pub(crate) fn can_be_lost(&self, pending: MessageId) -> bool {
-        !self.is_local(pending) && !self.turn(pending).is_request()
+        self.route(pending).can_be_lost()
     }
 
     /// The kind of the choice that loses a message.
     pub(crate) fn loss(&self, pending: MessageId) -> Kind {
-        if self.route(pending).is_lossy { Kind::Cut } else { Kind::Lose }
+        self.route(pending).loss()
     }
 
     /// The network, and whether outputs are kept.
@@ -62,10 +62,7 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// The sender of a message on a FIFO link.
     pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
-        match self.turn(pending) {
-            DeliveryConstraint::Link(from) => Some(from),
-            _ => None,
-        }
+        self.route(pending).link()
     }
 
     /// The number of the same message with another delivery constraint.

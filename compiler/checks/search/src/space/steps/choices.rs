@@ -1,0 +1,147 @@
+//! The choices in a state, as far as the cache of steps determines them.
+
+use std::sync::Arc;
+
+use evc_runtime::Process;
+
+use super::{Offers, Outcome, Route, TransitionCache};
+use crate::flight::DeliveryConstraint;
+use crate::ids::{Id, IdVec, MessageId, NodeId, OutcomeId, ProcessId};
+use crate::model::{Links, Network};
+use crate::observer::Observer;
+use crate::space::interner::Pairs;
+use crate::space::kind::{Chosen, Kind};
+use crate::space::packed::PackedState;
+
+/// A view of a cache without its processes and messages, which several threads can read.
+pub(crate) struct Choices<'a> {
+    network: Network,
+    /// The nodes that may crash while the budget lasts.
+    crashing: Vec<NodeId>,
+    listens: &'a IdVec<ProcessId, bool>,
+    routes: &'a IdVec<MessageId, Route>,
+    offers: &'a IdVec<ProcessId, Option<Arc<Offers>>>,
+    steps: &'a Pairs,
+    outcomes: &'a IdVec<OutcomeId, Outcome>,
+}
+
+/// An entry that the cache does not have yet.
+#[derive(Clone, Copy)]
+pub(crate) enum Uncached {
+    /// The actions that a process offers at its node.
+    Offers(NodeId, ProcessId),
+    /// The step of a process with a message.
+    Step(ProcessId, MessageId),
+}
+
+impl<P: Process> TransitionCache<'_, P> {
+    /// A view for threads that list choices.
+    pub(crate) fn choices(&self) -> Choices<'_> {
+        let Self { listens, routes, offers, steps, outcomes, .. } = self;
+        let network = self.system.network;
+        let crashes = |node: &NodeId| network.crash > 0 && self.may_crash(*node);
+        let crashing = self.locs.ids().filter(crashes).collect();
+        Choices { network, crashing, listens, routes, offers, steps, outcomes }
+    }
+
+    /// Computes an entry.
+    pub(crate) fn compute(&mut self, entry: Uncached, watcher: &mut dyn Observer<P>) {
+        match entry {
+            Uncached::Offers(node, process) => drop(self.offers(node, process)),
+            Uncached::Step(process, pending) => {
+                let step = self.alone(process, pending, watcher);
+                step.expect("a message is only delivered to a process that listens");
+            }
+        }
+    }
+}
+
+impl Choices<'_> {
+    /// The choices in a state, in their fixed order, without those of actions.
+    pub(crate) fn moves(&self, state: &PackedState, moves: &mut Vec<Chosen>) {
+        moves.clear();
+        let boots = state.nodes.entries().filter(|(_, node)| node.boots());
+        moves.extend(boots.map(|(node, _)| (Kind::Boot, MessageId::boot(node))));
+        let network = self.network;
+        let ready =
+            |to: NodeId| !state.nodes[to].boots() && self.listens[state.nodes[to].process()];
+        let is_next = |at: usize| network.links == Links::Unordered || self.is_next(state, at);
+        let flights = || {
+            let flights = state.flights.iter().enumerate().filter(|(at, _)| is_next(*at));
+            flights.map(|(_, (flight, _))| (*flight, self.routes[*flight]))
+        };
+        let arriving = flights().filter(|(_, route)| ready(route.to));
+        moves.extend(arriving.map(|(flight, _)| (Kind::Deliver, flight)));
+        let [lost, duplicated, crashed, _] = state.spent;
+        if network.duplicate != Network::ANY && duplicated < network.duplicate {
+            let repeats = |route: &Route| !route.is_local && route.turn == DeliveryConstraint::Free;
+            let passing = flights().filter(|(_, route)| repeats(route) && ready(route.to));
+            moves.extend(passing.map(|(flight, _)| (Kind::Duplicate, flight)));
+        }
+        let passing = flights()
+            .filter(|(_, route)| route.is_lossy || lost < network.drop && route.can_be_lost());
+        moves.extend(passing.map(|(flight, route)| (route.loss(), flight)));
+        if crashed < network.crash {
+            moves.extend(self.crashing.iter().map(|node| (Kind::Crash, MessageId::boot(*node))));
+        }
+    }
+
+    /// Appends the actions that the processes of a state offer. Returns whether all processes can
+    /// determine them.
+    pub(crate) fn actions(
+        &self,
+        state: &PackedState,
+        moves: &mut Vec<Chosen>,
+    ) -> Result<bool, Uncached> {
+        let mut is_determined = true;
+        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
+            let offers = self.offers.get(local.process()).and_then(Option::as_ref);
+            let offers = offers.ok_or(Uncached::Offers(node, local.process()))?;
+            moves.extend(offers.actions.iter().map(|action| (Kind::Act, *action)));
+            is_determined &= offers.fault.is_none();
+        }
+        Ok(is_determined)
+    }
+
+    /// Whether a message is the request of a client.
+    pub(crate) fn is_request(&self, pending: MessageId) -> bool {
+        self.routes[pending].turn.is_request()
+    }
+
+    /// Whether the delivery of a message changes nothing: it stays in flight, and what its receiver
+    /// sends is in flight already.
+    pub(crate) fn changes_nothing(
+        &self,
+        state: &PackedState,
+        pending: MessageId,
+    ) -> Result<bool, Uncached> {
+        if !self.keeps(pending) {
+            return Ok(false);
+        }
+        let process = state.nodes[self.routes[pending].to].process();
+        let step = self.steps.get((process.number(), pending.number()));
+        let step = step.ok_or(Uncached::Step(process, pending))?;
+        let Outcome { process: after, effect } = &self.outcomes[OutcomeId::new(step)];
+        let is_there = |sent: &MessageId| {
+            self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
+        };
+        Ok(*after == process && effect.sights.is_empty() && effect.flights.iter().all(is_there))
+    }
+
+    /// Whether a message stays in flight after it is delivered.
+    fn keeps(&self, pending: MessageId) -> bool {
+        let Route { is_local, turn, .. } = self.routes[pending];
+        self.network.keeps_such(is_local, turn)
+    }
+
+    /// Whether a message is the first on its link.
+    fn is_next(&self, state: &PackedState, at: usize) -> bool {
+        let link = |at: usize| {
+            let (flight, _) = state.flights[at];
+            let route = self.routes[flight];
+            Some((route.to, route.link()?))
+        };
+        let current = link(at);
+        current.is_none() || at.checked_sub(1).and_then(link) != current
+    }
+}
