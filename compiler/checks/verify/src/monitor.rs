@@ -18,16 +18,12 @@ use crate::observed_fault::{first_fault, has_report};
 use crate::process::DifferentialProcess;
 use crate::task::{Observable, Task};
 pub(crate) use claim::{Application, MonitoredClaim};
+use patience::Patience;
 pub(crate) use residuals::Goal;
 
 mod claim;
+mod patience;
 mod residuals;
-
-/// The minimum number of states that a search visits before it starts again with new marks.
-const FIRST_STATES: u64 = 20_000;
-
-/// The factor by which this number grows each time.
-const GROWTH: u64 = 8;
 
 /// Judges claims during a search.
 #[derive(Clone)]
@@ -48,8 +44,8 @@ pub(crate) struct ClaimMonitor {
     /// Whether there are violations that the current search cannot detect, because it has no marks
     /// for them.
     pub(crate) wants_more: bool,
-    /// The number of states after which it is worthwhile to start again because of such violations.
-    enough: u64,
+    /// When it is worthwhile to start again because of such violations.
+    patience: Patience,
     /// Whether no step can be a violation on any network, so that a search may end as soon as no
     /// claim is vacuous.
     pub(crate) is_proved: bool,
@@ -105,7 +101,7 @@ impl ClaimMonitor {
             due: Vec::new(),
             stops: task.bounds.stops.clone(),
             wants_more: false,
-            enough: FIRST_STATES,
+            patience: Patience::new(),
             is_proved: false,
         };
         Ok((monitor, observable))
@@ -233,7 +229,7 @@ impl ClaimMonitor {
     pub(crate) fn prepare(&mut self) {
         self.refresh();
         if std::mem::replace(&mut self.wants_more, false) {
-            self.enough = self.enough.saturating_mul(GROWTH);
+            self.patience = self.patience.next();
         }
         let mut marks = Vec::new();
         self.due.clear();
@@ -254,7 +250,10 @@ impl ClaimMonitor {
     fn add_rules(&mut self, sight: SightId) {
         let Some(number) = self.sights[sight.index()] else { return };
         let claim = &self.claims[number];
-        self.wants_more |= claim.is_open() && !claim.violation.add_rules(sight, &mut self.rules);
+        if claim.is_open() && !claim.violation.add_rules(sight, &mut self.rules) {
+            self.wants_more = true;
+            self.patience.count(self.claims.iter().map(|claim| claim.violation.live()).sum());
+        }
     }
 }
 
@@ -291,6 +290,7 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
 
     fn has_enough(&self, states: u64) -> bool {
         let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
-        is_over || self.observations.fault.is_some() || self.wants_more && states >= self.enough
+        let starts_again = self.wants_more && self.patience.is_over(states);
+        is_over || self.observations.fault.is_some() || starts_again
     }
 }

@@ -105,6 +105,11 @@ impl Residuals {
         self.first = self.all.len();
     }
 
+    /// The number of residuals from which a goal can follow.
+    pub(crate) fn live(&self) -> usize {
+        self.all.iter().filter(|residual| residual.is_live).count()
+    }
+
     /// The residuals before any event.
     pub(crate) fn first(&self) -> &[Residual] {
         &self.all[..self.first]
