@@ -21,7 +21,6 @@ use std::sync::Arc;
 use evc_deployment::Deployment;
 use evc_interp::Message;
 use evc_ir::System;
-use evc_lower::observe::Observation;
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Schema};
 use evc_search::{Lie, Lies};
@@ -57,15 +56,15 @@ pub struct Liars<'a> {
 }
 
 impl<'a> Liars<'a> {
-    /// The liars of a deployment with that lowered specification. `observed` are the classes that
-    /// claims observe, if they are known.
+    /// The liars of a deployment with that lowered specification. `observed` is the specification
+    /// with the observations of the claims, if these are known.
     ///
     /// # Errors
     /// If the specification cannot run with the configuration.
     pub fn new(
         deployment: &'a Deployment,
         system: &'a System,
-        observed: Option<&[Observation<'_>]>,
+        observed: Option<&System>,
         bodies_max: usize,
     ) -> Outcome<Self> {
         let listeners = observed.map(|observed| Listeners::new(deployment, observed));

@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_deployment::{Deployment, DeploymentError, machines};
 use evc_interp::{Memoized, Message, Reaction, Response, Responses};
-use evc_ir::MessageId;
-use evc_lower::observe::Observation;
+use evc_ir::{MessageId, System};
 use evc_runtime::{Loc, Value};
 
 use super::observations;
@@ -32,17 +31,15 @@ pub(super) struct Listeners<'a> {
 type Answers = BTreeMap<(Loc, Message), Option<usize>>;
 
 impl<'a> Listeners<'a> {
-    /// The processes for claims that observe these classes; `None` if it is not known what the
-    /// processes ignore.
+    /// The processes of a specification that was lowered with the observations of claims; `None` if
+    /// it is not known what the processes ignore.
     pub fn new(
         deployment: &'a Deployment,
-        observed: &[Observation<'_>],
+        system: &System,
     ) -> Result<Option<Self>, DeploymentError> {
-        let system = evc_spec::lower_observed(&deployment.analysis, observed);
-        let Ok(system) = system else { return Ok(None) };
-        let declared = system.messages.len() - observed.len();
+        let declared = deployment.analysis.hir.messages.len();
         // An observed class may have no initial state, which only concerns the claims that read it.
-        let program = deployment.program(&observations::without(&system, declared));
+        let program = deployment.program(&observations::without(system, declared));
         let installed =
             program.and_then(|program| machines(&program, deployment.config.internal()));
         let Ok(installed) = installed else { return Ok(None) };
@@ -51,15 +48,15 @@ impl<'a> Listeners<'a> {
             let Some(machine) = machine.as_ref().and_then(Memoized::new) else { return Ok(None) };
             nodes.push((loc, machine));
         }
-        let program = deployment.program(&system)?;
+        let program = deployment.program(system)?;
         let sources = &deployment.analysis.sources;
         let watching =
-            Responses::new(&program, observations::of_ignored(&system, declared), sources);
+            Responses::new(&program, observations::of_ignored(system, declared), sources);
         let is_told = |index: &usize| {
             nodes.iter().any(|(loc, _)| watching.look_at(*loc, MessageId(*index as u32)))
         };
         let told = (0..declared).filter(is_told).collect();
-        let responses = Responses::new(&program, system, sources);
+        let responses = Responses::new(&program, system.clone(), sources);
         let numbers = RefCell::default();
         let answers = RefCell::default();
         Ok(Some(Self { nodes, told, responses, numbers, answers }))

@@ -87,6 +87,7 @@ mod ledger;
 mod liveness;
 mod local;
 mod lockstep;
+mod lowerings;
 mod memory;
 mod monitor;
 mod observations;

@@ -25,7 +25,7 @@ use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
 use crate::scope::Scope;
 use crate::supervisor::Meter;
-use crate::task::{Engines, Task, observation};
+use crate::task::{Engines, Task};
 use crate::{causal, convergence, forgetting, hypotheses, liveness, random_runs};
 
 /// The number of states of a trial with liars. The trial finds most values that occur. It also
@@ -101,8 +101,8 @@ fn liars<'a>(
         false => Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec()),
     });
     let classes: Option<Vec<_>> = classes.collect();
-    let observed: Option<Vec<_>> =
-        classes.as_ref().map(|all| all.iter().flatten().map(observation).collect());
+    let observed =
+        classes.and_then(|all| task.lowerings.get(&deployment.analysis, &all.concat()).ok());
     Ok(Liars::new(deployment, system, observed.as_deref(), task.bounds.bodies)?)
 }
 

@@ -8,7 +8,6 @@ use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
 use evc_hir::{Expr, ExprKind, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
-use evc_lower::observe::Observation;
 use evc_reference::Reference;
 use evc_reference::datum::Universe;
 use evc_runtime::remote::Remote;
@@ -23,6 +22,7 @@ use crate::confirmation::{Recording, Recordings, Subject};
 use crate::error::{Outcome, VerifyError, input};
 use crate::fairness;
 use crate::ledger::Ledger;
+use crate::lowerings::{self, Lowerings};
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::observed_fault::{FaultClassifier, has_report};
@@ -65,13 +65,15 @@ pub(crate) struct Task<'a> {
     pub(crate) observes_whole_values: bool,
     /// The caches that the searches with liars share.
     memory: Option<Memory>,
+    /// The specification of the deployment with the observations that were needed so far.
+    pub(crate) lowerings: Lowerings,
     /// The steps on which the verdicts so far depend.
     pub(crate) recordings: Arc<Recordings>,
 }
 
 /// A specification that was lowered with observations.
 struct Lowered {
-    system: evc_ir::System,
+    system: Arc<evc_ir::System>,
     observed: Vec<Observed>,
 }
 
@@ -100,6 +102,7 @@ impl<'a> Task<'a> {
             memory: (!deployment.liars.is_empty()).then(Memory::default),
             parameters: deployment.analysis.hir.params.len(),
             observes_whole_values: false,
+            lowerings: Lowerings::default(),
             recordings: Arc::default(),
             deployment: deployment.clone(),
             reference,
@@ -121,6 +124,7 @@ impl<'a> Task<'a> {
             bounds: self.bounds.clone(),
             // Its parameters have other values.
             memory: None,
+            lowerings: Lowerings::default(),
             recordings: Arc::clone(&self.recordings),
             ..*self
         })
@@ -132,10 +136,11 @@ impl<'a> Task<'a> {
         if self.observes_whole_values {
             observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
         }
-        let observations: Vec<_> = observed.iter().map(observation).collect();
         let analysis = &self.deployment.analysis;
-        let shadow = self.upgrade.map(|_| Shadow::text(analysis));
-        let system = evc_spec::lower_observed(shadow.as_ref().unwrap_or(analysis), &observations);
+        let system = match self.upgrade {
+            Some(_) => lowerings::lower(&Shadow::text(analysis), &observed),
+            None => self.lowerings.get(analysis, &observed),
+        };
         let system = system.map_err(|found| self.refusal(found))?;
         Ok(Lowered { system, observed })
     }
@@ -432,9 +437,4 @@ impl Observer<DifferentialProcess> for Unobserving {
     fn rules(&self) -> &Monitor {
         &self.rules
     }
-}
-
-/// The observation of a class on which a claim depends.
-pub(crate) fn observation(observed: &Observed) -> Observation<'_> {
-    Observation { class: &observed.class, before: observed.before, selection: &observed.selection }
 }
