@@ -3,8 +3,9 @@
 //! yardstick. Its models are written by hand, as its users write them: with actors. One
 //! more model has no actors, and packs its states into a few bytes.
 //!
-//! One thread each, no reductions. Before anything is printed all must have found the same number
-//! of states. How much memory a state takes is what a process of its own has used at the most.
+//! One thread each, no reductions, and the same claim. Before anything is printed all must have
+//! found the same number of states. How much memory a state takes is what a process of its own has
+//! used at the most.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -16,8 +17,12 @@ use evc_driver::Disk;
 use evc_interp::Program;
 use evc_net::Config;
 use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
-use evc_search::{Limit, Model, Network, Options, Outputs, Report, System, Verdict, explore};
+use evc_search::{
+    Limit, Model, Network, Options, Outputs, Reduction, Report, System, Verdict, watch,
+};
 use stateright::Checker;
+
+use agreement::Agreement;
 
 /// The election in a ring, compiled to Rust.
 #[allow(dead_code, reason = "a module offers more than one program uses")]
@@ -31,6 +36,8 @@ mod synod {
     include!(concat!(env!("OUT_DIR"), "/synod.rs"));
 }
 
+#[path = "verify/agreement.rs"]
+mod agreement;
 #[path = "verify/packed_ring.rs"]
 mod packed_ring;
 #[path = "../../engines/oracle/ring.rs"]
@@ -244,8 +251,11 @@ impl Example {
             outputs: Outputs::Forgotten,
         };
         let system = System::new(model).expect("the model makes sense");
-        let report = explore(&system, &[], options, &mut |_| ControlFlow::Continue(()));
+        let mut agreement = Agreement::new(self.config.external().collect());
+        let mut go_on = |_: &_| ControlFlow::Continue(());
+        let report = watch(&system, &mut agreement, Reduction::NONE, options, &mut go_on);
         let Report { verdict, coverage } = report.expect("processes do the same again");
+        assert!(verdict != Verdict::Verified || agreement.applies(), "the claim is vacuous");
         (verdict, coverage.states)
     }
 
