@@ -69,7 +69,7 @@ struct Measured {
 fn main() {
     println!("| `evc verify` | states | limit | processor time | speed-up with two threads |");
     println!("|---|---:|---:|---:|---:|");
-    let mut too_large = Vec::new();
+    let mut too_large: Vec<&str> = Vec::new();
     for search in &SEARCHES {
         let Search { name, states_max, .. } = search;
         let Measured { states, processor_time, elapsed } = search.fastest(1);
@@ -78,7 +78,7 @@ fn main() {
         let seconds = processor_time.as_secs_f64();
         let speed_up = elapsed.div_duration_f64(shared.elapsed);
         println!("| {name} | {states} | {states_max} | {seconds:.1} s | {speed_up:.2} |");
-        too_large.extend((states > *states_max).then_some(name));
+        too_large.extend((states > *states_max).then_some(*name));
     }
     assert!(too_large.is_empty(), "these searches need too many states: {too_large:?}");
 }
