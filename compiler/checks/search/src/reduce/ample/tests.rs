@@ -1,14 +1,24 @@
 use std::ops::ControlFlow;
 
+use evc_runtime::Loc;
+
 use super::*;
 use crate::model::Network;
 use crate::observer::{Blind, Monitor};
 use crate::report::{Coverage, Verdict};
 use crate::search::breadth_first::{Options, Orders, Reduction, watch};
 use crate::system::System;
-use crate::tests::fixtures::{Elector, freely, pair, ring};
+use crate::tests::fixtures::{Elector, Passer, Token, freely, pair, ring};
 
 fn coverage<P: Process<Msg: Sync> + Sync>(system: &System<P>, reduces: bool) -> Coverage {
+    coverage_with(system, reduces, &Options::SAFE)
+}
+
+fn coverage_with<P: Process<Msg: Sync> + Sync>(
+    system: &System<P>,
+    reduces: bool,
+    options: &Options,
+) -> Coverage {
     let mut blind = Blind(Monitor::default());
     let reachability =
         LocalReachability::new(system, &mut blind, 100_000, &mut freely).expect("it is small");
@@ -18,7 +28,7 @@ fn coverage<P: Process<Msg: Sync> + Sync>(system: &System<P>, reduces: bool) -> 
     let mut watcher = Blind(Monitor::default());
     let reduction = Reduction { orders: Orders::Reduced(ample.as_mut()), ..Reduction::NONE };
     let report =
-        watch(system, &mut watcher, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(()));
+        watch(system, &mut watcher, reduction, options, &mut |_| ControlFlow::Continue(()));
     let report = report.unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
     report.coverage
@@ -48,4 +58,18 @@ fn messages_that_do_not_commute_are_handled_in_all_orders() {
     // the passers halt with their second token
     let system = System::new(pair(Some(2), &[(0, 3), (1, 4)], Network::RELIABLE)).unwrap();
     assert_eq!(coverage(&system, false).quiescent, coverage(&system, true).quiescent);
+}
+
+#[test]
+fn threads_select_the_same_messages() {
+    // The tokens of the pair do not commute, but those of a third node do.
+    let mut model = pair(Some(23), &[(0, 11), (1, 11), (2, 11), (3, 11)], Network::RELIABLE);
+    let third = Loc::new("c");
+    model.nodes.push((third, Some(Passer { next: third, left: None, delay_ms: 0 })));
+    model.initial.push((third, Token { name: 4, hops: 1 }));
+    let system = System::new(model).unwrap();
+    let alone = coverage(&system, true);
+    assert!(alone.states > u64::from(alone.depth) * PART as u64, "threads share large batches");
+    assert!(alone.states < coverage(&system, false).states);
+    assert_eq!(coverage_with(&system, true, &Options { threads: 3, ..Options::SAFE }), alone);
 }
