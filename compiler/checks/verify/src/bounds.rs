@@ -22,6 +22,8 @@ pub struct Bounds {
     /// The maximum number of local transitions that are computed before the search, if the user
     /// sets it.
     pub local_max: Option<u64>,
+    /// The sizes at which a search changes its reductions.
+    pub thresholds: Thresholds,
     /// The maximum memory.
     pub memory_max_bytes: u64,
     /// The maximum time, which the supervisor enforces.
@@ -101,6 +103,15 @@ impl Bounds {
             faults,
         }
     }
+}
+
+/// The sizes at which a search changes its reductions. None is a time, so results are repeatable.
+#[derive(Clone, Copy, Debug)]
+pub struct Thresholds {
+    /// The number of local transitions after which the first local analysis gives up.
+    pub local_steps: u64,
+    /// The number of visited states at which that analysis is first tried again.
+    pub reanalysis_states: u64,
 }
 
 /// The reductions by which a search avoids visiting every state.

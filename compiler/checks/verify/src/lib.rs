@@ -13,7 +13,7 @@
 //! | module | looks for |
 //! |---|---|
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
-//! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
+//! | `safety` | a step that faults, or violates a claim whatever follows (see `local`, `reanalysis`) |
 //! | `liveness` | a complete run that violates a claim |
 //! | `convergence` | a complete run that ends in a wrong state, or is in one infinitely often |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
@@ -96,6 +96,7 @@ mod plan;
 mod process;
 mod random_runs;
 mod reach;
+mod reanalysis;
 mod refined_step;
 mod refinement;
 mod replay;
@@ -110,7 +111,7 @@ mod system;
 mod task;
 mod upgrade;
 
-pub use bounds::{Bounds, ReductionKind};
+pub use bounds::{Bounds, ReductionKind, Thresholds};
 pub use built::{Exercised, confirm_built};
 pub use confirmation::Confirmed;
 pub use counterexample::{End, Found, Length};

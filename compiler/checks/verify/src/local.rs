@@ -21,7 +21,7 @@ use crate::task::Unobserving;
 
 /// The limits of the analysis.
 #[derive(Clone, Copy)]
-struct Effort {
+pub(crate) struct Effort {
     /// The number of process steps.
     steps: u64,
     /// The number of steps between residuals for each claim.
@@ -29,8 +29,15 @@ struct Effort {
     bytes: u64,
 }
 
-/// The usual limits. A larger analysis costs more than it saves.
-const USUAL: Effort = Effort { steps: 8_000, work: 200_000, bytes: BYTES_MAX };
+impl Effort {
+    /// The limits for a number of process steps and of bytes.
+    pub(crate) fn new(steps: u64, bytes: u64) -> Self {
+        Self { steps, work: steps.max(WORK_MIN), bytes }
+    }
+}
+
+/// The number of steps between residuals that an analysis may compute however few its steps are.
+const WORK_MIN: u64 = 200_000;
 
 /// The limits if the system has at most [`FEW_STATES`] states.
 const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20 };
@@ -58,22 +65,42 @@ pub(crate) fn within(
 }
 
 impl Local {
+    /// Whether the bounds allow a reduction that needs the analysis.
+    pub(crate) fn is_wanted(bounds: &Bounds) -> bool {
+        let kinds = [ReductionKind::Proof, ReductionKind::Alike, ReductionKind::Order];
+        kinds.iter().any(|kind| bounds.reductions.contains(kind))
+    }
+
+    /// The analysis before a search, if it is wanted and succeeds within its first limits.
+    pub(crate) fn first(
+        bounds: &Bounds,
+        observable: &Observable,
+        monitor: &mut ClaimMonitor,
+        meter: &mut dyn Meter,
+    ) -> Option<Self> {
+        if !Self::is_wanted(bounds) {
+            return None;
+        }
+        let steps = bounds.thresholds.local_steps;
+        let effort = match bounds.local_max {
+            Some(steps) => Effort::new(steps, u64::MAX),
+            None if has_few_states(bounds, &observable.system, monitor, meter) => {
+                Effort { steps: steps.min(SMALL.steps), ..SMALL }
+            }
+            None => Effort::new(steps, BYTES_MAX),
+        };
+        Self::analyse(bounds, observable, monitor, effort, meter)
+    }
+
     /// Analyses each process, and marks the claims that hold whatever messages arrive, in any order
-    /// and number. Returns `None` if this takes too much effort.
+    /// and number. If this takes too much effort, returns `None` and leaves the monitor as it is.
     pub(crate) fn analyse(
         bounds: &Bounds,
         Observable { system, ledger, .. }: &Observable,
         monitor: &mut ClaimMonitor,
+        effort: Effort,
         meter: &mut dyn Meter,
     ) -> Option<Self> {
-        if bounds.reductions.is_empty() {
-            return None;
-        }
-        let effort = match bounds.local_max {
-            Some(steps) => Effort { steps, work: steps.max(USUAL.work), bytes: u64::MAX },
-            None if has_few_states(bounds, system, monitor, meter) => SMALL,
-            None => USUAL,
-        };
         let proves = bounds.reductions.contains(&ReductionKind::Proof);
         let mut goes_on = within(bounds, effort.bytes, meter);
         let mut observers =

@@ -108,8 +108,12 @@ impl ClaimMonitor {
     }
 
     /// A monitor for the analysis of single processes, which computes at most `work` steps between
-    /// residuals for each claim. `self` must not have observed anything.
+    /// residuals for each claim.
+    ///
+    /// # Panics
+    /// If `self` has observed a step. The analysis would take that step as known, and miss it.
     pub(crate) fn for_proof(&self, work: u64) -> Self {
+        assert!(self.observations.heard.is_empty(), "an analysis needs a new monitor");
         Self {
             claims: self.claims.iter().map(|claim| claim.for_proof(work)).collect(),
             ..self.clone()

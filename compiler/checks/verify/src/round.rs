@@ -59,6 +59,8 @@ pub(crate) enum Reason {
     MoreCopies,
     /// The last round was a trial, and reached its number of states.
     ManyStates,
+    /// The local analysis has succeeded during the last round, with a higher limit.
+    Analysed,
     /// A reduction of the last round was wrong, and is corrected.
     Misled,
     /// Transactions could not give the result.
@@ -118,6 +120,7 @@ impl fmt::Display for Round {
             Reason::NewResiduals => "; again, for violations that the last round could not see",
             Reason::MoreCopies => "; again, with more copies of equal messages",
             Reason::ManyStates => "; again, with the reductions for large systems",
+            Reason::Analysed => "; again, with more local transitions",
             Reason::Misled => "; again, with a corrected reduction",
             Reason::NoTransactions => "; again, in single steps",
             Reason::Shorter => "; again, for a shortest counterexample",

@@ -4,6 +4,7 @@
 //! search may lack the marks to detect it; then it ends early, so that the next round finds the
 //! violation soon.
 
+use std::ops::ControlFlow;
 use std::rc::Rc;
 
 use evc_claims::{Refused, Truth};
@@ -22,6 +23,7 @@ use crate::findings::{Ending, Environment, Remarks, Role, Searched};
 use crate::local::{BYTES_MAX, Local, within};
 use crate::monitor::{ClaimMonitor, Goal};
 use crate::process::DifferentialProcess;
+use crate::reanalysis::Reanalysis;
 use crate::round::{Method, Question, Reason, Round};
 use crate::supervisor::Meter;
 use crate::symmetry_report;
@@ -35,6 +37,10 @@ pub(crate) struct Safety {
     observable: Observable,
     monitor: ClaimMonitor,
     local: Option<Local>,
+    /// The further attempts at the local analysis, if it has given up.
+    reanalysis: Option<Reanalysis>,
+    /// Whether a search with this monitor has begun.
+    has_begun: bool,
     quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
     ample: Option<Ample<DifferentialProcess>>,
     symmetry: Option<Symmetry<DifferentialProcess>>,
@@ -54,10 +60,13 @@ impl Safety {
         round: &Round,
         meter: &mut dyn Meter,
     ) -> Outcome<Ending> {
-        if let Some(search) = kept {
+        let search = match kept {
+            Some(search) => search,
+            None => kept.insert(Self::new(task, round, meter)?),
+        };
+        if std::mem::replace(&mut search.has_begun, true) {
             return search.search(task, round, meter);
         }
-        let search = kept.insert(Self::new(task, round, meter)?);
         if let Some(found) = search.false_initially(task)? {
             let coverage = Coverage { states: 1, ..Coverage::default() };
             return search.done(task, coverage, None, Some(found));
@@ -76,19 +85,28 @@ impl Safety {
             true => ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?,
             false => ClaimMonitor::new(task, &round.claims, Goal::Alarm, bounds.network)?,
         };
-        let local =
-            (!is_liveness).then(|| Local::analyse(bounds, &observable, &mut monitor, meter));
-        let local = local.flatten();
-        Ok(Self {
+        if is_liveness {
+            return Ok(Self::analysed(observable, monitor, None));
+        }
+        let local = Local::first(bounds, &observable, &mut monitor, meter);
+        let reanalysis = local.is_none().then(|| Reanalysis::new(bounds, &monitor)).flatten();
+        Ok(Self { reanalysis, ..Self::analysed(observable, monitor, local) })
+    }
+
+    /// The data before the first search.
+    fn analysed(observable: Observable, monitor: ClaimMonitor, local: Option<Local>) -> Self {
+        Self {
             observable,
             monitor,
             local,
+            reanalysis: None,
+            has_begun: false,
             quotient: None,
             ample: None,
             symmetry: None,
             pending: None,
             nearest: None,
-        })
+        }
     }
 
     /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
@@ -158,8 +176,17 @@ impl Safety {
             self.monitor.prepare();
         }
         let options = round.options(&task.bounds);
-        let mut progress = |progress: &Progress| meter.watch(progress);
-        let Self { observable: Observable { system, .. }, monitor, .. } = self;
+        let Self { observable, monitor, reanalysis, .. } = self;
+        let system = &observable.system;
+        // A new beginning would forget a known violation.
+        let may_begin_again = round.method == Method::Reduced && self.nearest.is_none();
+        let mut progress = |progress: &Progress| {
+            meter.watch(progress)?;
+            match reanalysis.as_mut().filter(|_| may_begin_again) {
+                Some(reanalysis) => reanalysis.watch(&task.bounds, observable, progress, meter),
+                None => ControlFlow::Continue(()),
+            }
+        };
         let mut watch = |orders, symmetry| {
             let reduction = Reduction { quotient: self.quotient.as_deref(), symmetry, orders };
             evc_search::watch(system, monitor, reduction, &options, &mut progress).map_err(input)
@@ -183,6 +210,11 @@ impl Safety {
                 )
             }
         };
+        if let Some(reanalysis) = self.reanalysis.take_if(|it| it.is_useful(&task.bounds)) {
+            let (monitor, local) = reanalysis.into_parts();
+            *self = Self::analysed(self.observable.clone(), monitor, local);
+            return Ok(Ending::Again(Reason::Analysed));
+        }
         if let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())? {
             return Ok(Ending::Without(faulting));
         }

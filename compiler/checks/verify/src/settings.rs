@@ -11,7 +11,7 @@ use evc_deployment::{Deployment, Quota};
 use evc_runtime::sim::Recovery;
 use evc_search::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy};
 
-use crate::bounds::{Bounds, ReductionKind};
+use crate::bounds::{Bounds, ReductionKind, Thresholds};
 use crate::error::{Conflict, Outcome};
 use crate::scope::Scope;
 
@@ -38,6 +38,9 @@ const LAG: u32 = 1;
 
 /// The number of random runs against which verdicts are checked.
 const RUNS: u32 = 50;
+
+/// Below these sizes, a reduction costs more than it saves.
+const THRESHOLDS: Thresholds = Thresholds { local_steps: 8_000, reanalysis_states: 125_000 };
 
 /// What a user asks of a verification. `None` leaves a choice to the configuration.
 #[derive(Clone, Debug, Default)]
@@ -126,6 +129,7 @@ impl Settings {
             unreduced_states_max: states_max.unwrap_or(UNREDUCED_STATES),
             depth_max: limits.depth,
             local_max: limits.local,
+            thresholds: THRESHOLDS,
             memory_max_bytes: memory(bytes),
             seconds_max: limits.seconds,
             disk,

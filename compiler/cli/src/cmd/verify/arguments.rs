@@ -82,7 +82,7 @@ pub struct Arguments {
     depth: Option<u32>,
     /// Compute at most N local transitions before the search: steps of each process alone, with all
     /// messages that can exist. More of them can prove claims about systems that have too many
-    /// states to visit [default: 8000, or fewer for small systems]
+    /// states to visit [default: a limit that grows with the search]
     #[arg(long, value_name = "N", conflicts_with_all = ["plain", "agree"])]
     local: Option<u64>,
     /// Use at most this much memory, in MiB [default: half of the machine's, or three quarters of
