@@ -112,6 +112,8 @@ pub struct Monitor {
     sights: IdVec<SightId, Sight>,
     /// The marks that must not be set when a run is complete.
     due: Vec<usize>,
+    /// Whether sights take steps in an automaton, whose state a search stores as a stage.
+    has_stages: bool,
     /// The specification that the observed one refines.
     refined: Automaton,
     /// For each sight, the steps that it takes in the refined specification, in order; `None`
@@ -180,7 +182,7 @@ impl Monitor {
     /// A monitor without marks and alarms, for a system that refines a specification. Only
     /// [`refine`](crate::refine) checks that.
     pub fn refining(refined: Automaton) -> Self {
-        Self { refined, ..Self::default() }
+        Self { has_stages: true, refined, ..Self::default() }
     }
 
     /// Says which steps the next sight takes in the refined specification, in order; `None` stands
@@ -193,7 +195,7 @@ impl Monitor {
     /// [computes](Observer::extend) when [`refine`](crate::refine) needs them. The first stage is
     /// 0, and a step of the system has at most one sight.
     pub fn lazy() -> Self {
-        Self { lazy: Some(BTreeMap::new()), ..Self::default() }
+        Self { has_stages: true, lazy: Some(BTreeMap::new()), ..Self::default() }
     }
 
     /// Adds a step to a lazy monitor; `after` is `None` if the automaton refuses it.
@@ -359,6 +361,10 @@ impl Monitor {
     /// the sights of steps with those of their images. Sights that have not occurred yet do not
     /// matter.
     pub(crate) fn reflected(&self, shown: &Shown) -> Option<Vec<usize>> {
+        // The image of a state keeps its stage, so the image of a step has to keep its sights.
+        if self.has_stages && shown.iter().any(|(sights, image)| sights != image) {
+            return None;
+        }
         let matters = |sight: &&SightId| self.sights.get(**sight).is_some_and(Sight::matters);
         let mut images = Pairing::new();
         for (sights, image) in shown {

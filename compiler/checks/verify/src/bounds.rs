@@ -91,6 +91,12 @@ impl Bounds {
         Network { copies, due, ..lossy }
     }
 
+    /// Whether partial-order reduction is enabled, and the network allows it.
+    pub(crate) fn has_partial_order(&self) -> bool {
+        // If a message is not sent because an equal one is in flight, the time of delivery matters.
+        self.network.copies == u32::MAX && self.reductions.contains(&ReductionKind::Order)
+    }
+
     /// The options for `evc_search`.
     pub fn options(&self) -> Options {
         let Self { states_max, depth_max, memory_max_bytes, threads, faults, .. } = *self;

@@ -128,7 +128,7 @@ pub(crate) enum Role {
     #[default]
     Aside,
     /// It visits the states for a refinement, and says whether that shows that no step faults.
-    Refinement { is_free_of_faults: bool },
+    Refinement { is_free_of_faults: bool, remarks: Remarks },
     /// It visits the states for faults and safety properties.
     Safety(Remarks),
     /// It visits the states for liveness properties, or convergences. Each violation is reported,
@@ -139,7 +139,7 @@ pub(crate) enum Role {
     Forgetting { tested_round: Option<i64> },
 }
 
-/// Remarks on the search for faults and safety properties.
+/// Remarks on a search for refinements, or for faults and safety properties.
 #[derive(Default)]
 pub struct Remarks {
     /// The number of local transitions, if known.
@@ -237,9 +237,10 @@ impl Findings {
         let counts = limit.is_none() || self.found.is_some();
         match role {
             Role::Aside => {}
-            Role::Refinement { is_free_of_faults } => {
+            Role::Refinement { is_free_of_faults, remarks } => {
                 if is_wider || counts {
                     self.coverage = coverage;
+                    self.remarks = remarks;
                 }
                 self.is_free_of_faults = is_free_of_faults;
             }
@@ -247,8 +248,11 @@ impl Findings {
                 // A proof visits fewer states than the search for a refinement before it.
                 if is_wider || counts && environment != Environment::AnyNetwork {
                     self.coverage = coverage;
+                    self.remarks = remarks;
+                } else {
+                    self.remarks.alone = remarks.alone;
+                    self.remarks.unshown = remarks.unshown;
                 }
-                self.remarks = remarks;
                 self.faults = environment;
             }
             Role::Forgetting { tested_round } => {

@@ -97,6 +97,7 @@ mod process;
 mod random_runs;
 mod reach;
 mod reanalysis;
+mod reductions;
 mod refined_step;
 mod refinement;
 mod replay;

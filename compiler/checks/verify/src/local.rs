@@ -181,11 +181,8 @@ impl Local {
         quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
         monitor: &ClaimMonitor,
     ) -> Option<Ample<DifferentialProcess>> {
-        // If a message is not sent because an equal one is in flight, the time of delivery matters.
-        let is_free = bounds.network.copies == u32::MAX;
-        let is_wanted = is_free && bounds.reductions.contains(&ReductionKind::Order);
         let visibility = self.monitor.visibility(&monitor.claims);
-        is_wanted.then(|| Ample::new(&self.reachability, quotient, visibility))?
+        bounds.has_partial_order().then(|| Ample::new(&self.reachability, quotient, visibility))?
     }
 }
 

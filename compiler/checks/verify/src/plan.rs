@@ -218,7 +218,7 @@ impl<'a> Plan<'a> {
             Question::Safety | Question::Refinement if self.liars.is_some() => {
                 Some(TRIAL_WITH_LIARS)
             }
-            Question::Refinement if Refinement::merges(self.task()) => Some(TRIAL_OF_REFINEMENT),
+            Question::Refinement if Refinement::analyses(self.task()) => Some(TRIAL_OF_REFINEMENT),
             _ => None,
         };
         let trial = trial.filter(|states| bounds.states_max.is_none_or(|max| max > *states));

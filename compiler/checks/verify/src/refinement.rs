@@ -6,6 +6,9 @@
 //! are the values of classes of the refining specification. That process is explored on its own
 //! first. The states of a distributed specification, and the histories of calls, are computed when
 //! the search reaches them.
+//!
+//! The order of all observed steps matters to the automaton, and so do their locations. So partial
+//! order and symmetry reduce only the steps that it does not see, such as those of replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -16,8 +19,8 @@ use evc_interp::Message;
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Send};
 use evc_search::{
-    Automaton, Bisimulation, Endless, Faults, Limit, LocalReachability, Monitor, Observer, Options,
-    Progress, Report, SightId, Verdict, Visibility,
+    Ample, Automaton, Bisimulation, Endless, Faults, Limit, LocalReachability, Monitor, Observer,
+    Options, Progress, Report, SightId, Symmetry, Verdict, Visibility,
 };
 
 use crate::bounds::ReductionKind;
@@ -26,10 +29,11 @@ use crate::distributed::Distributed;
 use crate::error::{Outcome, input};
 use crate::evidence::Evidence;
 use crate::findings::{Ending, Role, Searched};
-use crate::local::within;
+use crate::local::{BYTES_MAX, within};
 use crate::observations::Observations;
 use crate::observed_fault::has_report;
 use crate::process::DifferentialProcess;
+use crate::reductions::Reductions;
 use crate::refined_step::{RefinedStep, taken};
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
@@ -38,10 +42,11 @@ use crate::task::{Observable, Task};
 /// The maximum number of states of a refined specification.
 const STATES_MAX: u64 = 4_000_000;
 
-/// The maximum number of steps for which the processes of a system are explored alone.
+/// The maximum number of steps for which the processes of a system are explored alone, unless the
+/// user sets it.
 const ALONE_MAX: u64 = 400_000;
 
-/// The same limit in a trial.
+/// The greatest such limit in a trial.
 const ALONE_MAX_OF_TRIAL: u64 = 4_000;
 
 /// The maximum memory for exploring processes alone, in bytes.
@@ -51,6 +56,7 @@ const ALONE_BYTES_MAX: u64 = 512 << 20;
 pub(crate) struct Refinement {
     observable: Observable,
     steps: Steps,
+    reductions: Reductions,
 }
 
 /// Sees the steps that a system takes in an automaton.
@@ -59,6 +65,8 @@ struct Steps {
     observations: Observations,
     /// The headers of the outputs that the claim observes.
     headers: BTreeSet<Header>,
+    /// The sights of the steps that the current search has computed.
+    occurring: BTreeSet<SightId>,
     /// The distinct steps, indexed by sight, and the sight of each step.
     seen: Vec<Seen>,
     sights: BTreeMap<Seen, SightId>,
@@ -67,7 +75,7 @@ struct Steps {
     /// `None` if the steps are only numbered.
     specification: Option<Specification>,
     rules: Monitor,
-    /// Why the automaton cannot go on, if so.
+    /// Why an automaton that is computed on demand cannot go on, if so.
     obstacle: Option<Refused>,
 }
 
@@ -94,12 +102,12 @@ impl Refinement {
         Ok(steps.map(|step| Observed::whole(step.class.clone().into())).collect())
     }
 
-    /// Whether a search merges processes with the same future behaviour.
-    pub(crate) fn merges(task: &Task<'_>) -> bool {
+    /// Whether processes are explored alone, to merge them or to find steps that commute.
+    pub(crate) fn analyses(task: &Task<'_>) -> bool {
         // There are three exceptions. A single process is the whole system. A crash undoes what a
         // process has done. Processes that count as one can send different values, which liars
         // could use.
-        task.bounds.reductions.contains(&ReductionKind::Alike)
+        (task.bounds.reductions.contains(&ReductionKind::Alike) || task.bounds.has_partial_order())
             && task.deployment.config.internal().nth(1).is_some()
             && task.bounds.network.crash == 0
             && task.bounds.lies.is_none()
@@ -120,26 +128,26 @@ impl Refinement {
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
-        let quotient = Self::merges(task).then(|| search.quotient(task, round, meter)).flatten();
-        let Self { observable, steps } = search;
+        if round.reason != Reason::Misled {
+            search.reductions = search.reduce(task, round, meter);
+        }
+        let Self { observable, steps, reductions } = search;
         let options = round.options(&task.bounds);
-        let transactions = round.method == Method::Transactions;
+        let reduction = reductions.of(round.method);
         let mut progress = |progress: &Progress| meter.watch(progress);
-        let report = evc_search::refine(
-            &observable.system,
-            quotient.as_ref(),
-            transactions,
-            steps,
-            &options,
-            &mut progress,
-        );
+        let report =
+            evc_search::refine(&observable.system, steps, reduction, &options, &mut progress);
         let Report { verdict, coverage } = report.map_err(input)?;
         observable.check()?;
         let mut searched =
             Searched { coverage, occurring: steps.observations.occurring(), ..Searched::default() };
         let fault = steps.observations.obstacle();
         let evidence = match verdict {
-            _ if let Some(obstacle) = steps.obstacle.take() => Evidence::Unknown(obstacle),
+            Verdict::Incomplete(Limit::Misled) => {
+                steps.forget();
+                return Ok(Ending::Again(Reason::Misled));
+            }
+            _ if let Some(obstacle) = steps.obstacle() => Evidence::Unknown(obstacle),
             Verdict::Verified if let Some(fault) = &fault => Evidence::Unknown(fault.clone()),
             Verdict::Violated(run)
                 if let Some(fault) = &fault
@@ -154,7 +162,12 @@ impl Refinement {
             Verdict::Incomplete(Limit::Reduced) => {
                 return Ok(Ending::Again(Reason::NoTransactions));
             }
-            Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => {
+            Verdict::Unshown(_, limit) => {
+                searched.limit = Some(meter.reason(limit));
+                let reason = "some run may violate it, and a limit ended the search for that run";
+                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(reason)))
+            }
+            Verdict::Incomplete(limit) => {
                 searched.limit = Some(meter.reason(limit));
                 Evidence::Unknown(fault.unwrap_or_else(|| Refused::new("a limit ended its search")))
             }
@@ -174,7 +187,10 @@ impl Refinement {
         };
         let has_all =
             matches!(evidence, Evidence::Unviolated { .. }) && task.bounds.route.is_none();
-        searched.role = Role::Refinement { is_free_of_faults: has_all && coverage.faults == 0 };
+        searched.role = Role::Refinement {
+            is_free_of_faults: has_all && coverage.faults == 0,
+            remarks: reductions.remarks(&observable.observations.schema, coverage.states),
+        };
         searched.claims = vec![(claim, evidence)];
         Ok(searched.into())
     }
@@ -205,27 +221,62 @@ impl Refinement {
             _ => Linearizable::new(&task.reference, claim)
                 .map(|spec| Specification::Linearizable(spec.into())),
         };
-        Ok(specification
-            .map(|spec| Self { observable, steps: Steps { specification: Some(spec), ..steps } }))
+        Ok(specification.map(|spec| Self {
+            observable,
+            steps: Steps { specification: Some(spec), ..steps },
+            reductions: Reductions::default(),
+        }))
     }
 
-    /// The processes with the same future behaviour, if they can be explored alone.
-    fn quotient(
-        &self,
-        task: &Task<'_>,
-        round: &Round,
-        meter: &mut dyn Meter,
-    ) -> Option<Bisimulation<DifferentialProcess>> {
-        let steps_max = if round.trial.is_some() { ALONE_MAX_OF_TRIAL } else { ALONE_MAX };
-        let Observable { system, ledger, .. } = &self.observable;
+    /// Finds the reductions for a round. A trial only merges processes.
+    fn reduce(&self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Reductions {
+        let bounds = &task.bounds;
+        let is_large = round.trial.is_none() && round.method == Method::Reduced;
+        // The analyses take steps that no run has, which the observer of the search must not see.
         let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
-        let mut goes_on = within(&task.bounds, ALONE_BYTES_MAX, meter);
+        let mut reductions = Reductions::default();
+        if Self::analyses(task)
+            && let Some(reachability) = self.alone(task, round, &mut steps, meter)
+        {
+            // Each sight takes other steps, so none stands for another.
+            let visibility = vec![Visibility::Global; steps.seen.len()];
+            let merges = bounds.reductions.contains(&ReductionKind::Alike);
+            reductions.quotient =
+                merges.then(|| Bisimulation::new(&reachability, &visibility).into());
+            // A partial order can move a violation beyond a limit of depth.
+            if is_large && bounds.has_partial_order() && bounds.depth_max.is_none() {
+                reductions.ample =
+                    Ample::new(&reachability, reductions.quotient.clone(), visibility);
+            }
+        }
+        if is_large && bounds.lies.is_none() && bounds.reductions.contains(&ReductionKind::Symmetry)
+        {
+            let mut goes_on = within(bounds, BYTES_MAX, meter);
+            let quotient = reductions.quotient.as_deref();
+            reductions.symmetry =
+                Some(Symmetry::new(&self.observable.system, quotient, &mut steps, &mut goes_on));
+        }
+        reductions
+    }
+
+    /// The local reachability of the processes, unless it takes too much effort.
+    fn alone(
+        &self,
+        Task { bounds, .. }: &Task<'_>,
+        round: &Round,
+        steps: &mut Steps,
+        meter: &mut dyn Meter,
+    ) -> Option<Rc<LocalReachability<DifferentialProcess>>> {
+        let steps_max = bounds.local_max.unwrap_or(ALONE_MAX);
+        let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(ALONE_MAX_OF_TRIAL));
+        let bytes_max = bounds.local_max.map_or(ALONE_BYTES_MAX, |_| u64::MAX);
+        let Observable { system, ledger, .. } = &self.observable;
+        let mut goes_on = within(bounds, bytes_max, meter);
         let analyses = [LocalReachability::new, LocalReachability::exact];
-        let reachability = analyses.into_iter().find_map(|explore| {
-            ledger.attempt(|| explore(system, &mut steps, steps_max, &mut goes_on))
-        })?;
-        // Each sight takes other steps, so none stands for another.
-        Some(Bisimulation::new(&Rc::new(reachability), &vec![Visibility::Global; steps.seen.len()]))
+        let reachability = analyses
+            .into_iter()
+            .find_map(|explore| ledger.attempt(|| explore(system, steps, steps_max, &mut goes_on)));
+        reachability.map(Rc::new)
     }
 }
 
@@ -235,12 +286,34 @@ impl Steps {
             reference: task.reference.clone(),
             observations,
             headers: task.reference.observed_headers(claim),
+            occurring: BTreeSet::new(),
             taken: Vec::new(),
             seen: Vec::new(),
             sights: BTreeMap::new(),
             specification: None,
             rules: Monitor::default(),
             obstacle: None,
+        }
+    }
+
+    /// Forgets which steps occur. A wrong automorphism may have given steps that no run has.
+    fn forget(&mut self) {
+        self.occurring.clear();
+        self.observations.fault = None;
+    }
+
+    /// The steps that the occurring sights take in a refined specification.
+    fn taken(&self) -> impl Iterator<Item = &Result<Vec<RefinedStep>, Refused>> {
+        self.occurring.iter().map(|sight| &self.taken[sight.index()])
+    }
+
+    /// Why the automaton cannot go on, if so.
+    fn obstacle(&self) -> Option<Refused> {
+        match &self.specification {
+            Some(Specification::Single(..)) => {
+                self.taken().filter_map(|steps| steps.as_ref().err()).last().cloned()
+            }
+            _ => self.obstacle.clone(),
         }
     }
 
@@ -256,7 +329,7 @@ impl Steps {
     fn apply(&self) -> bool {
         match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
-            _ => self.taken.iter().flatten().any(|steps| !steps.is_empty()),
+            _ => self.taken().flatten().any(|steps| !steps.is_empty()),
         }
     }
 
@@ -272,10 +345,7 @@ impl Steps {
             self.rules.take(match self.taken.last().expect("it was just added") {
                 Ok(steps) => steps.iter().map(number).collect(),
                 // The search ends there, and the obstacle takes the place of the violation.
-                Err(reason) => {
-                    self.obstacle = Some(reason.clone());
-                    vec![None]
-                }
+                Err(_) => vec![None],
             });
         }
         let sight = SightId::new(self.seen.len() as u32);
@@ -294,7 +364,9 @@ impl Observer<DifferentialProcess> for Steps {
         if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
-        vec![self.sights.get(&seen).copied().unwrap_or_else(|| self.add(seen))]
+        let sight = self.sights.get(&seen).copied().unwrap_or_else(|| self.add(seen));
+        self.occurring.insert(sight);
+        vec![sight]
     }
 
     fn extend(&mut self, stage: u32, sight: SightId) {

@@ -5,14 +5,13 @@
 //! violation soon.
 
 use std::ops::ControlFlow;
-use std::rc::Rc;
 
 use evc_claims::{Refused, Truth};
 use evc_interp::Message;
 use evc_runtime::Fault;
 use evc_search::{
-    Ample, Bisimulation, Counterexample, Coverage, Limit, Options, Orders, Progress, Reduction,
-    Report, Strategy, Symmetry, Verdict, Violation,
+    Counterexample, Coverage, Limit, Options, Progress, Reduction, Report, Strategy, Symmetry,
+    Verdict, Violation,
 };
 
 use crate::bounds::{Bounds, ReductionKind};
@@ -22,11 +21,10 @@ use crate::evidence::Evidence;
 use crate::findings::{Ending, Environment, Remarks, Role, Searched};
 use crate::local::{BYTES_MAX, Local, within};
 use crate::monitor::{ClaimMonitor, Goal};
-use crate::process::DifferentialProcess;
 use crate::reanalysis::Reanalysis;
+use crate::reductions::Reductions;
 use crate::round::{Method, Question, Reason, Round};
 use crate::supervisor::Meter;
-use crate::symmetry_report;
 use crate::task::{Observable, Task};
 
 /// The maximum number of states visited to find out whether proved claims are vacuous.
@@ -41,9 +39,7 @@ pub(crate) struct Safety {
     reanalysis: Option<Reanalysis>,
     /// Whether a search with this monitor has begun.
     has_begun: bool,
-    quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
-    ample: Option<Ample<DifferentialProcess>>,
-    symmetry: Option<Symmetry<DifferentialProcess>>,
+    reductions: Reductions,
     /// The report of a known violation. The current round looks for a run to it, or for a shorter
     /// run.
     pending: Option<Report<Message>>,
@@ -101,9 +97,7 @@ impl Safety {
             local,
             reanalysis: None,
             has_begun: false,
-            quotient: None,
-            ample: None,
-            symmetry: None,
+            reductions: Reductions::default(),
             pending: None,
             nearest: None,
         }
@@ -111,19 +105,20 @@ impl Safety {
 
     /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
     fn reduce(&mut self, bounds: &Bounds, round: &Round, meter: &mut dyn Meter) {
+        let Self { observable, monitor, local, reductions, .. } = self;
         // A crash undoes what a process has done, so nothing commutes with it.
-        if let Some(local) = self.local.as_ref().filter(|_| bounds.network.crash == 0) {
+        if let Some(local) = local.as_ref().filter(|_| bounds.network.crash == 0) {
             let merges = bounds.reductions.contains(&ReductionKind::Alike);
-            self.quotient = merges.then(|| local.quotient(&self.monitor));
-            self.ample = local.ample(bounds, self.quotient.clone(), &self.monitor);
+            reductions.quotient = merges.then(|| local.quotient(monitor));
+            reductions.ample = local.ample(bounds, reductions.quotient.clone(), monitor);
         }
         // If no violation is possible, the search ends as soon as no claim is vacuous.
-        let is_useful = round.method == Method::Reduced && !self.monitor.is_proved;
+        let is_useful = round.method == Method::Reduced && !monitor.is_proved;
         if is_useful && bounds.reductions.contains(&ReductionKind::Symmetry) {
             let mut goes_on = within(bounds, BYTES_MAX, meter);
-            let Self { observable, quotient, monitor, .. } = self;
-            self.symmetry = Some(monitor.speculate(|monitor| {
-                Symmetry::new(&observable.system, quotient.as_deref(), monitor, &mut goes_on)
+            let quotient = reductions.quotient.as_deref();
+            reductions.symmetry = Some(monitor.speculate(|monitor| {
+                Symmetry::new(&observable.system, quotient, monitor, &mut goes_on)
             }));
         }
     }
@@ -187,28 +182,19 @@ impl Safety {
                 None => ControlFlow::Continue(()),
             }
         };
-        let mut watch = |orders, symmetry| {
-            let reduction = Reduction { quotient: self.quotient.as_deref(), symmetry, orders };
-            evc_search::watch(system, monitor, reduction, &options, &mut progress).map_err(input)
-        };
+        let reduction = self.reductions.of(round.method);
         let report = match round.method {
-            Method::Reduced => watch(Orders::Reduced(self.ample.as_mut()), self.symmetry.as_mut())?,
-            Method::AllOrders => watch(Orders::All, self.symmetry.as_mut())?,
-            Method::Transactions => watch(Orders::Transactions, None)?,
-            Method::Route(strategy, seed) => {
-                let orders = Orders::Reduced(self.ample.as_mut());
-                let reduction =
-                    Reduction { quotient: self.quotient.as_deref(), symmetry: None, orders };
-                evc_search::explore_with(
-                    system,
-                    monitor,
-                    reduction,
-                    strategy,
-                    seed,
-                    &options,
-                    &mut progress,
-                )
-            }
+            Method::Route(strategy, seed) => evc_search::explore_with(
+                system,
+                monitor,
+                reduction,
+                strategy,
+                seed,
+                &options,
+                &mut progress,
+            ),
+            _ => evc_search::watch(system, monitor, reduction, &options, &mut progress)
+                .map_err(input)?,
         };
         if let Some(reanalysis) = self.reanalysis.take_if(|it| it.is_useful(&task.bounds)) {
             let (monitor, local) = reanalysis.into_parts();
@@ -376,8 +362,8 @@ impl Safety {
         let mut occurring = self.monitor.occurring(task);
         // Processes that count as one can send different values, which liars or instances of
         // claims could use.
-        let hides_values =
-            self.quotient.is_some() && (task.bounds.lies.is_some() || task.observes_whole_values);
+        let hides_values = self.reductions.quotient.is_some()
+            && (task.bounds.lies.is_some() || task.observes_whole_values);
         if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_values) {
             // The search has not visited everything that can happen.
             occurring.extend(&local.monitor.occurring(task));
@@ -386,11 +372,7 @@ impl Safety {
         let schema = &self.monitor.observations.schema;
         let remarks = Remarks {
             alone: self.local.as_ref().map(|local| local.reachability.steps()),
-            symmetry: self
-                .symmetry
-                .as_ref()
-                .and_then(|symmetry| symmetry_report::said(symmetry, schema, coverage.states)),
-            unshown: None,
+            ..self.reductions.remarks(schema, coverage.states)
         };
         let (environment, role) = match network.expects {
             true => (Environment::CompleteRuns, Role::Liveness),

@@ -171,6 +171,8 @@ pub(super) struct Search<'a, P: Process> {
     reported: Option<u64>,
     last_progress: Progress,
     explored: u64,
+    /// Whether a reduction has left out a choice, so that states may be nearer than they seem.
+    is_pruned: bool,
     coverage: Coverage,
 }
 
@@ -209,6 +211,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             reported: None,
             last_progress: Progress::default(),
             explored: 0,
+            is_pruned: false,
             coverage: Coverage::default(),
         };
         search.begin(&row);
@@ -384,7 +387,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             if self.level.is_empty() {
                 break;
             }
-            self.coverage.depth_covered = self.coverage.depth_covered.max(depth);
+            if !self.is_pruned {
+                self.coverage.depth_covered = self.coverage.depth_covered.max(depth);
+            }
             if let Some(max) = self.options.depth_max.filter(|max| *max <= depth) {
                 return self.stop_at_depth(max);
             }
@@ -680,6 +685,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.coverage.transitions += successor_batch.tally.transitions;
             self.coverage.faults += successor_batch.tally.faults;
             self.coverage.quiescent += successor_batch.tally.quiescent;
+            self.is_pruned |= !successor_batch.reduced.is_empty();
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
         let wrong = self.successor_batches.iter().find_map(|successor_batch| successor_batch.wrong);

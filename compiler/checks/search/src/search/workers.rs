@@ -263,11 +263,17 @@ impl SuccessorBatch {
         &mut self,
         source: StateId,
         start: usize,
-        ExpansionContext { collapsed, rules, .. }: ExpansionContext<'_>,
+        ExpansionContext { collapsed, rules, orbits, .. }: ExpansionContext<'_>,
         witness_search: &WitnessSearch,
     ) {
         let width = collapsed.witness_width();
-        let rows = self.found.rows.split_off(start * width);
+        let mut rows = self.found.rows.split_off(start * width);
+        if let Some(orbits) = orbits {
+            // With stages, automorphisms change no sight.
+            for row in rows.chunks_exact_mut(width) {
+                orbits.images.settle(row, &mut self.room);
+            }
+        }
         let events = self.found.events.split_off(start);
         for (row, number) in rows.chunks_exact(width).zip(events) {
             let event = collapsed.event(number);

@@ -506,7 +506,9 @@ fn transactions_hide_no_refused_step() {
         let search = |transactions| {
             let mut eye = Eye { rules: rules.clone(), seen: BTreeSet::new() };
             let on = &mut |_: &Progress| ControlFlow::Continue(());
-            let report = refine(&system, None, transactions, &mut eye, &Options::SAFE, on);
+            let orders = if transactions { Orders::Transactions } else { Orders::All };
+            let reduction = Reduction { orders, ..Reduction::NONE };
+            let report = refine(&system, &mut eye, reduction, &Options::SAFE, on);
             report.expect("processes do the same again")
         };
         let all = search(false);

@@ -4,39 +4,60 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use super::Search;
+use super::{End, Orders, Reduction, Search};
 use crate::observer::Observer;
-use crate::reduce::bisimulation::Bisimulation;
-use crate::report::{Coverage, Progress, Report, Unrepeatable};
+use crate::report::{Counterexample, Progress, Report, Unrepeatable, Verdict};
 use crate::search::options::Options;
 use crate::search::witness::Goal;
 use crate::system::System;
 
 /// Checks whether the automaton of the observer's [monitor](crate::Monitor::refining) accepts the
 /// sights of every run: visits the pairs of a state of the system and a state of the automaton,
-/// breadth first. With a quotient, processes with the same future behaviour count as one. With
-/// `transactions`, which the options must [allow](Options::allow_transactions), what a node does
-/// until others can notice it counts as one step. The coverage is that of the system.
+/// breadth first. The coverage counts these pairs.
+///
+/// For a partial-order reduction, all sights must be [global](crate::Visibility::Global). Of a
+/// symmetry, it uses the automorphisms that change no sight. After
+/// [`Limit::Misled`](crate::Limit::Misled), search again with the same reduction.
 ///
 /// # Errors
 /// As [`explore`](crate::explore).
 pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
     system: &System<P>,
-    quotient: Option<&'a Bisimulation<P>>,
-    transactions: bool,
     observer: &'a mut dyn Observer<P>,
+    Reduction { quotient, symmetry, orders }: Reduction<'a, P>,
     options: &'a Options,
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<Report<P::Msg>, Unrepeatable> {
-    let search = Search::new(system, quotient, &[], options, observer, progress);
-    let mut search = if transactions { search.in_transactions() } else { search };
+    let mut search = Search::new(system, quotient, &[], options, observer, progress);
     // Otherwise messages overtake idle ones, and the path that is found need not be a run of the
     // system.
     search.cache.hinder();
     search.pursue(Goal::Refusal);
-    let end = search.run();
-    // Several states of the automaton may belong to one state of the system.
-    let states = search.visited.distinct(search.collapsed.width());
-    let Report { verdict, coverage } = search.report(end)?;
-    Ok(Report { verdict, coverage: Coverage { states, ..coverage } })
+    match orders {
+        Orders::All => search.reduce(None, symmetry),
+        Orders::Reduced(ample) => search.reduce(ample, symmetry),
+        Orders::Transactions => search = search.in_transactions(),
+    }
+    let has_symmetry = search.symmetry.is_some();
+    match search.run() {
+        ControlFlow::Break(End::Violated { violation, at, last })
+            if has_symmetry || search.is_pruned =>
+        {
+            let coverage = search.coverage();
+            // With symmetry, the path is no run.
+            let known = (!has_symmetry).then(|| search.told(violation.clone(), at, last));
+            let verdict = match (search.witness_search(Goal::Refusal, violation)?, known) {
+                (Verdict::Unshown(..), Some(run)) => {
+                    Verdict::Violated(Counterexample { is_shortest: false, ..run? })
+                }
+                (verdict, _) => verdict,
+            };
+            Ok(Report { verdict, coverage })
+        }
+        end => {
+            // Every violation that is left has a shortest path.
+            search.ample = None;
+            search.report(end)
+        }
+    }
 }

@@ -1,0 +1,39 @@
+//! The reductions that the rounds for one question share.
+
+use std::rc::Rc;
+
+use evc_interp::Messages;
+use evc_search::{Ample, Bisimulation, Orders, Reduction, Symmetry};
+
+use crate::findings::Remarks;
+use crate::process::DifferentialProcess;
+use crate::round::Method;
+use crate::symmetry_report;
+
+/// The reductions that are enabled and sound for a system and its claims.
+#[derive(Default)]
+pub(crate) struct Reductions {
+    pub(crate) quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
+    pub(crate) ample: Option<Ample<DifferentialProcess>>,
+    pub(crate) symmetry: Option<Symmetry<DifferentialProcess>>,
+}
+
+impl Reductions {
+    /// Those that a search with that method uses.
+    pub(crate) fn of(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
+        let orders = match method {
+            Method::Reduced | Method::Route(..) => Orders::Reduced(self.ample.as_mut()),
+            Method::AllOrders => Orders::All,
+            Method::Transactions => Orders::Transactions,
+        };
+        let has_symmetry = matches!(method, Method::Reduced | Method::AllOrders);
+        let symmetry = self.symmetry.as_mut().filter(|_| has_symmetry);
+        Reduction { quotient: self.quotient.as_deref(), symmetry, orders }
+    }
+
+    /// The remarks on them after a search that has visited so many states.
+    pub(crate) fn remarks(&self, schema: &Messages, states: u64) -> Remarks {
+        let said = |symmetry| symmetry_report::said(symmetry, schema, states);
+        Remarks { symmetry: self.symmetry.as_ref().and_then(said), ..Remarks::default() }
+    }
+}
