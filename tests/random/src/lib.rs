@@ -18,6 +18,6 @@ mod values;
 pub mod variants;
 
 pub use formulas::formulas;
-pub use protocols::{Protocol, protocol};
+pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, specification, specification_of};
 pub use values::{message, parameters, size};

@@ -6,6 +6,8 @@ use evc_runtime::rng::Rng;
 use crate::bodies::Body;
 use crate::claims::Claims;
 
+pub mod reducible;
+
 /// What `evc verify` is given.
 #[derive(Clone)]
 pub struct Protocol {

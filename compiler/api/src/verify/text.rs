@@ -87,6 +87,9 @@ impl Case {
         }
         text.push('\n');
         findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
+        if findings.remarks.is_saturated {
+            text.push_str("saturation: states with more messages stand for those with fewer\n");
+        }
         if self.scope.bounds.route.is_some() && *states > SYMMETRY_STATES {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }

@@ -66,6 +66,8 @@
 //!   Smolka, 1983).
 //! - `reduce/symmetry`: one state of each orbit, with automorphisms that follow from local
 //!   transitions (E. Clarke et al., 1996).
+//! - `reduce/saturation`: a state with more messages in flight stands for one with fewer (A.
+//!   Finkel, Ph. Schnoebelen, 2001).
 //! - `reduce/transactions`: with liars, the internal steps of a node count as one with its next
 //!   visible step (R. Lipton, 1975).
 //! - `lies`: a lie is a message that arrives without having been sent (D. Dolev, A. Yao, 1983).
@@ -119,6 +121,7 @@ pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
 pub use reduce::precedence::excused;
 pub use reduce::reachability::LocalReachability;
+pub use reduce::saturation::Saturation;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,

@@ -4,5 +4,6 @@ pub(crate) mod ample;
 pub(crate) mod bisimulation;
 pub(crate) mod precedence;
 pub(crate) mod reachability;
+pub(crate) mod saturation;
 pub(crate) mod symmetry;
 pub(crate) mod transactions;

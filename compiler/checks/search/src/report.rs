@@ -75,7 +75,7 @@ pub enum Limit {
     Stopped,
     /// The observer asked to stop.
     Observer,
-    /// A reduction turned out to be wrong, and is corrected for the next search.
+    /// A reduction turned out to be wrong or missing, and is corrected for the next search.
     Misled,
     /// The reduction of orders cannot give the result.
     Reduced,

@@ -118,6 +118,10 @@ pub struct Thresholds {
     pub local_steps: u64,
     /// The number of visited states at which that analysis is first tried again.
     pub reanalysis_states: u64,
+    /// The number of local transitions after which the analysis for a refinement gives up.
+    pub refinement_steps: u64,
+    /// The number of visited states at which a search begins again with saturation.
+    pub saturation_states: u64,
 }
 
 /// The reductions by which a search avoids visiting every state.
@@ -132,9 +136,12 @@ pub enum ReductionKind {
     Order,
     /// Interchangeable locations.
     Symmetry,
+    /// Saturation: a state with more messages in flight stands for one with fewer.
+    Saturation,
 }
 
 impl ReductionKind {
     /// All reductions.
-    pub const ALL: [Self; 4] = [Self::Proof, Self::Alike, Self::Order, Self::Symmetry];
+    pub const ALL: [Self; 5] =
+        [Self::Proof, Self::Alike, Self::Order, Self::Symmetry, Self::Saturation];
 }

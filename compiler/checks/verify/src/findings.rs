@@ -146,6 +146,8 @@ pub struct Remarks {
     pub alone: Option<u64>,
     /// The interchangeable locations, or why there are none, if that is worth reporting.
     pub symmetry: Option<String>,
+    /// Whether saturation has left out steps.
+    pub is_saturated: bool,
     /// The fault of a step in some run, if a limit ended the search for this run.
     pub unshown: Option<Fault>,
 }

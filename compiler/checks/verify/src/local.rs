@@ -72,7 +72,7 @@ impl Local {
     }
 
     /// The analysis before a search, if it is wanted and succeeds within its first limits.
-    pub(crate) fn first(
+    pub(crate) fn analyse(
         bounds: &Bounds,
         observable: &Observable,
         monitor: &mut ClaimMonitor,
@@ -89,12 +89,12 @@ impl Local {
             }
             None => Effort::new(steps, BYTES_MAX),
         };
-        Self::analyse(bounds, observable, monitor, effort, meter)
+        Self::with_effort(bounds, observable, monitor, effort, meter)
     }
 
     /// Analyses each process, and marks the claims that hold whatever messages arrive, in any order
     /// and number. If this takes too much effort, returns `None` and leaves the monitor as it is.
-    pub(crate) fn analyse(
+    pub(crate) fn with_effort(
         bounds: &Bounds,
         Observable { system, ledger, .. }: &Observable,
         monitor: &mut ClaimMonitor,

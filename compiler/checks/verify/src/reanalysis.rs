@@ -63,7 +63,7 @@ impl Reanalysis {
         self.states = self.states.saturating_mul(STATES_GROWTH);
         let bytes = bounds.memory_max_bytes.saturating_sub(progress.memory_bytes);
         let effort = Effort::new(self.steps, bytes);
-        self.local = Local::analyse(bounds, observable, &mut self.monitor, effort, meter);
+        self.local = Local::with_effort(bounds, observable, &mut self.monitor, effort, meter);
         if self.is_useful(bounds) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use evc_interp::Messages;
-use evc_search::{Ample, Bisimulation, Orders, Reduction, Symmetry};
+use evc_search::{Ample, Bisimulation, Orders, Reduction, Saturation, Symmetry, System};
 
+use crate::bounds::{Bounds, ReductionKind};
 use crate::findings::Remarks;
 use crate::process::DifferentialProcess;
 use crate::round::Method;
@@ -16,12 +17,27 @@ pub(crate) struct Reductions {
     pub(crate) quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
     pub(crate) ample: Option<Ample<DifferentialProcess>>,
     pub(crate) symmetry: Option<Symmetry<DifferentialProcess>>,
+    saturation: Option<Saturation>,
 }
 
 impl Reductions {
+    /// Adds saturation, if it is enabled and sound.
+    pub(crate) fn saturate(&mut self, bounds: &Bounds, system: &System<DifferentialProcess>) {
+        let is_wanted = bounds.reductions.contains(&ReductionKind::Saturation);
+        let states_min = bounds.thresholds.saturation_states;
+        self.saturation =
+            Saturation::new(system, bounds.depth_max, states_min).filter(|_| is_wanted);
+    }
+
     /// Those that a search with that method uses.
     pub(crate) fn of(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
         let orders = match method {
+            Method::Reduced
+                if self.ample.is_none()
+                    && let Some(saturation) = &mut self.saturation =>
+            {
+                Orders::Saturated(saturation)
+            }
             Method::Reduced | Method::Route(..) => Orders::Reduced(self.ample.as_mut()),
             Method::AllOrders => Orders::All,
             Method::Transactions => Orders::Transactions,
@@ -34,6 +50,10 @@ impl Reductions {
     /// The remarks on them after a search that has visited so many states.
     pub(crate) fn remarks(&self, schema: &Messages, states: u64) -> Remarks {
         let said = |symmetry| symmetry_report::said(symmetry, schema, states);
-        Remarks { symmetry: self.symmetry.as_ref().and_then(said), ..Remarks::default() }
+        Remarks {
+            symmetry: self.symmetry.as_ref().and_then(said),
+            is_saturated: self.saturation.as_ref().is_some_and(Saturation::is_used),
+            ..Remarks::default()
+        }
     }
 }

@@ -42,11 +42,7 @@ use crate::task::{Observable, Task};
 /// The maximum number of states of a refined specification.
 const STATES_MAX: u64 = 4_000_000;
 
-/// The maximum number of steps for which the processes of a system are explored alone, unless the
-/// user sets it.
-const ALONE_MAX: u64 = 400_000;
-
-/// The greatest such limit in a trial.
+/// The maximum number of steps for which the processes of a system are explored alone in a trial.
 const ALONE_MAX_OF_TRIAL: u64 = 4_000;
 
 /// The maximum memory for exploring processes alone, in bytes.
@@ -249,6 +245,9 @@ impl Refinement {
                     Ample::new(&reachability, reductions.quotient.clone(), visibility);
             }
         }
+        if is_large {
+            reductions.saturate(bounds, &self.observable.system);
+        }
         if is_large && bounds.lies.is_none() && bounds.reductions.contains(&ReductionKind::Symmetry)
         {
             let mut goes_on = within(bounds, BYTES_MAX, meter);
@@ -267,7 +266,7 @@ impl Refinement {
         steps: &mut Steps,
         meter: &mut dyn Meter,
     ) -> Option<Rc<LocalReachability<DifferentialProcess>>> {
-        let steps_max = bounds.local_max.unwrap_or(ALONE_MAX);
+        let steps_max = bounds.local_max.unwrap_or(bounds.thresholds.refinement_steps);
         let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(ALONE_MAX_OF_TRIAL));
         let bytes_max = bounds.local_max.map_or(ALONE_BYTES_MAX, |_| u64::MAX);
         let Observable { system, ledger, .. } = &self.observable;

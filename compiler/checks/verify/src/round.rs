@@ -61,7 +61,7 @@ pub(crate) enum Reason {
     ManyStates,
     /// The local analysis has succeeded during the last round, with a higher limit.
     Analysed,
-    /// A reduction of the last round was wrong, and is corrected.
+    /// A reduction of the last round was wrong or missing, and is corrected.
     Misled,
     /// Transactions could not give the result.
     NoTransactions,

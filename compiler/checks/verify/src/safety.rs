@@ -84,7 +84,7 @@ impl Safety {
         if is_liveness {
             return Ok(Self::analysed(observable, monitor, None));
         }
-        let local = Local::first(bounds, &observable, &mut monitor, meter);
+        let local = Local::analyse(bounds, &observable, &mut monitor, meter);
         let reanalysis = local.is_none().then(|| Reanalysis::new(bounds, &monitor)).flatten();
         Ok(Self { reanalysis, ..Self::analysed(observable, monitor, local) })
     }
@@ -112,6 +112,7 @@ impl Safety {
             reductions.quotient = merges.then(|| local.quotient(monitor));
             reductions.ample = local.ample(bounds, reductions.quotient.clone(), monitor);
         }
+        reductions.saturate(bounds, &observable.system);
         // If no violation is possible, the search ends as soon as no claim is vacuous.
         let is_useful = round.method == Method::Reduced && !monitor.is_proved;
         if is_useful && bounds.reductions.contains(&ReductionKind::Symmetry) {

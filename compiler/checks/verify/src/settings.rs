@@ -40,7 +40,12 @@ const LAG: u32 = 1;
 const RUNS: u32 = 50;
 
 /// Below these sizes, a reduction costs more than it saves.
-const THRESHOLDS: Thresholds = Thresholds { local_steps: 8_000, reanalysis_states: 125_000 };
+const THRESHOLDS: Thresholds = Thresholds {
+    local_steps: 8_000,
+    reanalysis_states: 125_000,
+    refinement_steps: 400_000,
+    saturation_states: 10_000,
+};
 
 /// What a user asks of a verification. `None` leaves a choice to the configuration.
 #[derive(Clone, Debug, Default)]

@@ -12,13 +12,11 @@ use crate::observer::{Blind, Monitor, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
+use crate::reduce::saturation::{Pruning, Saturation};
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
-use crate::report::{
-    Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,
-};
+use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
 pub use crate::search::options::Options;
-use crate::search::path::Path;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
 use crate::search::witness::{Goal, WitnessSearch};
@@ -33,6 +31,7 @@ use crate::system::System;
 pub(crate) mod refinement;
 #[cfg(test)]
 mod tests;
+mod verdict;
 
 /// The minimum number of states explored between two progress reports.
 const PROGRESS_STATES: u64 = 1024;
@@ -69,6 +68,8 @@ pub enum Orders<'a, P: Process> {
     /// Messages overtake idle ones on ordered links. If a partial-order reduction is given, it
     /// leaves out equivalent orders. The first violating run that is found may not be the shortest.
     Reduced(Option<&'a mut Ample<P>>),
+    /// Steps that only add messages come first. The first violating run may not be the shortest.
+    Saturated(&'a mut Saturation),
     /// The internal steps of a node count as one with its next visible step. The options must
     /// [allow](Options::allow_transactions) that, and there is no symmetry reduction.
     Transactions,
@@ -122,6 +123,10 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
             search.reduce(None, symmetry);
         }
         Orders::Reduced(ample) => search.reduce(ample, symmetry),
+        Orders::Saturated(saturation) => {
+            search.saturation = saturation.begin();
+            search.reduce(None, symmetry);
+        }
         Orders::Transactions => search = search.in_transactions(),
     }
     let end = match search.run() {
@@ -154,6 +159,7 @@ pub(super) struct Search<'a, P: Process> {
     watcher: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
+    saturation: Option<&'a mut Saturation>,
     witness_search: Option<WitnessSearch>,
     transactions: Option<Transactions>,
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
@@ -200,6 +206,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             watcher,
             ample: None,
             symmetry: None,
+            saturation: None,
             witness_search: None,
             transactions: None,
             progress,
@@ -267,70 +274,6 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.transactions.as_ref().is_some_and(Transactions::are_too_many)
     }
 
-    fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
-        let coverage = self.coverage();
-        let is_reduced = self.ample.is_some() || self.cache.skips_idle();
-        let verdict = match end {
-            _ if self.has_many_transactions() => Verdict::Incomplete(Limit::Reduced),
-            ControlFlow::Continue(()) => Verdict::Verified,
-            ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
-            ControlFlow::Break(End::Violated { violation, at, last })
-                if is_reduced && self.transactions.is_none() =>
-            {
-                match self.is_way_known(&violation) {
-                    true => {
-                        let run = self.told(violation, at, last)?;
-                        Verdict::Violated(Counterexample { is_shortest: false, ..run })
-                    }
-                    false => Verdict::Unshown(violation, Limit::Reduced),
-                }
-            }
-            ControlFlow::Break(End::Violated { violation, at, last }) => {
-                let has_symmetry = self.symmetry.is_some();
-                let goal = match &violation {
-                    // The shortest path to the state may not have set the mark.
-                    Violation::BadTransition(alarm) if alarm.after.is_some() || has_symmetry => {
-                        Some(Goal::BadTransition(*alarm))
-                    }
-                    Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
-                    _ => None,
-                };
-                match goal {
-                    Some(goal) => self.witness_search(goal, violation)?,
-                    None => Verdict::Violated(self.told(violation, at, last)?),
-                }
-            }
-        };
-        Ok(Report { verdict, coverage })
-    }
-
-    /// Whether the path by which the search reached a violation is a run that ends in this
-    /// violation.
-    fn is_way_known(&self, violation: &Violation) -> bool {
-        // Another path to the state may have set the mark. With symmetry, or if idle messages are
-        // skipped, the path is not a run of the system.
-        let is_marked =
-            matches!(violation, Violation::BadTransition(alarm) if alarm.after.is_some());
-        !is_marked && self.symmetry.is_none() && !self.cache.skips_idle()
-    }
-
-    /// Searches for the shortest run to a violation that is known to exist.
-    fn witness_search(
-        mut self,
-        goal: Goal,
-        known: Violation,
-    ) -> Result<Verdict<P::Msg>, Unrepeatable> {
-        self.pursue(goal);
-        match self.run() {
-            ControlFlow::Break(End::Violated { violation, at, last }) => {
-                Ok(Verdict::Violated(self.told(violation, at, last)?))
-            }
-            _ if self.has_many_transactions() => Ok(Verdict::Unshown(known, Limit::Reduced)),
-            ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
-            ControlFlow::Continue(()) => Err(Unrepeatable),
-        }
-    }
-
     /// Starts again from the initial state, to reach a violation.
     fn pursue(&mut self, goal: Goal) {
         if !self.has_begun() {
@@ -343,34 +286,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.visited = Visited::new(row.len(), 0);
         self.ample = None;
         self.symmetry = None;
+        self.saturation = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.watcher.rules()));
         let nodes = self.cache.nodes();
         self.transactions = self.transactions.take().map(|_| Transactions::new(nodes));
         self.bounds = ([0; SHARDS], [0; SHARDS]);
         self.begin(&row);
-    }
-
-    fn told(
-        &self,
-        violation: Violation,
-        at: StateId,
-        last: Option<EventId>,
-    ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
-        let Self { cache, collapsed, visited, first, .. } = self;
-        let witness_search = self.witness_search.as_ref();
-        let rules = self.watcher.rules();
-        let has_transactions = self.transactions.is_some();
-        let path = Path {
-            cache,
-            collapsed,
-            visited,
-            witness_search,
-            rules,
-            first: *first,
-            has_transactions,
-        };
-        let choices = path.to(at, last).ok_or(Unrepeatable)?;
-        Ok(Counterexample { violation, choices, is_shortest: !has_transactions })
     }
 
     fn states_max(&self) -> u64 {
@@ -466,6 +387,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.visited.begin(&sources);
         self.leap(&sources)?;
         let only = self.enough(&sources, depth);
+        let saturates = self.saturation.as_deref().is_some_and(Saturation::applies);
         let (late, successor_batches) =
             self.successor_batches.split_last_mut().expect("one is for what is late");
         let field = ExpansionContext {
@@ -477,13 +399,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             witness_search: self.witness_search.as_ref(),
             orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
             transactions: self.transactions.as_ref(),
+            saturates,
         };
         workers::explore(&sources, only.as_deref(), field, successor_batches);
         late.clear();
         match successor_batches.iter().position(|successor_batch| successor_batch.wrong.is_some()) {
             // Results after a violation do not count.
             Some(at) => successor_batches.iter_mut().skip(at + 1).for_each(SuccessorBatch::clear),
-            None => self.explore_late(&sources, only.as_deref())?,
+            None => self.explore_late(&sources, only.as_deref(), saturates)?,
         }
         let reached: usize = self.successor_batches.iter().map(SuccessorBatch::len).sum();
         if let Some(limit) = self.limit(reached) {
@@ -549,6 +472,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         &mut self,
         sources: &[StateId],
         only: Option<&[Option<MessageId>]>,
+        saturates: bool,
     ) -> ControlFlow<End> {
         let (batch, others) =
             self.successor_batches.split_last_mut().expect("one is for what is late");
@@ -566,6 +490,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     witness_search: self.witness_search.as_ref(),
                     orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
                     transactions: self.transactions.as_ref(),
+                    saturates,
                 };
                 let missing = batch.explore(source, field, only);
                 if missing.is_empty() {
@@ -689,7 +614,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
         let wrong = self.successor_batches.iter().find_map(|successor_batch| successor_batch.wrong);
-        let Some((at, event, wrong)) = wrong else { return ControlFlow::Continue(()) };
+        let prunings = self.successor_batches.iter().map(|batch| batch.pruning);
+        let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
+        self.is_pruned |= pruning != Pruning::Nothing;
+        let states = self.visited.len();
+        let begins_again = self.saturation.as_mut().is_some_and(|it| it.record(pruning, states));
+        let (at, event, wrong) = match wrong {
+            Some(wrong) => wrong,
+            None if begins_again => return ControlFlow::Break(End::Limit(Limit::Misled)),
+            None => return ControlFlow::Continue(()),
+        };
         let violation = match wrong {
             Wrong::BadTransition(alarm) => Violation::BadTransition(alarm),
             Wrong::Refusal => Violation::Refusal,

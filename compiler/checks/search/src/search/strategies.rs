@@ -87,7 +87,7 @@ pub fn explore_with<P: Process>(
         |ample: &&mut Ample<P>| ample.is_finite() && system.network.duplicate != Network::ANY;
     let mut ample = match orders {
         Orders::Reduced(ample) => ample.filter(ends),
-        Orders::All | Orders::Transactions => None,
+        Orders::All | Orders::Saturated(_) | Orders::Transactions => None,
     };
     ample.iter_mut().for_each(|ample| ample.begin());
     let mut marks = watcher.rules().initial();

@@ -15,7 +15,6 @@ use std::io;
 use crate::search::shard::{Reached, Shard, StateId, StateSize};
 use crate::search::spill::Disk;
 use crate::space::hash_index::{self, hash};
-use crate::space::state_table::StateTable;
 
 #[cfg(test)]
 mod tests;
@@ -27,7 +26,7 @@ pub(crate) const SHARDS: usize = 64;
 const SHARD_BITS: u32 = SHARDS.ilog2();
 
 /// The number of parts in which `distinct` counts states.
-const COUNTED_PARTS: usize = 8;
+const COUNTED_PARTS: u64 = 2;
 
 /// The maximum number of states.
 pub(crate) const CAPACITY: u64 = hash_index::CAPACITY as u64 * SHARDS as u64 / 8 * 7;
@@ -55,20 +54,22 @@ impl Visited {
         self.shards.iter().map(|shard| u64::from(shard.len())).sum()
     }
 
-    /// The number of states that differ in the first `width` numbers of their rows.
+    /// The number of states that differ in the first `width` numbers of their rows. No verdict
+    /// depends on it, so it compares only their hashes, of 64 bits.
     pub(crate) fn distinct(&self, width: usize) -> u64 {
         let count = |part| {
-            let mut found = StateTable::new(width);
+            let mut hashes = Vec::with_capacity((self.len() / COUNTED_PARTS / 8 * 9) as usize);
             for shard in &self.shards {
                 shard.each_row(|row| {
-                    if shard_of(hash(&row[..width])) % COUNTED_PARTS == part {
-                        found.number(&row[..width]);
-                    }
+                    let hash = hash(&row[..width]);
+                    hashes.extend((hash % COUNTED_PARTS == part).then_some(hash));
                 });
             }
-            found.len()
+            hashes.sort_unstable();
+            hashes.dedup();
+            hashes.len() as u64
         };
-        // One part after the other: all at once would take as much memory as the search.
+        // One part after the other, to save memory.
         (0..COUNTED_PARTS).map(count).sum()
     }
 

@@ -8,9 +8,10 @@ use std::ops::Range;
 
 use evc_runtime::Process;
 
-use crate::ids::{ComponentId, EventId, MessageId, NodeId, NodeState};
+use crate::ids::{ComponentId, EventId, MessageId, NodeId, NodeState, SightId};
 use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
+use crate::reduce::saturation::{Pruning, saturate};
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::search::partition::Partition;
@@ -39,6 +40,8 @@ pub(crate) struct ExpansionContext<'a> {
     pub(crate) orbits: Option<&'a Orbits>,
     /// The transactions, if each counts as one step.
     pub(crate) transactions: Option<&'a Transactions>,
+    /// Whether steps that only add or remove messages are saturated.
+    pub(crate) saturates: bool,
 }
 
 impl ExpansionContext<'_> {
@@ -82,6 +85,8 @@ pub(crate) struct SuccessorBatch {
     pub(crate) late: Vec<usize>,
     /// The states of which only some choices were taken.
     pub(crate) reduced: Vec<StateId>,
+    /// The effect of saturation.
+    pub(crate) pruning: Pruning,
     pub(crate) tally: Tally,
     /// The first violation: its state and event.
     pub(crate) wrong: Option<(StateId, EventId, Wrong)>,
@@ -102,6 +107,7 @@ impl SuccessorBatch {
         self.partition.clear();
         self.late.clear();
         self.reduced.clear();
+        self.pruning = Pruning::Nothing;
         self.tally = Tally::default();
         self.wrong = None;
     }
@@ -166,6 +172,14 @@ impl SuccessorBatch {
             }
         }
         let quiescent = u64::from(self.found.events.len() == start);
+        if field.saturates {
+            let is_ignored = |sights: &[SightId]| match field.witness_search {
+                Some(_) => field.rules.refined(row[width - 1], sights) == Some(row[width - 1]),
+                None => field.rules.ignores(sights, field.visited.marks(source)),
+            };
+            let pruning = saturate(&mut self.found, start, row, field.collapsed, is_ignored);
+            self.pruning = self.pruning.max(pruning);
+        }
         match field.witness_search {
             Some(witness_search) => self.follow(source, start, field, witness_search),
             None => {

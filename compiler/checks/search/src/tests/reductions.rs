@@ -236,6 +236,7 @@ fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, 
     let Report { verdict, coverage } = loop {
         let orders = match &mut reduction.orders {
             Orders::Reduced(ample) => Orders::Reduced(ample.as_deref_mut()),
+            Orders::Saturated(saturation) => Orders::Saturated(saturation),
             Orders::All | Orders::Transactions => Orders::All,
         };
         let symmetry = reduction.symmetry.as_deref_mut();

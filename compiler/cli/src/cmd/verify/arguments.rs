@@ -215,6 +215,8 @@ enum Shortcut {
     Order,
     /// Interchangeable nodes
     Symmetry,
+    /// States that differ only in having fewer messages in flight
+    Saturation,
 }
 
 impl Shortcut {
@@ -224,6 +226,7 @@ impl Shortcut {
             Self::Alike => ReductionKind::Alike,
             Self::Order => ReductionKind::Order,
             Self::Symmetry => ReductionKind::Symmetry,
+            Self::Saturation => ReductionKind::Saturation,
         }
     }
 }

@@ -15,7 +15,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 // The allocator of the command, with which searches are faster.
 use evc_allocator as _;
-use evc_random::{Protocol, formulas, protocol};
+use evc_random::{Protocol, formulas, protocol, reducible};
 use evc_runtime::rng::Rng;
 
 use self::case::{Case, Compared};
@@ -27,6 +27,7 @@ mod case;
 mod laws;
 mod options;
 mod oracle;
+mod reductions;
 mod relations;
 mod translation;
 mod verification;
@@ -45,10 +46,16 @@ struct Comparison {
 
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
 const RELATIONS: Comparison = Comparison { generate: protocol, compare: relations::check };
+const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
+
+/// A protocol with repeated messages, or with interchangeable replicas.
+fn reducible(rng: &mut Rng) -> Protocol {
+    if rng.below(2) == 0 { reducible::repeating(rng) } else { reducible::replicated(rng) }
+}
 
 /// How often each verdict was given, and the number of protocols with a difference.
 #[derive(Debug, Default)]
@@ -118,6 +125,19 @@ fn laws_hold() {
     for law in LAWS {
         let compared = format!("{}: {}", law.name, relations::VIOLATED);
         assert!(tally.verdicts.contains_key(&compared), "{compared}: {tally:?}");
+    }
+}
+
+#[test]
+fn reductions_of_large_searches_change_no_verdict() {
+    use reductions::{ORDER, REANALYSIS, SATURATION, SYMMETRY};
+    let tally = compare(0..2 * PROTOCOLS, "reductions", REDUCTIONS);
+    assert_eq!(tally.differences, 0, "see above");
+    for reduction in [REANALYSIS, SATURATION, SYMMETRY, ORDER] {
+        for verdict in [relations::VERIFIED, relations::VIOLATED] {
+            let word = format!("{reduction}: {verdict}");
+            assert!(tally.verdicts.contains_key(&word), "{word}: {tally:?}");
+        }
     }
 }
 
@@ -199,6 +219,12 @@ fn verdicts_for_long() {
 #[ignore = "it takes as long as one wants"]
 fn laws_for_long() {
     compare_for_long("laws-for-long", RELATIONS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn reductions_for_long() {
+    compare_for_long("reductions-for-long", REDUCTIONS);
 }
 
 #[test]

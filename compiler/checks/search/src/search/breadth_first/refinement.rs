@@ -6,14 +6,14 @@ use evc_runtime::Process;
 
 use super::{End, Orders, Reduction, Search};
 use crate::observer::Observer;
-use crate::report::{Counterexample, Progress, Report, Unrepeatable, Verdict};
+use crate::report::{Counterexample, Coverage, Progress, Report, Unrepeatable, Verdict};
 use crate::search::options::Options;
 use crate::search::witness::Goal;
 use crate::system::System;
 
 /// Checks whether the automaton of the observer's [monitor](crate::Monitor::refining) accepts the
 /// sights of every run: visits the pairs of a state of the system and a state of the automaton,
-/// breadth first. The coverage counts these pairs.
+/// breadth first. The coverage is that of the system.
 ///
 /// For a partial-order reduction, all sights must be [global](crate::Visibility::Global). Of a
 /// symmetry, it uses the automorphisms that change no sight. After
@@ -36,10 +36,17 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
     match orders {
         Orders::All => search.reduce(None, symmetry),
         Orders::Reduced(ample) => search.reduce(ample, symmetry),
+        Orders::Saturated(saturation) => {
+            search.saturation = saturation.begin();
+            search.reduce(None, symmetry);
+        }
         Orders::Transactions => search = search.in_transactions(),
     }
     let has_symmetry = search.symmetry.is_some();
-    match search.run() {
+    let end = search.run();
+    // Several states of the automaton may belong to one state of the system.
+    let states = search.visited.distinct(search.collapsed.width());
+    let Report { verdict, coverage } = match end {
         ControlFlow::Break(End::Violated { violation, at, last })
             if has_symmetry || search.is_pruned =>
         {
@@ -52,12 +59,13 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
                 }
                 (verdict, _) => verdict,
             };
-            Ok(Report { verdict, coverage })
+            Report { verdict, coverage }
         }
         end => {
             // Every violation that is left has a shortest path.
             search.ample = None;
-            search.report(end)
+            search.report(end)?
         }
-    }
+    };
+    Ok(Report { verdict, coverage: Coverage { states, ..coverage } })
 }

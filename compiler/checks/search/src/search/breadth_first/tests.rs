@@ -8,6 +8,7 @@ use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::model::{Model, Network, Outputs};
 use crate::property::Faults;
+use crate::report::{Counterexample, Verdict};
 use crate::search::spill::{Disk, File};
 use crate::state::{Output, State};
 use crate::system::Choice;

@@ -206,7 +206,10 @@ fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
     // Reductions give liars further values.
     let first = input.honest();
     let second = match rng.below(8) {
-        0..3 => first.with("--without", pick(&["proof", "alike", "order", "symmetry"], rng)),
+        0..3 => {
+            let reductions = ["proof", "alike", "order", "symmetry", "saturation"];
+            first.with("--without", pick(&reductions, rng))
+        }
         3 => first.with("--local", pick(&["0", "20", "5000"], rng)),
         4 => first.with("--threads", "3"),
         5 => first.with("--search", "random").with("--seed", &rng.below(100).to_string()),

@@ -32,7 +32,9 @@ impl Verification {
         let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
         let deployment = specification.configure(case.path("f.toml")).map_err(told)?;
         let task = settings.resolve(&deployment, &*host).map_err(told)?;
-        let scope = task.scope.cases().next().expect("there is a set of liars");
+        let mut scope = task.scope.cases().next().expect("there is a set of liars");
+        // These searches end before they reach the usual threshold.
+        scope.bounds.thresholds.saturation_states = case.seed % 2 * 10;
         let reference = scope.deployment.reference().map_err(|error| told(error.into()))?;
         let claims = task.goal.map_or_else(|| reference.claims(), |goal| vec![goal]);
         Ok(Self { host, scope, reference, claims })

@@ -239,7 +239,7 @@ fn cause(reason: &str) -> String {
 }
 
 /// Compares the verdicts with and without reductions, and the lengths of shortest counterexamples.
-fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
+pub fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     let words = [reduced, plain].map(|findings| word(&findings.claims[0].status));
     let lengths = [reduced, plain].map(|findings| {
         let found = findings.found.as_ref().filter(|found| found.length == Length::Shortest);

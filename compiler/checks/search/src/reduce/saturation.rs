@@ -1,0 +1,194 @@
+//! Saturation: a state with more messages in flight stands for one with fewer.
+//!
+//! If timers repeat messages, most states differ only in which of these are in flight. A state
+//! *covers* another if both have the same processes, budgets, outputs and stage, and it has all
+//! messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
+//! everywhere!", 2001). A step is *quiet* if it does not fault, raises no alarm, and changes neither
+//! the marks of its state nor the stage. There are two rules for quiet steps:
+//!
+//! 1. A step to a state that its source covers is left out.
+//! 2. A step to another state that covers its source is the only one that is taken.
+//!
+//! # Why no violation is lost
+//!
+//! On unordered links with untimed delays, no message waits for another, and none has to arrive. So
+//! if `t` covers `s`, then `t` has each choice of `s`, with the same process step, and the result
+//! again covers that of `s`:
+//!
+//! - A delivery, a loss, a duplicate and a cut need their message and a budget, which `t` has.
+//! - A boot and an action depend only on a process. An upgrade and a filter are parts of processes.
+//! - A crash, a halt and a merged process remove messages by their kind, whatever else is in flight.
+//! - A limit on copies, and the budget of a client, keep a greater count at least as great.
+//!
+//! Take a run from a visited state with its marks. Rule 2 leads from there to a state that covers
+//! it, has these marks, and to which the rule does not apply: each use adds a message, also among
+//! symmetric states, and the search has ended. The first step of the run is possible in that state.
+//! The search takes it, or rule 1 applies and the state covers the result itself. By induction, a
+//! visited state covers each reachable one, with its marks. A state that gets new marks is explored
+//! again, and the rules are then applied with the new marks.
+//!
+//! So the search finds a fault, an alarm or a refusal if there is one. It also computes the same
+//! process steps, in the same stages, as a search without the rules, and its paths are runs. Thus
+//! nothing changes that is gathered from steps: whether claims apply, which values, messages and
+//! handlers occur, and which steps the definition confirms. Only distances change, so a shortest run
+//! to a violation needs another search.
+//!
+//! # Where it is off
+//!
+//! - FIFO links, timed delays and complete runs: there, a further message can prevent something.
+//! - A limit of depth, beyond which rule 2 could move a violation.
+//! - Partial-order reduction and transactions. Steps of theirs and of rule 2 could form a cycle that
+//!   postpones a choice for ever.
+//! - Liars. They learn values from searches that end early, so the order of states matters to them.
+//! - Messages that pile up. Rule 2 could add them for ever, and so never reach a violation.
+
+use std::cmp::Ordering;
+
+use evc_runtime::Process;
+
+use crate::ids::{NodeState, SightId, component};
+use crate::model::{Delays, Links, Network};
+use crate::space::collapse::{CollapsedStates, Successors};
+use crate::system::System;
+
+#[cfg(test)]
+mod tests;
+
+/// The number of messages in flight to one node above which they count as piling up.
+const MESSAGES_MAX: usize = 256;
+
+/// The state of the reduction, which lasts from one search to the next.
+pub struct Saturation {
+    /// The number of visited states at which a search begins again with the rules; 0 once one has.
+    states_min: u64,
+    /// The effect of the rules on the last search.
+    pruning: Pruning,
+}
+
+/// The effect of the rules on some states.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Pruning {
+    /// All steps are taken.
+    #[default]
+    Nothing,
+    /// Some steps are left out.
+    Steps,
+    /// Messages pile up, so the search has to begin again without the rules.
+    PileUp,
+}
+
+impl Saturation {
+    /// Prepares the reduction for a search with that limit of depth, if it is sound and repeated
+    /// messages cannot pile up. A search that ends within `states_min` states does not use it, so a
+    /// near violation needs no second search. A larger one begins again: the states that it has
+    /// visited would lead to many that others cover.
+    pub fn new<P: Process>(
+        system: &System<P>,
+        depth_max: Option<u32>,
+        states_min: u64,
+    ) -> Option<Self> {
+        let Network { links, delays, expects, copies, duplicate, .. } = system.network;
+        let is_monotonic = links == Links::Unordered && delays == Delays::Any && !expects;
+        let is_bounded = copies != u32::MAX || duplicate == Network::ANY;
+        (is_monotonic && is_bounded && depth_max.is_none() && !system.has_lies())
+            .then_some(Self { states_min, pruning: Pruning::Nothing })
+    }
+
+    /// Whether it has left out steps in the last search that had it.
+    pub fn is_used(&self) -> bool {
+        self.pruning == Pruning::Steps
+    }
+
+    /// Prepares the reduction for another search. Returns `None` if messages have piled up.
+    pub(crate) fn begin(&mut self) -> Option<&mut Self> {
+        (self.pruning != Pruning::PileUp).then(|| {
+            self.pruning = Pruning::Nothing;
+            self
+        })
+    }
+
+    /// Whether the rules apply to the current search.
+    pub(crate) fn applies(&self) -> bool {
+        self.states_min == 0
+    }
+
+    /// Records the effect of the rules on the last states, of so many visited ones. Returns whether
+    /// the search has to begin again, with the rules or without them.
+    pub(crate) fn record(&mut self, pruning: Pruning, states: u64) -> bool {
+        self.pruning = self.pruning.max(pruning);
+        let is_due = !self.applies() && states >= self.states_min;
+        if is_due {
+            self.states_min = 0;
+        }
+        is_due || pruning == Pruning::PileUp
+    }
+}
+
+/// Applies the rules to the successors of the state `row`, which begin at `start`. `is_ignored`
+/// says whether a step with some sights leaves the marks and the stage of that state as they are.
+pub(crate) fn saturate(
+    found: &mut Successors,
+    start: usize,
+    row: &[u32],
+    collapsed: &CollapsedStates,
+    is_ignored: impl Fn(&[SightId]) -> bool,
+) -> Pruning {
+    let width = row.len();
+    let end = found.events.len();
+    let mut kept = start;
+    let mut piles_up = false;
+    for at in start..end {
+        let event = collapsed.event(found.events[at]);
+        let after = &found.rows[at * width..][..width];
+        let is_quiet = |_: &Ordering| !event.faults && is_ignored(collapsed.sights(event));
+        let order = compare(after, row, collapsed).filter(is_quiet);
+        match order {
+            Some(Ordering::Less | Ordering::Equal) => continue,
+            Some(Ordering::Greater) => {
+                let mut nodes = collapsed.nodes_of(after);
+                piles_up = nodes.any(|(node, it)| collapsed.place(node, it).len() > MESSAGES_MAX);
+                kept = start;
+            }
+            None => {}
+        }
+        found.events[kept] = found.events[at];
+        found.rows.copy_within(at * width..(at + 1) * width, kept * width);
+        kept += 1;
+        if order.is_some() {
+            break;
+        }
+    }
+    found.events.truncate(kept);
+    found.rows.truncate(kept * width);
+    match kept < end {
+        true if piles_up => Pruning::PileUp,
+        true => Pruning::Steps,
+        false => Pruning::Nothing,
+    }
+}
+
+/// The order of two states, of which the greater covers the other; `None` if neither does.
+fn compare(one: &[u32], other: &[u32], collapsed: &CollapsedStates) -> Option<Ordering> {
+    let mut order = Ordering::Equal;
+    let mut nodes = 0;
+    for (node, place) in collapsed.nodes_of(one) {
+        nodes += 1;
+        let other = component(other, node.column());
+        if place != other {
+            let own =
+                compare_components(collapsed.place(node, place), collapsed.place(node, other));
+            order = own.filter(|own| order.is_eq() || order == *own)?;
+        }
+    }
+    (one[nodes..] == other[nodes..]).then_some(order)
+}
+
+/// The same for two components of a node, whose messages are sorted.
+fn compare_components(one: &[u32], other: &[u32]) -> Option<Ordering> {
+    let order = one.len().cmp(&other.len());
+    let [less, more] = if order.is_lt() { [one, other] } else { [other, one] };
+    let mut messages = more[1..].iter();
+    let is_covered = NodeState::of(less) == NodeState::of(more)
+        && less[1..].iter().all(|wanted| messages.any(|message| message == wanted));
+    is_covered.then_some(order)
+}

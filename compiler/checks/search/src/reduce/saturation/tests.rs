@@ -1,0 +1,242 @@
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+use evc_runtime::rng::Rng;
+use evc_runtime::{Effects, Fault, Loc, Send, Value};
+
+use super::*;
+use crate::automaton::Automaton;
+use crate::model::{Client, Failures, Model, Outputs};
+use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
+use crate::reduce::symmetry::Symmetry;
+use crate::report::{Limit, Progress, Report, Verdict};
+use crate::search::breadth_first::refinement::refine;
+use crate::search::breadth_first::{Options, Orders, Reduction, watch};
+use crate::tests::fixtures::{freely, overflow};
+
+/// The number of random systems.
+const SYSTEMS: u64 = 600;
+
+/// The number of states of a process, of messages, and of sights.
+const FEW: u64 = 3;
+
+/// The limits of each search.
+const OPTIONS: Options = Options { states_max: Some(3_000), ..Options::SAFE };
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Say {
+    Word(u64),
+    /// For the observer: the state before a step, and its sight if it has one.
+    Step(u64, Option<u32>),
+}
+
+/// A process whose steps a random number determines. Most keep its state, and repeat messages.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Repeater {
+    seed: u64,
+    node: u64,
+    state: u64,
+}
+
+fn loc(node: u64) -> Loc {
+    Loc::new(&format!("n{}", node % 2))
+}
+
+impl Process for Repeater {
+    type Msg = Say;
+
+    fn step(&mut self, msg: Say, fx: &mut Effects<Say>) -> Result<(), Fault> {
+        let Say::Word(word) = msg else { panic!("the observer takes the other messages") };
+        let mut rng = Rng::new(self.seed * 100 + self.state * 10 + word);
+        if rng.below(30) == 0 {
+            return Err(overflow());
+        }
+        let sight = (rng.below(2) == 0).then(|| rng.below(FEW) as u32);
+        fx.send(loc(self.node), Say::Step(self.state, sight));
+        if rng.below(3) == 0 {
+            self.state = rng.below(FEW);
+        }
+        if rng.below(2) == 0 {
+            fx.send(loc(self.node), msg);
+        }
+        for _ in 0..rng.below(3) {
+            fx.send(loc(self.node + rng.below(2)), Say::Word(rng.below(FEW)));
+        }
+        Ok(())
+    }
+
+    fn offer(&self, fx: &mut Effects<Say>) -> Result<(), Fault> {
+        if (self.seed + self.state).is_multiple_of(7) {
+            fx.send(loc(self.node), Say::Word(FEW));
+        }
+        Ok(())
+    }
+
+    fn halted(&self) -> bool {
+        self.seed.is_multiple_of(11) && self.state == 2
+    }
+
+    fn state(&self) -> Vec<(String, Value)> {
+        Vec::new()
+    }
+}
+
+/// An observer that records the steps of processes.
+struct Eye {
+    rules: Monitor,
+    steps: BTreeSet<(Loc, u64, Say)>,
+}
+
+impl Observer<Repeater> for Eye {
+    fn see(&mut self, loc: Loc, msg: &Say, sends: &mut Vec<Send<Say>>) -> Vec<SightId> {
+        let Say::Step(state, sight) = sends.remove(0).msg else { panic!("it comes first") };
+        self.steps.insert((loc, state, msg.clone()));
+        sight.map(SightId::new).into_iter().collect()
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
+}
+
+fn model(seed: u64, network: Network) -> Model<Repeater> {
+    Model {
+        nodes: (0..2).map(|node| (loc(node), Some(Repeater { seed, node, state: 0 }))).collect(),
+        initial: (0..=seed % 2).map(|node| (loc(node), Say::Word(0))).collect(),
+        boot: seed.is_multiple_of(5).then_some(Say::Word(1)),
+        network,
+        outputs: Outputs::Forgotten,
+    }
+}
+
+/// A system with random failures and clients.
+fn system(seed: u64, rng: &mut Rng) -> System<Repeater> {
+    let network = Network {
+        copies: 1 + rng.below(4) as u32 / 3,
+        duplicate: [0, 0, 0, 1, Network::ANY][rng.below(5) as usize],
+        drop: rng.below(6) as u32 / 5,
+        crash: rng.below(6) as u32 / 5,
+        ..Network::RELIABLE
+    };
+    let cuts = (rng.below(6) == 0).then(|| [loc(0), loc(1)]).into_iter().collect();
+    let requests = (0..2).map(|node| (loc(node), Say::Word(2))).collect();
+    let times = [None, Some(1), Some(2)][rng.below(3) as usize];
+    let clients = (rng.below(4) == 0).then_some(Client { requests, times });
+    let system = System::new(model(seed, network)).unwrap();
+    let system = system.with_failures(Failures { cuts, ..Failures::default() });
+    system.with_clients(clients.into_iter().collect()).unwrap()
+}
+
+/// A monitor for a sequence of random sights, which other sights can interrupt.
+fn sequence(rng: &mut Rng) -> Monitor {
+    let mut sight = || SightId::new(rng.below(FEW + 1) as u32);
+    let mark =
+        |mark: usize| MonitorState::new(mark.checked_sub(1), [sight()].into(), [sight()].into());
+    let mut rules = Monitor::new((0..3).map(mark).collect());
+    rules.alarm(BadTransition { after: Some(2), at: sight() });
+    rules
+}
+
+/// A monitor for a random automaton that refuses few steps.
+fn automaton(rng: &mut Rng) -> Monitor {
+    let mut refined = Automaton::default();
+    for _ in 0..FEW {
+        let step = |step| (rng.below(8) > 0).then(|| (step, rng.below(FEW) as u32));
+        refined.push((0..FEW as u32).filter_map(step));
+    }
+    let mut rules = Monitor::refining(refined);
+    (0..FEW as u32).for_each(|sight| _ = rules.take(vec![Some(sight)]));
+    rules
+}
+
+/// Searches until the reductions are right. With a saturation, it also uses symmetry if the network
+/// allows two copies.
+fn search(
+    system: &System<Repeater>,
+    eye: &mut Eye,
+    has_stages: bool,
+    mut saturation: Option<&mut Saturation>,
+) -> Report<Say> {
+    let blind = &mut Eye { rules: Monitor::default(), steps: BTreeSet::new() };
+    let has_symmetry = saturation.is_some() && system.network.copies == 2;
+    let mut symmetry = has_symmetry.then(|| Symmetry::new(system, None, blind, &mut freely));
+    loop {
+        let orders = saturation.as_deref_mut().map_or(Orders::All, Orders::Saturated);
+        let reduction = Reduction { quotient: None, symmetry: symmetry.as_mut(), orders };
+        let on = &mut |_: &Progress| ControlFlow::Continue(());
+        let search = if has_stages { refine } else { watch };
+        eye.steps.clear();
+        let report = search(system, eye, reduction, &OPTIONS, on).unwrap();
+        if report.verdict != Verdict::Incomplete(Limit::Misled) {
+            return report;
+        }
+    }
+}
+
+#[test]
+fn verdicts_and_steps_are_those_of_a_search_without_it() {
+    let mut held = 0;
+    let mut violated = 0;
+    for seed in 0..SYSTEMS {
+        let rng = &mut Rng::new(seed);
+        let system = system(seed, rng);
+        let has_stages = rng.below(2) == 0;
+        let rules = if has_stages { automaton(rng) } else { sequence(rng) };
+        let mut plain = Eye { rules: rules.clone(), steps: BTreeSet::new() };
+        let mut reduced = Eye { rules, steps: BTreeSet::new() };
+        let mut saturation = Saturation::new(&system, None, 5 * rng.below(2)).unwrap();
+        let all = search(&system, &mut plain, has_stages, None);
+        let some = search(&system, &mut reduced, has_stages, Some(&mut saturation));
+        match (all.verdict, some.verdict) {
+            (Verdict::Incomplete(_), Verdict::Verified) => {
+                assert!(plain.steps.is_subset(&reduced.steps), "system {seed}");
+            }
+            (Verdict::Incomplete(_) | Verdict::Unshown(..), _) => {}
+            (Verdict::Verified, Verdict::Verified) => {
+                held += u64::from(saturation.is_used());
+                assert_eq!(plain.steps, reduced.steps, "system {seed}");
+                assert_eq!(all.coverage.faults > 0, some.coverage.faults > 0, "system {seed}");
+                assert!(some.coverage.states <= all.coverage.states, "system {seed}");
+            }
+            (Verdict::Violated(least), Verdict::Violated(run)) if run.is_shortest => {
+                violated += u64::from(saturation.is_used());
+                assert_eq!(least.choices.len(), run.choices.len(), "system {seed}");
+            }
+            (Verdict::Violated(_), Verdict::Unshown(_, Limit::Reduced)) => violated += 1,
+            (expected, verdict) => panic!("system {seed}: {verdict:?} instead of {expected:?}"),
+        }
+    }
+    assert!(held > 200 && violated > 40, "{held} held, {violated} violated");
+}
+
+#[test]
+fn it_gives_up_if_messages_pile_up() {
+    let network = Network { copies: 100_000, ..Network::RELIABLE };
+    let mut given_up = 0;
+    for seed in 0..20 {
+        let system = System::new(model(seed, network)).unwrap();
+        let rules = automaton(&mut Rng::new(seed));
+        let eye = &mut Eye { rules, steps: BTreeSet::new() };
+        let mut saturation = Saturation::new(&system, None, 0).unwrap();
+        let some = search(&system, eye, true, Some(&mut saturation));
+        if saturation.pruning == Pruning::PileUp {
+            let all = search(&system, eye, true, None);
+            given_up += u64::from(matches!(all.verdict, Verdict::Violated(_)));
+            assert_eq!(some.verdict, all.verdict, "system {seed}");
+        }
+    }
+    assert!(given_up > 0);
+}
+
+#[test]
+fn it_is_off_where_a_further_message_can_prevent_something() {
+    let bounded = Network { copies: 1, ..Network::RELIABLE };
+    let is_on = |network, depth_max| {
+        Saturation::new(&System::new(model(0, network)).unwrap(), depth_max, 0).is_some()
+    };
+    assert!(is_on(bounded, None));
+    assert!(!is_on(bounded, Some(10)));
+    assert!(!is_on(Network { links: Links::Fifo, ..bounded }, None));
+    assert!(!is_on(Network { delays: Delays::Timed, ..bounded }, None));
+    assert!(!is_on(Network { expects: true, ..bounded }, None));
+}

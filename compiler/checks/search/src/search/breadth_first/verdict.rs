@@ -1,0 +1,103 @@
+//! The verdict of a search, with the run to its violation.
+
+use std::ops::ControlFlow;
+
+use evc_runtime::Process;
+
+use super::{End, Search};
+use crate::ids::EventId;
+use crate::report::{Counterexample, Limit, Report, Unrepeatable, Verdict, Violation};
+use crate::search::path::Path;
+use crate::search::shard::StateId;
+use crate::search::witness::Goal;
+
+impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
+    /// The report of a search that has ended.
+    pub(super) fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
+        let coverage = self.coverage();
+        let is_reduced = self.ample.is_some() || self.is_pruned || self.cache.skips_idle();
+        let verdict = match end {
+            _ if self.has_many_transactions() => Verdict::Incomplete(Limit::Reduced),
+            ControlFlow::Continue(()) => Verdict::Verified,
+            ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
+            ControlFlow::Break(End::Violated { violation, at, last })
+                if is_reduced && self.transactions.is_none() =>
+            {
+                match self.is_way_known(&violation) {
+                    true => {
+                        let run = self.told(violation, at, last)?;
+                        Verdict::Violated(Counterexample { is_shortest: false, ..run })
+                    }
+                    false => Verdict::Unshown(violation, Limit::Reduced),
+                }
+            }
+            ControlFlow::Break(End::Violated { violation, at, last }) => {
+                let has_symmetry = self.symmetry.is_some();
+                let goal = match &violation {
+                    // The shortest path to the state may not have set the mark.
+                    Violation::BadTransition(alarm) if alarm.after.is_some() || has_symmetry => {
+                        Some(Goal::BadTransition(*alarm))
+                    }
+                    Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
+                    _ => None,
+                };
+                match goal {
+                    Some(goal) => self.witness_search(goal, violation)?,
+                    None => Verdict::Violated(self.told(violation, at, last)?),
+                }
+            }
+        };
+        Ok(Report { verdict, coverage })
+    }
+
+    /// Whether the path by which the search reached a violation is a run that ends in this
+    /// violation.
+    fn is_way_known(&self, violation: &Violation) -> bool {
+        // Another path to the state may have set the mark. With symmetry, or if idle messages are
+        // skipped, the path is not a run of the system.
+        let is_marked =
+            matches!(violation, Violation::BadTransition(alarm) if alarm.after.is_some());
+        !is_marked && self.symmetry.is_none() && !self.cache.skips_idle()
+    }
+
+    /// Searches for the shortest run to a violation that is known to exist.
+    pub(super) fn witness_search(
+        mut self,
+        goal: Goal,
+        known: Violation,
+    ) -> Result<Verdict<P::Msg>, Unrepeatable> {
+        self.pursue(goal);
+        match self.run() {
+            ControlFlow::Break(End::Violated { violation, at, last }) => {
+                Ok(Verdict::Violated(self.told(violation, at, last)?))
+            }
+            _ if self.has_many_transactions() => Ok(Verdict::Unshown(known, Limit::Reduced)),
+            ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
+            ControlFlow::Continue(()) => Err(Unrepeatable),
+        }
+    }
+
+    /// The run by which the search has reached a violation.
+    pub(super) fn told(
+        &self,
+        violation: Violation,
+        at: StateId,
+        last: Option<EventId>,
+    ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
+        let Self { cache, collapsed, visited, first, .. } = self;
+        let witness_search = self.witness_search.as_ref();
+        let rules = self.watcher.rules();
+        let has_transactions = self.transactions.is_some();
+        let path = Path {
+            cache,
+            collapsed,
+            visited,
+            witness_search,
+            rules,
+            first: *first,
+            has_transactions,
+        };
+        let choices = path.to(at, last).ok_or(Unrepeatable)?;
+        Ok(Counterexample { violation, choices, is_shortest: !has_transactions })
+    }
+}
