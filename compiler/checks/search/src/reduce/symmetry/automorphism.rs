@@ -155,12 +155,19 @@ impl Automorphism {
             let sent = outcome.effect.flights.iter().copied();
             sent.filter(|flight| cache.destination(*flight) == to).collect()
         };
+        // A message with a delay can overtake others, or has to wait, so its image needs the delay.
+        let travel_alike = |flight, image| match (cache.link(flight), cache.link(image)) {
+            (Some(_), Some(_)) => true,
+            _ => cache.turn(flight) == cache.turn(image),
+        };
         let is_sent = self.processes.ids().all(|to| {
             let flights = sent(one, to);
             let image = sent(other, self.node(to));
             let mut both = flights.iter().zip(&image);
             flights.len() == image.len()
-                && both.all(|(flight, image)| self.messages.join(*flight, *image))
+                && both.all(|(flight, image)| {
+                    travel_alike(*flight, *image) && self.messages.join(*flight, *image)
+                })
         });
         is_sent && self.processes[node].join(one.process, other.process)
     }
