@@ -29,7 +29,7 @@ fn the_claims_hold_in_two_terms() {
 #[test]
 fn the_claims_hold_with_snapshots() {
     let config = "examples/raft-server/snapshots.toml";
-    holds(config, &expect!["raft: 61966 states"]);
+    holds(config, &expect!["raft: 15979 states"]);
     assert_eq!(verify(SPEC, config, &["--reach", "install"]).status, Some(0));
 }
 
