@@ -5,6 +5,13 @@ use crate::system::{Action, LocalId, Stmt, StmtKind};
 
 /// The direct parts of an expression, in order of evaluation.
 pub fn parts(expr: &Expr) -> Vec<&Expr> {
+    let mut parts = Vec::new();
+    each_part(expr, &mut |part| parts.push(part));
+    parts
+}
+
+/// Calls `f` on the direct parts of an expression, in order of evaluation.
+fn each_part<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
     match &expr.kind {
         ExprKind::Unit
         | ExprKind::Bool(_)
@@ -21,33 +28,42 @@ pub fn parts(expr: &Expr) -> Vec<&Expr> {
         | ExprKind::Param(_)
         | ExprKind::When(_)
         | ExprKind::After(_)
-        | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {
-            Vec::new()
-        }
+        | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {}
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
         | ExprKind::Bag(parts)
         | ExprKind::Primitive(_, parts)
-        | ExprKind::Invoke(_, parts) => parts.iter().collect(),
+        | ExprKind::Invoke(_, parts) => parts.iter().for_each(f),
         ExprKind::Unary(_, a)
         | ExprKind::Inl(a)
         | ExprKind::Inr(a)
         | ExprKind::Data(_, a)
         | ExprKind::Message(_, a, _)
         | ExprKind::Lambda(_, a)
-        | ExprKind::Fault(Reason::Raised(a)) => vec![a],
+        | ExprKind::Fault(Reason::Raised(a)) => f(a),
         ExprKind::Case(value, arms) => {
-            let arms = arms.iter().map(|(_, arm)| arm);
-            std::iter::once(&**value).chain(arms).collect()
+            f(value);
+            arms.iter().for_each(|(_, arm)| f(arm));
         }
         ExprKind::Let(_, a, b)
         | ExprKind::Each(_, a, b)
         | ExprKind::And(a, b)
         | ExprKind::Or(a, b)
         | ExprKind::Binary(_, a, b)
-        | ExprKind::Call(a, b) => vec![a, b],
-        ExprKind::If(a, b, c) => vec![a, b, c],
-        ExprKind::Fold(fold) => vec![&fold.list, &fold.start, &fold.step],
+        | ExprKind::Call(a, b) => {
+            f(a);
+            f(b);
+        }
+        ExprKind::If(a, b, c) => {
+            f(a);
+            f(b);
+            f(c);
+        }
+        ExprKind::Fold(fold) => {
+            f(&fold.list);
+            f(&fold.start);
+            f(&fold.step);
+        }
     }
 }
 
@@ -67,6 +83,13 @@ pub fn certain(expr: &Expr) -> Vec<&Expr> {
 
 /// The direct parts of an expression, mutable.
 pub fn parts_mut(expr: &mut Expr) -> Vec<&mut Expr> {
+    let mut parts = Vec::new();
+    each_part_mut(expr, &mut |part| parts.push(part));
+    parts
+}
+
+/// Calls `f` on the direct parts of an expression, mutably.
+fn each_part_mut<'a>(expr: &'a mut Expr, f: &mut dyn FnMut(&'a mut Expr)) {
     match &mut expr.kind {
         ExprKind::Unit
         | ExprKind::Bool(_)
@@ -83,42 +106,49 @@ pub fn parts_mut(expr: &mut Expr) -> Vec<&mut Expr> {
         | ExprKind::Param(_)
         | ExprKind::When(_)
         | ExprKind::After(_)
-        | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {
-            Vec::new()
-        }
+        | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {}
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
         | ExprKind::Bag(parts)
         | ExprKind::Primitive(_, parts)
-        | ExprKind::Invoke(_, parts) => parts.iter_mut().collect(),
+        | ExprKind::Invoke(_, parts) => parts.iter_mut().for_each(f),
         ExprKind::Unary(_, a)
         | ExprKind::Inl(a)
         | ExprKind::Inr(a)
         | ExprKind::Data(_, a)
         | ExprKind::Message(_, a, _)
         | ExprKind::Lambda(_, a)
-        | ExprKind::Fault(Reason::Raised(a)) => vec![a],
+        | ExprKind::Fault(Reason::Raised(a)) => f(a),
         ExprKind::Case(value, arms) => {
-            let arms = arms.iter_mut().map(|(_, arm)| arm);
-            std::iter::once(&mut **value).chain(arms).collect()
+            f(value);
+            arms.iter_mut().for_each(|(_, arm)| f(arm));
         }
         ExprKind::Let(_, a, b)
         | ExprKind::Each(_, a, b)
         | ExprKind::And(a, b)
         | ExprKind::Or(a, b)
         | ExprKind::Binary(_, a, b)
-        | ExprKind::Call(a, b) => vec![a, b],
-        ExprKind::If(a, b, c) => vec![a, b, c],
-        ExprKind::Fold(fold) => vec![&mut fold.list, &mut fold.start, &mut fold.step],
+        | ExprKind::Call(a, b) => {
+            f(a);
+            f(b);
+        }
+        ExprKind::If(a, b, c) => {
+            f(a);
+            f(b);
+            f(c);
+        }
+        ExprKind::Fold(fold) => {
+            f(&mut fold.list);
+            f(&mut fold.start);
+            f(&mut fold.step);
+        }
     }
 }
 
 /// Calls `f` on an expression and all its subexpressions, outermost first, mutably.
 pub fn each_mut(expr: &mut Expr, f: &mut dyn FnMut(&mut Expr)) {
     f(expr);
-    for part in parts_mut(expr) {
-        each_mut(part, f);
-    }
+    each_part_mut(expr, &mut |part| each_mut(part, f));
 }
 
 /// Calls `f` on every expression of a statement and of its nested statements, including
@@ -139,9 +169,7 @@ pub fn each_in_action_mut(action: &mut Action, f: &mut dyn FnMut(&mut Expr)) {
 /// Calls `f` on an expression and all its subexpressions, outermost first.
 pub fn each<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
     f(expr);
-    for part in parts(expr) {
-        each(part, f);
-    }
+    each_part(expr, &mut |part| each(part, f));
 }
 
 /// Calls `f` on every expression of a block, including subexpressions.
@@ -230,7 +258,9 @@ pub fn reads(block: &[Stmt], local: LocalId) -> bool {
 
 /// Whether any subexpression satisfies a condition.
 pub fn any(expr: &Expr, holds: &dyn Fn(&ExprKind) -> bool) -> bool {
-    holds(&expr.kind) || parts(expr).into_iter().any(|part| any(part, holds))
+    let mut found = holds(&expr.kind);
+    each_part(expr, &mut |part| found = found || any(part, holds));
+    found
 }
 
 /// The patterns of an expression, without those of its parts.

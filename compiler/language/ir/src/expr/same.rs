@@ -13,9 +13,7 @@ impl Expr {
 
     /// Compares two expressions; `pairs` relates the locals bound around them.
     fn is_same_with(&self, other: &Self, pairs: &mut Vec<(LocalId, LocalId)>) -> bool {
-        if self.ty != other.ty
-            || std::mem::discriminant(&self.kind) != std::mem::discriminant(&other.kind)
-        {
+        if std::mem::discriminant(&self.kind) != std::mem::discriminant(&other.kind) {
             return false;
         }
         let mine = visit::patterns(self);
@@ -48,6 +46,8 @@ impl Expr {
                 (a, b) => !mine.is_empty() || a == b,
             }
             && mine.iter().zip(theirs).all(|(a, b)| a.is_same_with(b, pairs))
+            // Types can be large, and are nearly always equal here.
+            && self.ty == other.ty
     }
 }
 

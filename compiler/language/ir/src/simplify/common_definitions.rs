@@ -87,8 +87,12 @@ impl Definitions {
         match std::mem::replace(&mut expr.kind, ExprKind::Unit) {
             ExprKind::Let(pat, mut value, mut body) => {
                 self.expr(&mut value, known);
+                let replaced = self.replaced.len();
                 let left = self.define(pat, *value, known);
-                self.rename_in(&mut body);
+                // The locals that were replaced before are renamed already.
+                if self.replaced.len() > replaced {
+                    self.rename_in(&mut body);
+                }
                 self.expr(&mut body, known);
                 *expr = left.into_iter().rev().fold(*body, |body, (pat, value)| {
                     Expr::new(ExprKind::Let(pat, value.into(), body.into()), ty.clone(), span)

@@ -95,6 +95,9 @@ fn each_part(block: &[Stmt], f: &mut dyn FnMut(&Expr)) {
 /// than once, and bind nothing that it reads.
 fn is_repeated(call: &Expr, body: &[Stmt], from: usize) -> bool {
     let rest = body.get(from..).unwrap_or_default();
+    if !rest.iter().flat_map(visit::exprs).any(|expr| is_certain(expr, call)) {
+        return false;
+    }
     let mut bound = false;
     let mut binds = |pat: &Pat| visit::bound(pat, &mut |id| bound |= reads(call, id));
     visit::each_stmt(rest, &mut |stmt| {
@@ -105,7 +108,7 @@ fn is_repeated(call: &Expr, body: &[Stmt], from: usize) -> bool {
         count += usize::from(part.is_same(call));
         visit::patterns(part).into_iter().for_each(&mut binds);
     });
-    count > 1 && !bound && rest.iter().flat_map(visit::exprs).any(|expr| is_certain(expr, call))
+    count > 1 && !bound
 }
 
 fn reads(expr: &Expr, id: LocalId) -> bool {
