@@ -5,7 +5,8 @@
 //! neither delays, loses nor duplicates it. It gets the number of a message only when it happens,
 //! because a trace does not say what nodes have offered.
 
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 use super::{NodeId, Recorder, Schedule, Step, World};
 use crate::effects::Send;
@@ -67,6 +68,41 @@ pub(super) struct Offers<M> {
     count: u64,
 }
 
+/// The actions that a node has offered before an event. Afterwards, it offers most of them again in
+/// the same order.
+struct Known<'a, M> {
+    offers: &'a [Offer<M>],
+    /// The index of the action that is expected next.
+    next: usize,
+    /// The actions with their indices, sorted once one is not where it was expected.
+    sorted: OnceCell<Vec<(usize, &'a Offer<M>)>>,
+}
+
+impl<'a, M: Ord> Known<'a, M> {
+    fn new(offers: &'a [Offer<M>]) -> Self {
+        Self { offers, next: 0, sorted: OnceCell::new() }
+    }
+
+    /// The action with a message, and its index.
+    fn find(&mut self, msg: &M) -> Option<(usize, &'a Offer<M>)> {
+        let expected = self.offers.get(self.next).filter(|offer| offer.msg == *msg);
+        let (index, offer) =
+            expected.map(|offer| (self.next, offer)).or_else(|| self.search(msg))?;
+        self.next = index + 1;
+        Some((index, offer))
+    }
+
+    fn search(&self, msg: &M) -> Option<(usize, &'a Offer<M>)> {
+        let sorted = self.sorted.get_or_init(|| {
+            let mut sorted: Vec<_> = self.offers.iter().enumerate().collect();
+            // This sort takes linear time for a few sorted runs.
+            sorted.sort_by_key(|&(_, offer)| &offer.msg);
+            sorted
+        });
+        sorted.get(sorted.binary_search_by(|(_, offer)| offer.msg.cmp(msg)).ok()?).copied()
+    }
+}
+
 /// The action that comes next: its node, and its index among those of the node.
 pub(super) type Next = (NodeId, usize);
 
@@ -101,20 +137,30 @@ impl<M: Clone + Ord> Offers<M> {
         }
         let offers = self.nodes.get_mut(node.index()).expect("there is a list for each node");
         self.offering -= usize::from(!offers.is_empty());
-        // Actions that the node has offered before keep their place in the schedule.
-        let mut known: BTreeMap<M, (bool, Moment)> =
-            offers.drain(..).map(|offer| (offer.msg, (false, offer.moment))).collect();
+        let before = std::mem::replace(offers, Vec::with_capacity(offers.len()));
+        let mut known = Known::new(&before);
+        let mut is_offered = vec![false; before.len()];
+        let mut new = BTreeSet::new();
         for Send { delay_ms, msg, .. } in sends {
-            let (is_offered, moment) = known.entry(msg.clone()).or_insert_with(|| {
-                let due_ms = from.due_ms.saturating_add(delay_ms);
-                self.count += 1;
-                (false, Moment { due_ms, number: self.count, ..from })
-            });
+            let mut moment = match known.find(&msg) {
+                // Actions that the node has offered before keep their place in the schedule.
+                Some((index, offer)) => {
+                    let is_offered = is_offered.get_mut(index).expect("each action has an entry");
+                    if std::mem::replace(is_offered, true) {
+                        continue;
+                    }
+                    offer.moment
+                }
+                None if new.insert(msg.clone()) => {
+                    let due_ms = from.due_ms.saturating_add(delay_ms);
+                    self.count += 1;
+                    Moment { due_ms, number: self.count, ..from }
+                }
+                None => continue,
+            };
             moment.due_ms = moment.due_ms.max(turn_ms);
             moment.messages = moment.messages.max(turn);
-            if !std::mem::replace(is_offered, true) {
-                offers.push(Offer { place: offers.len(), moment: *moment, msg });
-            }
+            offers.push(Offer { place: offers.len(), moment, msg });
         }
         self.offering += usize::from(!offers.is_empty());
     }
