@@ -7,8 +7,12 @@
 //! answered call, and those of other open calls that may precede it (G. Lowe, "Testing for
 //! linearizability", 2017). So the work grows with the length of the history, but exponentially
 //! with the number of calls that are open together.
+//!
+//! A call that is known to get no answer is *abandoned*. It stays open for ever, and need never
+//! take effect. So of two linearizations that are equal otherwise, the one with fewer effects of
+//! abandoned calls explains all that the other does, and only the least are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 #[cfg(test)]
 mod tests;
@@ -19,11 +23,13 @@ pub const LINEARIZATIONS_MAX: usize = 100_000;
 /// The requests and answers so far. `T` is the type of identifiers, operations, results and states.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct History<T> {
-    /// The operation of each call without an answer.
+    /// The operation of each call that waits for its answer.
     open: BTreeMap<T, T>,
-    /// The operation and the result of each other call.
+    /// The operation and the result of each call with an answer.
     answered: BTreeMap<T, (T, T)>,
-    linearizations: BTreeSet<Linearization<T>>,
+    /// The operations of abandoned calls, each with these calls.
+    abandoned: Vec<(T, Vec<T>)>,
+    linearizations: Linearizations<T>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,6 +37,55 @@ struct Linearization<T> {
     state: T,
     /// The results of the open calls that have taken effect.
     results: BTreeMap<T, T>,
+}
+
+/// For each operation of abandoned calls, how many of these calls have taken effect. It ends with
+/// its last number that is not 0.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Spent(Vec<usize>);
+
+impl Spent {
+    fn count(&self, operation: usize) -> usize {
+        self.0.get(operation).copied().unwrap_or(0)
+    }
+
+    /// The numbers after one more effect of an operation.
+    fn after(&self, operation: usize) -> Self {
+        let count = |other| self.count(other) + usize::from(other == operation);
+        Self((0..self.0.len().max(operation + 1)).map(count).collect())
+    }
+
+    /// Whether none of its numbers is greater than that of `other`.
+    fn is_within(&self, other: &Self) -> bool {
+        self.0.len() <= other.0.len() && self.0.iter().zip(&other.0).all(|(a, b)| a <= b)
+    }
+}
+
+/// Linearizations, each with the least numbers of abandoned calls that lead to it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Linearizations<T>(BTreeMap<Linearization<T>, Vec<Spent>>);
+
+impl<T: Clone + Ord> Linearizations<T> {
+    /// Adds a linearization, unless it is known with no more abandoned calls. Returns whether it
+    /// was added.
+    fn add(&mut self, linearization: &Linearization<T>, spent: &Spent) -> bool {
+        let least = self.0.entry(linearization.clone()).or_default();
+        let is_new = !least.iter().any(|known| known.is_within(spent));
+        if is_new {
+            least.retain(|known| !spent.is_within(known));
+            least.push(spent.clone());
+        }
+        is_new
+    }
+
+    fn contains(&self, linearization: &Linearization<T>, spent: &Spent) -> bool {
+        self.0.get(linearization).is_some_and(|least| least.contains(spent))
+    }
+
+    fn iter(&self) -> impl Iterator<Item = (Linearization<T>, Spent)> {
+        let all = self.0.iter();
+        all.flat_map(|(it, least)| least.iter().map(|spent| (it.clone(), spent.clone())))
+    }
 }
 
 /// Why a history is not linearizable.
@@ -56,6 +111,7 @@ pub enum Stop<T, E> {
 }
 
 /// The effect of a call on an object.
+#[derive(Clone)]
 pub struct Effect<T> {
     /// The result of the call.
     pub result: T,
@@ -70,8 +126,13 @@ pub type Object<'a, T, E> = dyn FnMut(&T, &T, &T) -> Result<Option<Effect<T>>, E
 impl<T: Clone + Ord> History<T> {
     /// The empty history of an object in that state.
     pub fn new(state: T) -> Self {
-        let linearizations = [Linearization { state, results: BTreeMap::new() }].into();
-        Self { open: BTreeMap::new(), answered: BTreeMap::new(), linearizations }
+        let first = Linearization { state, results: BTreeMap::new() };
+        Self {
+            open: BTreeMap::new(),
+            answered: BTreeMap::new(),
+            abandoned: Vec::new(),
+            linearizations: Linearizations([(first, vec![Spent::default()])].into()),
+        }
     }
 
     /// Adds a request. One that is repeated belongs to the same call.
@@ -84,6 +145,22 @@ impl<T: Clone + Ord> History<T> {
             None => self.open.entry(call).or_insert_with(|| operation.clone()),
         };
         if *known == operation { Ok(()) } else { Err(Conflict::Reused) }
+    }
+
+    /// Adds the request of a call that gets no answer. The object must treat such calls alike if
+    /// they have the same operation.
+    ///
+    /// # Errors
+    /// As [`Self::request`].
+    pub fn abandon(&mut self, call: T, operation: T) -> Result<(), Conflict<T>> {
+        if let Some((known, _)) = self.abandoned.iter().find(|(_, calls)| calls.contains(&call)) {
+            return if *known == operation { Ok(()) } else { Err(Conflict::Reused) };
+        }
+        match self.abandoned.iter_mut().find(|(known, _)| *known == operation) {
+            Some((_, calls)) => calls.push(call),
+            None => self.abandoned.push((operation, vec![call])),
+        }
+        Ok(())
     }
 
     /// Adds an answer. One that is repeated must have the same result.
@@ -104,13 +181,19 @@ impl<T: Clone + Ord> History<T> {
         if !self.open.contains_key(call) {
             return Err(Stop::Conflict(Conflict::Unasked));
         }
-        let mut seen = std::mem::take(&mut self.linearizations);
-        let mut left: Vec<_> = seen.iter().cloned().collect();
+        let mut seen = std::mem::replace(&mut self.linearizations, Linearizations(BTreeMap::new()));
+        // Those with more abandoned calls come last, because many of them are dominated by then.
+        let mut left: VecDeque<_> = seen.iter().collect();
         let mut others = BTreeSet::new();
-        while let Some(mut linearization) = left.pop() {
+        let mut tried = 0;
+        while let Some((mut linearization, spent)) = left.pop_front() {
+            if !seen.contains(&linearization, &spent) {
+                continue;
+            }
+            tried += 1;
             if let Some(expected) = linearization.results.remove(call) {
                 match expected == *result {
-                    true => self.linearizations.insert(linearization),
+                    true => self.linearizations.add(&linearization, &spent),
                     false => others.insert(expected),
                 };
                 continue;
@@ -122,15 +205,25 @@ impl<T: Clone + Ord> History<T> {
                 };
                 let mut longer = Linearization { state: effect.state, results: results.clone() };
                 longer.results.insert(next.clone(), effect.result);
-                if seen.insert(longer.clone()) {
-                    left.push(longer);
+                if seen.add(&longer, &spent) {
+                    left.push_front((longer, spent.clone()));
                 }
             }
-            if seen.len() > LINEARIZATIONS_MAX {
+            for (number, (operation, calls)) in self.abandoned.iter().enumerate() {
+                let Some(next) = calls.get(spent.count(number)) else { continue };
+                let effect = object(next, operation, state).map_err(Stop::Object)?;
+                let Some(effect) = effect.filter(|effect| effect.state != *state) else { continue };
+                let longer = Linearization { state: effect.state, results: results.clone() };
+                let spent = spent.after(number);
+                if seen.add(&longer, &spent) {
+                    left.push_back((longer, spent));
+                }
+            }
+            if tried + left.len() > LINEARIZATIONS_MAX {
                 return Err(Stop::TooMany);
             }
         }
-        if self.linearizations.is_empty() {
+        if self.linearizations.0.is_empty() {
             return Err(Stop::Conflict(Conflict::Result(others)));
         }
         let operation = self.open.remove(call).expect("the call is open");

@@ -6,14 +6,14 @@
 //! with each request as late as possible, and it certainly is not if it is not even with each
 //! request as early as possible.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map};
 
 use evc_base::Span;
 use evc_runtime::{Loc, Value};
 
 use super::{Decided, Judge, Shown, Sighting, Trouble};
 use crate::datum::Datum;
-use crate::linearizability::{Conflict, History, Stop};
+use crate::linearizability::{Conflict, Effect, History, Stop};
 use crate::meaning::Meaning;
 use crate::partial::Gap;
 
@@ -66,25 +66,33 @@ impl Judge<'_> {
             answers.rev().map(|answer| (&answer.call, &answer.value)).collect();
         self.has_answers |= !results.is_empty();
         let first = Datum::new(first.clone()).ok_or(Trouble::Functions)?;
+        let is_answered = |call: &Datum| results.contains_key(call);
         let follow = |order: &[&Entry], results: &BTreeMap<&Datum, &Datum>| -> Result<(), Failed> {
             let mut history = History::new(first.clone());
-            let mut object = |call: &Datum, operation: &Datum, state: &Datum| {
-                let effect = self.reference.effect(perform, operation, state, span)?;
-                let effect = effect.ok_or(Trouble::Functions)?;
-                let is_right = results.get(call).is_none_or(|result| **result == effect.result);
-                Ok(is_right.then_some(effect))
-            };
-            order.iter().enumerate().try_for_each(
-                |(index, Entry { call, value, is_answer, .. })| {
-                    let added = match is_answer {
-                        true => history.answer(call, value, &mut object),
-                        false => {
-                            history.request(call.clone(), value.clone()).map_err(Stop::Conflict)
+            for (index, Entry { call, value, is_answer, .. }) in order.iter().enumerate() {
+                // Many linearizations have the same state.
+                let mut effects: BTreeMap<(Datum, Datum), Effect<Datum>> = BTreeMap::new();
+                let mut object = |call: &Datum, operation: &Datum, state: &Datum| {
+                    let effect = match effects.entry((operation.clone(), state.clone())) {
+                        btree_map::Entry::Occupied(known) => known.into_mut(),
+                        btree_map::Entry::Vacant(new) => {
+                            let effect = self.reference.effect(perform, operation, state, span)?;
+                            new.insert(effect.ok_or(Trouble::Functions)?)
                         }
                     };
-                    added.map_err(|stop| (index, stop))
-                },
-            )
+                    let is_right = results.get(call).is_none_or(|result| **result == effect.result);
+                    Ok(is_right.then(|| effect.clone()))
+                };
+                let added = match is_answer {
+                    true => history.answer(call, value, &mut object),
+                    false if is_answered(call) => {
+                        history.request(call.clone(), value.clone()).map_err(Stop::Conflict)
+                    }
+                    false => history.abandon(call.clone(), value.clone()).map_err(Stop::Conflict),
+                };
+                added.map_err(|stop| (index, stop))?;
+            }
+            Ok(())
         };
         let open = match entries.iter().any(|entry| entry.is_delayed) {
             true => Trouble::Delayed,

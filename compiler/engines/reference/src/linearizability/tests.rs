@@ -14,10 +14,24 @@ fn perform(operation: u64, state: u64) -> Effect<u64> {
     Effect { result: state, state: if operation == 0 { state } else { operation } }
 }
 
+/// The verdict on a history. It is the same if the calls without an answer are abandoned.
 fn follow(entries: &[Entry]) -> Result<(), Stop<u64, ()>> {
+    let verdict = follow_with(entries, &|_| false);
+    assert_eq!(follow_with(entries, &|call| !is_answered(entries, call)), verdict, "{entries:?}");
+    verdict
+}
+
+fn is_answered(entries: &[Entry], call: u64) -> bool {
+    entries.iter().any(|entry| matches!(entry, Entry::Answer(other, _) if *other == call))
+}
+
+fn follow_with(entries: &[Entry], is_abandoned: &dyn Fn(u64) -> bool) -> Result<(), Stop<u64, ()>> {
     let mut history = History::new(0);
     let mut object = |_: &u64, operation: &u64, state: &u64| Ok(Some(perform(*operation, *state)));
     entries.iter().try_for_each(|entry| match entry {
+        Entry::Request(call, operation) if is_abandoned(*call) => {
+            history.abandon(*call, *operation).map_err(Stop::Conflict)
+        }
         Entry::Request(call, operation) => {
             history.request(*call, *operation).map_err(Stop::Conflict)
         }
@@ -80,4 +94,17 @@ fn a_conflict_says_what_is_wrong() {
     assert_eq!(follow(&[Request(1, 5), Answer(2, 0)]), conflict(Conflict::Unasked));
     let stale = [Request(1, 5), Answer(1, 0), Request(2, 6), Request(3, 0), Answer(3, 0)];
     assert_eq!(follow(&stale), conflict(Conflict::Result([5, 6].into())));
+}
+
+#[test]
+fn each_of_many_abandoned_calls_takes_effect_at_most_once() {
+    // Fifteen calls write 1, and as many write 2. Then reads see these values in turn.
+    let verdict = |reads: u64| {
+        let writes = (0..30).map(|call| Entry::Request(call, 1 + call % 2));
+        let read = |call| [Entry::Request(call, 0), Entry::Answer(call, 1 + call % 2)];
+        let entries: Vec<_> = writes.chain((30..30 + reads).flat_map(read)).collect();
+        follow_with(&entries, &|call| call < 30)
+    };
+    assert_eq!(verdict(30), Ok(()));
+    assert_eq!(verdict(31), Err(Stop::Conflict(Conflict::Result([2].into()))));
 }
