@@ -80,7 +80,7 @@ module.exports = grammar({
 
     message: ($) =>
       seq(
-        choice("input", "internal", "output", seq(optional("fair"), "action")),
+        choice("input", "internal", "output", seq(optional(seq(optional("strongly"), "fair")), "action")),
         field("name", $._bound),
         optional(seq(",", choice($.token, $.token_list, $.name, $._group))),
         ":",
@@ -262,7 +262,7 @@ module.exports = grammar({
       choice(
         $._selectable, $.component, $.type_variable,
         $.integer, $.real, $.string, $.token, $.token_list,
-        "input", "output", "internal", "action", "fair", "enable", "refines", "carry",
+        "input", "output", "internal", "action", "fair", "strongly", "enable", "refines", "carry",
         $.bag, $.set, $.sequence, $.comprehension, "_",
       ),
 

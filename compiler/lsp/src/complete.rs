@@ -66,6 +66,7 @@ pub const KEYWORDS: &[&str] = &[
     "progress",
     "refines",
     "specification",
+    "strongly",
     "then",
     "type",
     "typeof",

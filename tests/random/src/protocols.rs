@@ -334,7 +334,7 @@ impl Writer<'_> {
 
     /// Declares an action that may happen once, and returns what a node does then.
     fn action(&mut self, lines: &mut Vec<String>) -> String {
-        let fair = self.pick(&["fair ", ""]);
+        let fair = self.pick(&["fair ", "strongly fair ", "", ""]);
         lines.push(format!("{fair}action act : Int"));
         lines.push(
             "class Done = Memory (\\slf. false, \\slf. \\n. \\s. true, act'base) ;;".to_owned(),

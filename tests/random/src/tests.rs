@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 use evc_base::FileId;
 use evc_runtime::rng::Rng;
 use evc_syntax::ast::{
-    ClassForm, Clause, Collected, Composition, Connective, Direction, ExprKind, ItemKind, LetKind,
-    Literal, PatternKind, PriorSelf, Program, Quantifier, StateKind, TypeKind,
+    ClassForm, Clause, Collected, Composition, Connective, Direction, ExprKind, Fairness, ItemKind,
+    LetKind, Literal, PatternKind, PriorSelf, Program, Quantifier, StateKind, TypeKind,
 };
 use evc_syntax::parts::Part;
 
@@ -66,8 +66,9 @@ forms! { item, ITEMS, ItemKind:
     Input = Message { direction: Direction::Input, .. },
     Internal = Message { direction: Direction::Internal, .. },
     OutputMessage = Message { direction: Direction::Output, .. },
-    Action = Message { direction: Direction::Action, fair: false, .. },
-    FairAction = Message { direction: Direction::Action, fair: true, .. },
+    Action = Message { direction: Direction::Action, fairness: None, .. },
+    FairAction = Message { fairness: Some(Fairness::Weak), .. },
+    StronglyFairAction = Message { fairness: Some(Fairness::Strong), .. },
     Import = Import(_),
     ImportType = ImportType(_),
     Export = Export(_),

@@ -124,6 +124,16 @@ impl Case {
             Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        format!("{what}\n{facts}{stops}{why}\n")
+        format!("{what}\n{facts}{stops}{why}\n{}", self.starvation(found.end))
+    }
+
+    /// The sentence on a fair action that the repeated steps of a run put off, if there is one.
+    fn starvation(&self, end: End) -> String {
+        let End::Repeated { starved: Some(action), .. } = end else { return String::new() };
+        let name = &self.reference.hir()[action].name;
+        format!(
+            "`{name}` is enabled again and again, but does not stay enabled: only a \
+             `strongly fair action` has to happen then.\n"
+        )
     }
 }

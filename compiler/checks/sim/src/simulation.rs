@@ -264,7 +264,7 @@ impl Simulation<'_> {
             || !offered.is_empty()
                 && declared
                     .zip(self.deployment.headers())
-                    .any(|(message, it)| message.fair && can_happen(it))
+                    .any(|(message, it)| message.is_fair() && can_happen(it))
     }
 
     /// The journal of a recorded run, if states are to be recorded.

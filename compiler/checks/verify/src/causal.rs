@@ -333,6 +333,7 @@ impl<'a> Search<'a> {
     /// The result. A violation counts even if the states could not all be explored.
     fn conclude(mut self, mut explored: Result<(), Refused>) -> Outcome<Searched> {
         let bounds = &self.task.bounds;
+        self.runs.strengthen(|choice| self.task.is_strongly_fair(choice));
         let claim = self.claim.claim;
         let first = self.verdicts.get(&self.claim.violation.automaton.formula).copied();
         let is_liveness = self.verdicts.values().any(|[now, at_end]| *at_end && !now);

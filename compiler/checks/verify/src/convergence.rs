@@ -58,6 +58,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         &bounds.options(),
         &mut progress,
     );
+    check.runs.strengthen(|choice| task.is_strongly_fair(choice));
     observable.check()?;
     let nodes = evc_deployment::machines(&task.plain, task.deployment.config.internal())?;
     let nodes: Vec<Loc> =

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use evc_claims::Refused;
 use evc_deployment::history::Journal;
+use evc_hir::{Fairness, MessageId};
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};
@@ -13,6 +14,7 @@ use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 use evc_search::{Breach, Choice, Delays, Network};
 
 use crate::error::{Outcome, VerifyError, input};
+use crate::fairness::{self, Lasso};
 use crate::replay::{Replayed, is_needed};
 use crate::task::Task;
 
@@ -38,6 +40,8 @@ pub enum End {
         first: u64,
         /// Whether other steps could fulfil the property at any time.
         could_keep: bool,
+        /// A weakly fair action that is enabled again and again, but never happens.
+        starved: Option<MessageId>,
     },
 }
 
@@ -257,6 +261,11 @@ impl Task<'_> {
             };
             match judged {
                 Ok(violation) => {
+                    let starved = match self.starved(breach, &longer.choices)? {
+                        Ok(starved) => starved,
+                        Err(reason) => return Ok(Err(Refuted::Judged(reason))),
+                    };
+                    let could_keep = *could_keep;
                     let cycle = first_steps.get(choices.len() - repeated).copied();
                     let cycle = cycle.unwrap_or_else(|| steps(&trace));
                     let first = cycle + stopped.len() as u64;
@@ -269,7 +278,7 @@ impl Task<'_> {
                         end: match *repeated {
                             0 if *is_complete => End::Over,
                             0 => End::Any,
-                            steps => End::Repeated { steps, first, could_keep: *could_keep },
+                            steps => End::Repeated { steps, first, could_keep, starved },
                         },
                         stopped: stopped.clone(),
                         claim: Some((claim, violation)),
@@ -281,6 +290,33 @@ impl Task<'_> {
             copies = next;
         }
         Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
+    }
+
+    /// A weakly fair action that starves in the cycle of a run, or the refusal of the run if a
+    /// strongly fair one does. `twice` are the choices of the run, and then of its cycle again.
+    fn starved(
+        &self,
+        breach: &Breach<Message>,
+        twice: &[Choice<Message>],
+    ) -> Outcome<Result<Option<MessageId>, Refused>> {
+        let hir = self.reference.hir();
+        if breach.repeated == 0 || !hir.messages.iter().any(|message| message.is_fair()) {
+            return Ok(Ok(None));
+        }
+        let (once, again) = twice.split_at(breach.choices.len());
+        let (stem, cycle) = once.split_at(once.len() - breach.repeated);
+        let lasso = Lasso { stem, cycles: [cycle, again], stopped: &breach.stopped };
+        let (system, _) = self.setup(self.bounds.lossy()).system(None)?;
+        let starved = lasso.starved(&system);
+        let fair =
+            || starved.iter().filter_map(|it| fairness::of(it, &self.reference, &self.plain));
+        Ok(match fair().find(|(_, fairness)| *fairness == Fairness::Strong) {
+            Some((action, _)) => Err(Refused::new(format!(
+                "a possible counterexample postpones the strongly fair action `{}` forever",
+                hir[action].name
+            ))),
+            None => Ok(fair().next().map(|(action, _)| action)),
+        })
     }
 
     /// Whether a run of a search that merges equal messages is possible without that, and as

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use evc_hir::{Fairness, MessageId};
 use evc_interp::{Message, Program};
 use evc_reference::Reference;
-use evc_runtime::{Header, Schema};
-use evc_search::Choice;
+use evc_runtime::{Header, Loc, Process, Schema};
+use evc_search::{Choice, System};
 
 /// The headers of the fair actions.
 pub(crate) fn actions(reference: &Reference) -> BTreeSet<Header> {
     let declared = reference.hir().messages.iter();
-    let fair = declared.zip(reference.headers()).filter(|(message, _)| message.fair);
+    let fair = declared.zip(reference.headers()).filter(|(message, _)| message.is_fair());
     fair.map(|(_, header)| header.clone()).collect()
 }
 
@@ -26,5 +27,59 @@ pub fn is_due(choice: &Choice<Message>, reference: &Reference, program: &Program
         | Choice::Lose(_)
         | Choice::Crash(_)
         | Choice::Lie(_) => false,
+    }
+}
+
+/// The action that a choice takes, with its fairness, if it is fair.
+pub(crate) fn of(
+    choice: &Choice<Message>,
+    reference: &Reference,
+    program: &Program,
+) -> Option<(MessageId, Fairness)> {
+    let Choice::Act(_, action) = choice else { return None };
+    let schema = program.schema();
+    let declared = reference.hir().messages.iter().zip(reference.headers());
+    let mut declared = (0..).map(MessageId).zip(declared);
+    let (id, (message, _)) = declared.find(|(_, (_, header))| *header == schema.header(action))?;
+    Some((id, message.fairness?))
+}
+
+/// A run that takes its cycle twice.
+pub(crate) struct Lasso<'c> {
+    /// The choices before the cycle.
+    pub(crate) stem: &'c [Choice<Message>],
+    /// The choices of the cycle, the first and the second time.
+    pub(crate) cycles: [&'c [Choice<Message>]; 2],
+    /// The nodes that stop for good.
+    pub(crate) stopped: &'c [Loc],
+}
+
+impl Lasso<'_> {
+    /// The actions that starve: they are enabled in each cycle, at a node that does not stop, but
+    /// do not happen there.
+    pub(crate) fn starved<P: Process<Msg = Message>>(
+        &self,
+        system: &System<P>,
+    ) -> Vec<Choice<Message>> {
+        let take = |state: &_, choice| system.take(state, choice).expect("it was replayed").state;
+        let mut state = system.initial().clone();
+        for choice in self.stem {
+            state = take(&state, choice);
+        }
+        let [mut starved, again] = self.cycles.map(|cycle| {
+            let mut enabled = Vec::new();
+            for choice in cycle {
+                for own in system.choices(&state) {
+                    let counts = matches!(own, Choice::Act(at, _) if !self.stopped.contains(&at));
+                    if counts && !enabled.contains(&own) && !cycle.contains(&own) {
+                        enabled.push(own);
+                    }
+                }
+                state = take(&state, choice);
+            }
+            enabled
+        });
+        starved.retain(|action| again.contains(action));
+        starved
     }
 }

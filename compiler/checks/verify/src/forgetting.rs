@@ -112,6 +112,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         Err(reason) if round.claims.is_empty() => return Err(input(reason)),
         Err(reason) => return Ok(Searched::refused(&round.claims, &reason).into()),
     };
+    // Actions with one view may have other values each time, none of which has to happen.
+    graph.runs.strengthen(|choice| task.is_strongly_fair(choice) && !stepper.views.concern(choice));
     stepper.monitor.refresh();
     let mut found = None;
     let mut monitor = stepper.monitor.clone();

@@ -43,6 +43,7 @@ pub(crate) fn round(
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check =
         LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
+    check.runs.strengthen(|choice| task.is_strongly_fair(choice));
     observable.check()?;
     if let Some(faulting) = monitor.faulting(task, network)? {
         return Ok(Ending::Without(faulting));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use evc_base::Diagnostic;
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
-use evc_hir::{Expr, ExprKind, Hir, Refinement, Selection};
+use evc_hir::{Expr, ExprKind, Fairness, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
 use evc_reference::Reference;
 use evc_reference::datum::Universe;
@@ -340,6 +340,11 @@ impl<'a> Task<'a> {
     /// Whether a choice has to be made in the end if it stays possible.
     pub(crate) fn is_due(&self, choice: &Choice<Message>) -> bool {
         fairness::is_due(choice, &self.reference, &self.plain)
+    }
+
+    /// Whether a choice has to be made in the end if it is possible again and again.
+    pub(crate) fn is_strongly_fair(&self, choice: &Choice<Message>) -> bool {
+        matches!(fairness::of(choice, &self.reference, &self.plain), Some((_, Fairness::Strong)))
     }
 
     /// Whether large searches use transactions, which merge a node's unnoticed steps with its next

@@ -22,7 +22,7 @@ mod walk;
 use std::collections::BTreeSet;
 
 use evc_base::Span;
-pub use evc_syntax::ast::{ClassForm, Direction, PropertyKind, Quantifier, StateKind};
+pub use evc_syntax::ast::{ClassForm, Direction, Fairness, PropertyKind, Quantifier, StateKind};
 use smol_str::SmolStr;
 
 pub use crate::connective::{Connective, Spelling};
@@ -327,8 +327,8 @@ pub struct Message {
     pub input_of: Vec<Option<IncludeId>>,
     /// Its header.
     pub header: Header,
-    /// Whether it is an action that eventually happens if it stays enabled.
-    pub fair: bool,
+    /// Its fairness, if it is an action that has to happen in the end.
+    pub fairness: Option<Fairness>,
     /// The type of its body.
     pub ty: TyId,
     /// The first include that declares it, if it is not the specification itself.
@@ -337,6 +337,14 @@ pub struct Message {
     pub doc: Option<String>,
     /// Where its name is declared.
     pub span: Span,
+}
+
+impl Message {
+    /// Whether it is an action that eventually happens if it stays enabled. A strongly fair one
+    /// does, too.
+    pub fn is_fair(&self) -> bool {
+        self.fairness.is_some()
+    }
 }
 
 /// `enable a after t from X`: the action `a` may happen with each value that `X` has.

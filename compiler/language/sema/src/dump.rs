@@ -3,8 +3,8 @@
 use evc_base::{FileId, Span};
 
 use crate::hir::{
-    Constant, ConstantId, Def, DefKind, Direction, ExprKind, Hir, Message, Param, ParamId,
-    Property, PropertyKind, TypeDef, TypeDefKind,
+    Constant, ConstantId, Def, DefKind, Direction, ExprKind, Fairness, Hir, Message, Param,
+    ParamId, Property, PropertyKind, TypeDef, TypeDefKind,
 };
 use crate::ty::{Con, Scheme, View};
 
@@ -158,8 +158,11 @@ fn message(hir: &Hir, message: &Message) -> String {
         Direction::Input => "input",
         Direction::Internal => "internal",
         Direction::Output => "output",
-        Direction::Action if message.fair => "fair action",
-        Direction::Action => "action",
+        Direction::Action => match message.fairness {
+            None => "action",
+            Some(Fairness::Weak) => "fair action",
+            Some(Fairness::Strong) => "strongly fair action",
+        },
     };
     let name = &message.name;
     let ty = hir.types.show(message.ty);

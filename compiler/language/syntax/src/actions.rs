@@ -201,13 +201,13 @@ impl Builder {
     pub(crate) fn message(
         &self,
         direction: Direction,
-        fair: bool,
+        fairness: Option<Fairness>,
         name: Name,
         header: Option<Box<Expr>>,
         ty: Box<Type>,
     ) -> Box<ItemKind> {
         let header = header.map(|header| *header);
-        Box::new(ItemKind::Message { direction, fair, name, header, ty: *ty })
+        Box::new(ItemKind::Message { direction, fairness, name, header, ty: *ty })
     }
 
     pub(crate) fn fixity(

@@ -62,6 +62,15 @@ pub enum Direction {
     Action,
 }
 
+/// The condition under which an action has to happen in the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fairness {
+    /// `fair`: it stays enabled.
+    Weak,
+    /// `strongly fair`: it is enabled infinitely often.
+    Strong,
+}
+
 /// The kinds of declaration (`declarations.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ItemKind {
@@ -150,8 +159,8 @@ pub enum ItemKind {
     Message {
         /// Which way it travels.
         direction: Direction,
-        /// Whether an action was written with `fair`: it eventually happens if it stays enabled.
-        fair: bool,
+        /// The fairness of an action that was written with `fair`.
+        fairness: Option<Fairness>,
         /// The message.
         name: Name,
         /// The header expression after the comma.

@@ -1,6 +1,7 @@
-//! Words that are reserved only where a declaration begins: `action`, `fair`, `enable`, `refines`,
-//! `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a declaration.
-//! Everywhere else they are names, so a text that uses them as names keeps its meaning.
+//! Words that are reserved only where a declaration begins: `action`, `fair`, `strongly`, `enable`,
+//! `refines`, `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a
+//! declaration. Everywhere else they are names, so a text that uses them as names keeps its
+//! meaning.
 //!
 //! A declaration without `;;` ends where the next one begins. In such a declaration a type can
 //! continue with more names, because type application is postfix, as in `input m : T Set`. There, a
@@ -16,6 +17,9 @@ const CARRIED_TOKENS_MAX: usize = 32;
 /// The maximum number of tokens to search for the `=` after `process`.
 const HEAD_TOKENS_MAX: usize = 200;
 
+/// The words that can also continue a declaration without `;;`, whatever follows them.
+const AMBIGUOUS: [&str; 3] = ["enable", "carry", "strongly"];
+
 /// Turns names into keywords where the context reserves them.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
     let is_used =
@@ -25,7 +29,7 @@ pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
     }
     let mut scan = Scan {
         never_names: never_names(text, tokens),
-        declared: ["enable", "carry"].into_iter().filter(|it| is_declared(tokens, it)).collect(),
+        declared: AMBIGUOUS.into_iter().filter(|it| is_declared(tokens, it)).collect(),
         place: Place::Between,
         depth: 0,
         previous: Token::Comment,
@@ -55,6 +59,7 @@ fn word(name: &str) -> Option<Token<'static>> {
     Some(match name {
         "action" => Token::Action,
         "fair" => Token::Fair,
+        "strongly" => Token::Strongly,
         "enable" => Token::Enable,
         "refines" => Token::Refines,
         "carry" => Token::Carry,
@@ -104,7 +109,7 @@ enum OpenKind {
 struct Scan<'s> {
     /// The result of [`never_names`].
     never_names: Vec<&'s str>,
-    /// Whichever of `enable` and `carry` the text declares as a type or value.
+    /// The [`AMBIGUOUS`] words that the text declares as a type or value.
     declared: Vec<&'static str>,
     place: Place,
     /// The number of open brackets.
@@ -148,6 +153,12 @@ impl<'s> Scan<'s> {
         if word == Token::Convergence && declares(tokens, at) {
             return Some(word);
         }
+        // The name `strongly` can end the declaration before a `fair action`.
+        if word == Token::Strongly && matches!(self.place, Place::Open { is_complete: true, .. }) {
+            let is_word = begins_line(text, tokens, at) || !self.declared.contains(&name);
+            return (is_word && declares(tokens, at) && !ends_line(text, tokens, at))
+                .then_some(word);
+        }
         let is_unterminated = self.never_names.contains(&name)
             && begins_line(text, tokens, at)
             && self.expects_operand();
@@ -164,6 +175,7 @@ impl<'s> Scan<'s> {
             return false;
         }
         match self.place {
+            _ if self.previous == Token::Strongly => name == "fair",
             _ if self.previous == Token::Fair => name == "action",
             // An ordinary name cannot begin a declaration.
             Place::Between => true,
@@ -224,6 +236,7 @@ impl<'s> Scan<'s> {
             token,
             Token::Action
                 | Token::Fair
+                | Token::Strongly
                 | Token::Enable
                 | Token::Refines
                 | Token::Carry
@@ -310,6 +323,7 @@ fn beginning(token: Token<'_>) -> Option<Place> {
         | Token::InternalMessage
         | Token::Action
         | Token::Fair
+        | Token::Strongly
         | Token::SetWord => open(OpenKind::Untyped),
         Token::MapWord => open(OpenKind::Map),
         Token::Import
@@ -336,6 +350,11 @@ fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
     match next(0) {
         Some(Token::Ident("action")) => is_message(1),
         Some(Token::Ident("fair")) => next(1) == Some(Token::Ident("action")) && is_message(2),
+        Some(Token::Ident("strongly")) => {
+            next(1) == Some(Token::Ident("fair"))
+                && next(2) == Some(Token::Ident("action"))
+                && is_message(3)
+        }
         Some(Token::Ident("enable")) => {
             is_named(1) && matches!(next(2), Some(Token::Ident("from" | "after")))
         }
@@ -390,7 +409,8 @@ fn never_names<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {
                 list.push(name);
             }
         }
-        is_fair = *token == Token::Ident("fair");
+        is_fair = *token == Token::Ident("fair")
+            || *token == Token::Ident("strongly") && declares(tokens, at);
     }
     names.retain(|name| !others.contains(name));
     names
@@ -400,6 +420,14 @@ fn never_names<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {
 pub(crate) fn begins_line(text: &str, tokens: &[Spanned<'_>], at: usize) -> bool {
     let start = tokens.get(at).map_or(0, |token| token.0 as usize);
     start == 0 || text.as_bytes().get(start - 1) == Some(&b'\n')
+}
+
+/// Whether a token is the last on its line, apart from comments.
+fn ends_line(text: &str, tokens: &[Spanned<'_>], at: usize) -> bool {
+    let mut rest = tokens.iter().skip(at).filter(|token| token.1 != Token::Comment);
+    let between = rest.next().zip(rest.next());
+    let between = between.and_then(|(own, next)| text.get(own.0 as usize..next.0 as usize));
+    between.is_none_or(|between| between.contains('\n'))
 }
 
 /// The `count`-th token after the one at `at`, without comments.

@@ -172,10 +172,10 @@ fn item_kind(kind: &ItemKind) -> Node {
         ItemKind::Variable { names, ty: t } => {
             list("variable", names.iter().map(leaf).chain([ty(t)]))
         }
-        ItemKind::Message { direction, fair, name, header, ty: t } => {
+        ItemKind::Message { direction, fairness, name, header, ty: t } => {
             let header = header.iter().map(expr);
             list(
-                message_word(*direction, *fair),
+                message_word(*direction, *fairness),
                 std::iter::once(leaf(name)).chain(header).chain([ty(t)]),
             )
         }
@@ -211,10 +211,13 @@ fn item_kind(kind: &ItemKind) -> Node {
     }
 }
 
-fn message_word(direction: Direction, is_fair: bool) -> &'static str {
+fn message_word(direction: Direction, fairness: Option<Fairness>) -> &'static str {
     match direction {
-        Direction::Action if is_fair => "fair-action",
-        Direction::Action => "action",
+        Direction::Action => match fairness {
+            None => "action",
+            Some(Fairness::Weak) => "fair-action",
+            Some(Fairness::Strong) => "strongly-fair-action",
+        },
         Direction::Input => "input",
         Direction::Internal => "internal",
         Direction::Output => "output",

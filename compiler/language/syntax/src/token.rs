@@ -89,6 +89,8 @@ pub enum Token<'s> {
     Action,
     /// `fair`, where a declaration begins.
     Fair,
+    /// `strongly`, where a declaration begins.
+    Strongly,
     /// `enable`, where a declaration begins.
     Enable,
     /// `refines`, where a declaration begins.
@@ -469,6 +471,7 @@ impl Token<'_> {
                 | Self::AbsType
                 | Self::Action
                 | Self::Fair
+                | Self::Strongly
                 | Self::Enable
                 | Self::Refines
                 | Self::Carry

@@ -99,7 +99,10 @@ impl Writer<'_> {
             Direction::Internal if name == "step" => format!("internal step, ``step`` : {ty}"),
             Direction::Internal => format!("internal {name} : {ty}"),
             Direction::Output => format!("output {name} : {ty}"),
-            Direction::Action if self.one_in(4) => format!("fair action {name} : {ty}"),
+            Direction::Action if self.one_in(4) => {
+                let strongly = if name.len().is_multiple_of(2) { "strongly " } else { "" };
+                format!("{strongly}fair action {name} : {ty}")
+            }
             Direction::Action => format!("action {name} : {ty}"),
         };
         messages.into_iter().map(declaration).collect()

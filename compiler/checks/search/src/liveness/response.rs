@@ -5,9 +5,10 @@
 //! nothing while more can happen, so only *complete* runs violate it: those that end with no
 //! message in flight, and infinite ones that deliver every message that can be delivered. As there
 //! are finitely many states, an infinite run finally stays in a strongly connected component of the
-//! state graph, in which each message is delivered or is not always deliverable.
+//! state graph, in which each message is delivered or is not always deliverable. A strongly fair
+//! action happens there, or is never enabled.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{EventId, IdVec, MessageId, SightId};
 use crate::liveness::product::Product;
@@ -15,6 +16,7 @@ use crate::liveness::state_graph::{Edge, Graph};
 use crate::observer::Monitor;
 use fairness::SccMap;
 
+mod cycle;
 pub(super) mod fairness;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -86,6 +88,8 @@ pub(crate) fn broken(
 pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
     let is_seen = |edge: Edge| graph.events[edge.event].sights.iter().any(|at| sights.contains(at));
     let open = Open::new(graph);
+    // If nodes may stop, every cycle counts, so no component may be divided.
+    let open = Open { has_strong: open.has_strong && !may_stop, ..open };
     let components = SccMap::new(&open, 0..graph.len() as u32);
     let mut states = (0..graph.len() as u32).filter(|state| may_stop || components.is_fair(*state));
     states.any(|state| open.inside(&components, state).any(|(_, edge)| is_seen(edge)))
@@ -101,6 +105,8 @@ pub(crate) struct Open<'a> {
     barred: &'a [bool],
     /// Whether lies are among its edges.
     has_lies: bool,
+    /// Whether there are strongly fair arrivals.
+    has_strong: bool,
 }
 
 impl<'a> Open<'a> {
@@ -116,6 +122,7 @@ impl<'a> Open<'a> {
             fulfils: graph.events.iter().map(|_| false).collect(),
             barred,
             has_lies: true,
+            has_strong: graph.events.iter().any(|event| event.is_strong),
         }
     }
 
@@ -188,120 +195,8 @@ impl<'a> Open<'a> {
         self.graph.edges(state).filter(move |(_, edge)| self.has(*edge) && is_inside(*edge))
     }
 
-    /// The shortest fair cycle through a state of a fair component, if it has fewer than `room`
-    /// edges. On a fair cycle, every message is delivered or is not always deliverable. Once no
-    /// `work` is left, the cycle is short, but perhaps not shortest.
-    fn circle(
-        &self,
-        groups: &SccMap,
-        start: u32,
-        room: usize,
-        work: &mut usize,
-    ) -> Option<Vec<u32>> {
-        let due: BTreeSet<MessageId> = self.graph.arrivals(start).collect();
-        let by_one = || self.roundabout(groups, start).filter(|circle| circle.len() < room);
-        let Some(spare) = 64_usize.checked_sub(due.len()) else { return by_one() };
-        // If no message is due, all 64 bits are spare, which is too many to shift by.
-        let all = u64::MAX.checked_shr(spare as u32).unwrap_or(0);
-        let bits: BTreeMap<MessageId, u64> =
-            (0..).map(|bit| 1 << bit).zip(due).map(swapped).collect();
-        // Messages that are not due need not arrive.
-        let bit = |arrival: MessageId| bits.get(&arrival).copied().unwrap_or(0);
-        // For each state, which of the due messages are deliverable.
-        let mut there: BTreeMap<u32, u64> = BTreeMap::new();
-        let mut reached = BTreeMap::from([((start, 0), None)]);
-        let mut next = VecDeque::from([((start, 0), 0)]);
-        while let Some((at, length)) = next.pop_front() {
-            if length + 1 >= room {
-                return None;
-            }
-            for (number, edge) in self.inside(groups, at.0) {
-                if *work == 0 {
-                    return by_one();
-                }
-                *work -= 1;
-                let there = there.entry(edge.to).or_insert_with(|| {
-                    self.graph.arrivals(edge.to).fold(0, |there, arrival| there | bit(arrival))
-                });
-                let arrived = self.graph.arrival(edge).map_or(0, bit);
-                let after = (edge.to, at.1 | arrived | all & !*there);
-                if after == (start, all) {
-                    return Some(back(&reached, at, number));
-                }
-                reached.entry(after).or_insert_with(|| {
-                    next.push_back((after, length + 1));
-                    Some((at, number))
-                });
-            }
-        }
-        None
+    /// The strongly fair arrivals that are possible in a state.
+    fn strong_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
+        self.has_strong.then(|| self.graph.strong_arrivals(state)).into_iter().flatten()
     }
-
-    /// A cycle through a state on which every message is delivered or is not always deliverable. It
-    /// handles the messages one by one, each by the shortest path.
-    fn roundabout(&self, groups: &SccMap, start: u32) -> Option<Vec<u32>> {
-        let mut due: BTreeSet<MessageId> = self.graph.arrivals(start).collect();
-        let mut at = start;
-        let mut circle = Vec::new();
-        while !due.is_empty() || at != start || circle.is_empty() {
-            let is_step = |edge: Edge| match due.is_empty() {
-                true => edge.to == start,
-                false => !due.is_subset(&self.left(&due, edge)),
-            };
-            for number in self.shortest(groups, at, is_step)? {
-                let edge = self.graph.edge(number);
-                due = self.left(&due, edge);
-                at = edge.to;
-                circle.push(number);
-            }
-        }
-        Some(circle)
-    }
-
-    /// The messages that are still due after an edge.
-    fn left(&self, due: &BTreeSet<MessageId>, edge: Edge) -> BTreeSet<MessageId> {
-        let arrives = self.graph.arrival(edge);
-        let there = self.graph.arrivals(edge.to).filter(|message| Some(*message) != arrives);
-        there.filter(|message| due.contains(message)).collect()
-    }
-
-    /// The shortest path inside a component that ends with an edge for which `is_last` returns
-    /// true.
-    fn shortest(
-        &self,
-        groups: &SccMap,
-        start: u32,
-        is_last: impl Fn(Edge) -> bool,
-    ) -> Option<Vec<u32>> {
-        let mut reached = BTreeMap::from([(start, None)]);
-        let mut next = VecDeque::from([start]);
-        while let Some(at) = next.pop_front() {
-            for (number, edge) in self.inside(groups, at) {
-                if is_last(edge) {
-                    return Some(back(&reached, at, number));
-                }
-                reached.entry(edge.to).or_insert_with(|| {
-                    next.push_back(edge.to);
-                    Some((at, number))
-                });
-            }
-        }
-        None
-    }
-}
-
-fn swapped<A, B>((one, other): (A, B)) -> (B, A) {
-    (other, one)
-}
-
-/// The edges that lead to `at`, followed by `last`.
-fn back<T: Ord + Copy>(reached: &BTreeMap<T, Option<(T, u32)>>, at: T, last: u32) -> Vec<u32> {
-    let mut edges = vec![last];
-    let mut at = at;
-    while let Some((from, edge)) = reached.get(&at).copied().flatten() {
-        edges.push(edge);
-        at = from;
-    }
-    edges.reverse();
-    edges
 }

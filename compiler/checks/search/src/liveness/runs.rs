@@ -60,8 +60,17 @@ impl<M: Clone> StateGraph<M> {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
         let is_lie = matches!(choice, Choice::Lie(_));
-        self.graph.events.push(Event { arrival: due.map(MessageId::new), node, sights, is_lie });
+        let arrival = due.map(MessageId::new);
+        self.graph.events.push(Event { arrival, is_strong: false, node, sights, is_lie });
         self.choices.push(choice).number()
+    }
+
+    /// Makes some of the events strongly fair: a complete run has such an event if it is due in
+    /// infinitely many of its states. Call this after the last event is added.
+    pub fn strengthen(&mut self, is_strong: impl Fn(&Choice<M>) -> bool) {
+        for (event, choice) in self.choices.entries() {
+            self.graph.events[event].is_strong = is_strong(choice);
+        }
     }
 
     /// Adds the transitions of the next state, each an event with the state after it. `states` is

@@ -21,6 +21,8 @@ pub(crate) struct Event {
     /// The message that is delivered, if one in flight is. Fairness: a delivery cannot be postponed
     /// for ever; all other choices are up to the environment.
     pub(crate) arrival: Option<MessageId>,
+    /// Whether the arrival is strongly fair: it happens even if it is possible only now and then.
+    pub(crate) is_strong: bool,
     /// The node at which it happens.
     pub(crate) node: NodeId,
     /// The sights of the event.
@@ -100,6 +102,12 @@ impl Graph {
     /// The messages that can be delivered in a state, and that fairness requires to be delivered.
     pub(crate) fn arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
         self.edges(state).filter_map(|(_, edge)| self.arrival(edge))
+    }
+
+    /// Those [arrivals](Self::arrivals) of a state that are strongly fair.
+    pub(crate) fn strong_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
+        let strong = self.edges(state).filter(|(_, edge)| self.events[edge.event].is_strong);
+        strong.filter_map(|(_, edge)| self.arrival(edge))
     }
 
     /// Whether there is room for `more` further edges.

@@ -184,7 +184,7 @@ fn declare(hir: &mut Hir, header: &Header, like: Option<&hir::Message>) {
         direction: like.map_or(Direction::Action, |message| message.direction),
         input_of: Vec::new(),
         header: hir::Header::Literal(header.tokens().iter().map(|it| it.as_str().into()).collect()),
-        fair: like.is_some_and(|message| message.fair),
+        fairness: like.and_then(|message| message.fairness),
         ty,
         include: None,
         doc: None,

@@ -24,6 +24,7 @@ use super::campaign::{self, now};
 use crate::solver::has_solver;
 
 mod case;
+mod fairness;
 mod laws;
 mod options;
 mod oracle;
@@ -50,6 +51,8 @@ const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reduct
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
+const FAIRNESS: Comparison =
+    Comparison { generate: fairness::protocol, compare: fairness::verdicts };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// A protocol with repeated messages, or with interchangeable replicas.
@@ -114,6 +117,15 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
     let tally = compare(0..PROTOCOLS, "verdicts", VERDICTS);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs", "vacuous, all runs"] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
+    }
+}
+
+#[test]
+fn verdicts_on_infinite_runs_are_those_of_all_fair_cycles() {
+    let tally = compare(0..8 * PROTOCOLS, "fairness", FAIRNESS);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in [fairness::NEEDS_STRONG, fairness::STRONG_CYCLE] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
     }
 }
@@ -213,6 +225,12 @@ fn proved_formulas_for_long() {
 #[ignore = "it takes as long as one wants"]
 fn verdicts_for_long() {
     compare_for_long("verdicts-for-long", VERDICTS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn fairness_for_long() {
+    compare_for_long("fairness-for-long", FAIRNESS);
 }
 
 #[test]

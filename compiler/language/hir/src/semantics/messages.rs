@@ -3,7 +3,7 @@
 use super::Semantics;
 use super::dependencies::Dependencies;
 use super::statement::{Statement, after};
-use crate::{Direction, Header, Message, MessageId};
+use crate::{Direction, Fairness, Header, Message, MessageId};
 
 impl Semantics<'_> {
     /// The statements that say who can send each message, and the two general assumptions: a
@@ -44,8 +44,11 @@ impl Semantics<'_> {
         statement.line(&format!("header {}", header(message)));
         statement.line(&format!("body {ty}"));
         statement.line(sender);
-        if message.fair {
-            statement.line("if it stays enabled, it happens in the end");
+        if let Some(fairness) = message.fairness {
+            statement.line(match fairness {
+                Fairness::Weak => "if it stays enabled, it happens in the end",
+                Fairness::Strong => "if it is enabled again and again, it happens in the end",
+            });
         }
         statement
     }

@@ -28,8 +28,8 @@ impl Infer {
             ItemKind::Parameter { name, ty, constraint } if !is_type(ty) => {
                 self.parameter(item, name, ty, constraint.as_ref());
             }
-            ItemKind::Message { direction, fair, name, header, ty } => {
-                self.message(item, *direction, *fair, name, header.as_ref(), ty);
+            ItemKind::Message { direction, fairness, name, header, ty } => {
+                self.message(item, *direction, *fairness, name, header.as_ref(), ty);
             }
             ItemKind::Enable { action, after, class } => {
                 self.enable(item, action, after.as_ref(), class);

@@ -1,7 +1,7 @@
 //! Message declarations (`declarations.md` of the manual).
 
 use evc_base::Span;
-use evc_syntax::ast::{self, Direction};
+use evc_syntax::ast::{self, Direction, Fairness};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::Infer;
@@ -16,7 +16,7 @@ impl Infer {
         &mut self,
         item: &ast::Item,
         direction: Direction,
-        fair: bool,
+        fairness: Option<Fairness>,
         name: &ast::Name,
         header: Option<&ast::Expr>,
         ty: &ast::Type,
@@ -35,7 +35,7 @@ impl Infer {
                 self.merge_message(id, item, direction, name, ty);
                 id
             }
-            None => self.add_message(item, direction, fair, name, header, ty),
+            None => self.add_message(item, direction, fairness, name, header, ty),
         };
         if let Some(message) = self.hir.messages.get_mut(id.0 as usize)
             && direction == Direction::Input
@@ -79,7 +79,7 @@ impl Infer {
         &mut self,
         item: &ast::Item,
         direction: Direction,
-        fair: bool,
+        fairness: Option<Fairness>,
         name: &ast::Name,
         header: Header,
         ty: TyId,
@@ -93,7 +93,7 @@ impl Infer {
             direction,
             input_of: Vec::new(),
             header,
-            fair,
+            fairness,
             ty,
             include: self.unit.include,
             doc: item.doc.clone(),

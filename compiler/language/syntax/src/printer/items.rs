@@ -86,9 +86,13 @@ impl Printer {
             ItemKind::Variable { names: list, ty } => {
                 after("variable", [self.ascription(names(list), ty)])
             }
-            ItemKind::Message { direction, fair, name, header, ty } => {
+            ItemKind::Message { direction, fairness, name, header, ty } => {
                 let message = self.message(*direction, name, header.as_ref(), ty);
-                if *fair { after("fair", [message]) } else { message }
+                match fairness {
+                    None => message,
+                    Some(Fairness::Weak) => after("fair", [message]),
+                    Some(Fairness::Strong) => after("strongly fair", [message]),
+                }
             }
             ItemKind::Enable { action, after, class } => self.enable(action, after.as_ref(), class),
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),

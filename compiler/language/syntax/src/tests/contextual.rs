@@ -9,6 +9,7 @@ use crate::{dump_ast, format, parse};
 const WORDS: &[(&str, &str)] = &[
     ("action", "acting"),
     ("fair", "fail"),
+    ("strongly", "strictly"),
     ("enable", "enamel"),
     ("after", "often"),
     ("from", "form"),
@@ -88,6 +89,20 @@ fn elsewhere_they_are_names() {
             assert_eq!((dump_ast(&tree), found), (dump_ast(&parse(FILE, &reserved).0), vec![]));
         }
     }
+}
+
+#[test]
+fn strongly_is_a_name_where_it_can_end_a_declaration() {
+    check_all(
+        &[
+            "strongly fair action vote : Int",
+            "input a : Int\nstrongly fair action vote : Int strongly fair action strongly : Int",
+            "input a : Int strongly\nfair action vote : Int",
+            "let strongly = true ;; guarantee a strongly fair action vote : Int",
+            "let strongly = true ;; guarantee a\nstrongly fair action vote : Int",
+        ],
+        expect![[r#""#]],
+    );
 }
 
 #[test]

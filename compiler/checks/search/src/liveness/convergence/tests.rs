@@ -7,7 +7,7 @@ use evc_runtime::rng::Rng;
 use super::*;
 use crate::ids::MessageId;
 use crate::liveness::response::WORK_MAX;
-use crate::liveness::response::tests::any_graph;
+use crate::liveness::response::tests::{any_graph, assert_fair, is_excused};
 use crate::liveness::state_graph::Edge;
 
 /// A direct implementation of the definitions.
@@ -39,8 +39,8 @@ impl Naive<'_> {
         self.graph.is_explored(state) && self.graph.arrivals(state).next().is_none()
     }
 
-    /// The sets of states in each of which a run can stay for ever, visit each state again and
-    /// again, and have every message delivered that is not now and then undeliverable.
+    /// The sets of states in each of which a fair run can stay for ever, and visit each state again
+    /// and again.
     fn homes(&self) -> Vec<BTreeSet<u32>> {
         let subsets = (1_u32..1 << self.graph.len()).map(|bits| {
             (0..self.graph.len() as u32).filter(move |state| bits >> state & 1 == 1).collect()
@@ -54,7 +54,7 @@ impl Naive<'_> {
             let arrives = |message: MessageId| {
                 let mut inner = edges.iter().filter(|edge| inside(edge));
                 inner.any(|edge| self.graph.arrival(*edge) == Some(message))
-                    || states.iter().any(|own| !self.graph.arrivals(*own).any(|m| m == message))
+                    || is_excused(self.graph, states, message)
             };
             edges.iter().any(inside)
                 && states.iter().all(|state| self.reached(*state, states) == *states)
@@ -97,6 +97,7 @@ impl Naive<'_> {
         assert!(self.is_wrong(last));
         assert_eq!(states[states.len() - 1 - found.repeated], last, "it comes back");
         assert!(found.repeated > 0 || self.is_over(last));
+        assert_fair(self.graph, &found.edges[found.edges.len() - found.repeated..]);
     }
 }
 

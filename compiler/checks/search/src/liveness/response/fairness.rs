@@ -2,6 +2,11 @@
 //!
 //! One pass over the graph finds them (R. Tarjan, "Depth-first search and linear graph algorithms",
 //! 1972). It completes a component only after all components that can be reached from it.
+//!
+//! Strong fairness is a Streett condition. If a strongly fair arrival is possible in a component
+//! but no edge inside it has that arrival, a run can stay only in the states where it is not
+//! possible. These are divided into components again (E. Emerson, C. Lei, "Modalities for model
+//! checking: branching time logic strikes back", 1987).
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -19,6 +24,8 @@ pub(in crate::liveness) struct SccMap {
     can_keep: Vec<bool>,
     /// For each component, whether a run can stay in it for ever with every message delivered.
     fair: Vec<bool>,
+    /// The states that have to be divided into components again.
+    undivided: Vec<u32>,
 }
 
 /// A state whose component is not complete.
@@ -33,15 +40,26 @@ impl SccMap {
     pub(in crate::liveness) fn new(open: &Open<'_>, roots: impl IntoIterator<Item = u32>) -> Self {
         let len = open.graph.len();
         let mut groups = Self { of: vec![NONE; len], ..Self::default() };
+        groups.divide(open, roots);
+        while !groups.undivided.is_empty() {
+            let states = std::mem::take(&mut groups.undivided);
+            states.iter().for_each(|state| write(&mut groups.of, *state, NONE));
+            groups.divide(open, states);
+        }
+        groups
+    }
+
+    /// Finds the components of the states that have none, and can be reached from some states.
+    fn divide(&mut self, open: &Open<'_>, roots: impl IntoIterator<Item = u32>) {
         // For each state, its number in the order of the visit, and the least such number that it
         // leads back to.
-        let mut order = vec![NONE; len];
-        let mut low = vec![NONE; len];
+        let mut order = vec![NONE; self.of.len()];
+        let mut low = vec![NONE; self.of.len()];
         let mut visits = Vec::new();
         let mut waiting = Vec::new();
         let mut count = 0;
         for root in roots {
-            let mut found = Some(root).filter(|root| read(&order, *root) == NONE);
+            let mut found = Some(root).filter(|root| self.of(*root) == NONE);
             loop {
                 if let Some(state) = found.take() {
                     write(&mut order, state, count);
@@ -55,12 +73,12 @@ impl SccMap {
                 let next = edges.next();
                 match next.map(|next| open.graph.edge(next)) {
                     Some(edge) if open.keeps(edge) || !open.has(edge) => {}
+                    Some(edge) if self.of(edge.to) != NONE => {}
                     Some(edge) if read(&order, edge.to) == NONE => found = Some(edge.to),
-                    Some(edge) if read(&groups.of, edge.to) == NONE => {
+                    Some(edge) => {
                         let least = read(&low, state).min(read(&order, edge.to));
                         write(&mut low, state, least);
                     }
-                    Some(_) => {}
                     None => {
                         visits.pop();
                         if let Some(Visit { state: before, .. }) = visits.last() {
@@ -70,14 +88,13 @@ impl SccMap {
                         if read(&low, state) == read(&order, state) {
                             let first = waiting.iter().rposition(|other| *other == state);
                             let first = first.expect("a state waits until its group is complete");
-                            groups.complete(open, &waiting[first..]);
+                            self.complete(open, &waiting[first..]);
                             waiting.truncate(first);
                         }
                     }
                 }
             }
         }
-        groups
     }
 
     fn complete(&mut self, open: &Open<'_>, members: &[u32]) {
@@ -89,13 +106,32 @@ impl SccMap {
             !open.graph.is_explored(*state)
                 || edges.any(|(_, edge)| open.keeps(edge) || leaves(edge.to))
         });
-        let is_fair = self.stays(open, members);
+        let mut is_fair = self.stays(open, members);
+        if is_fair && open.has_strong {
+            let starved = self.starved(open, members);
+            is_fair = starved.is_empty();
+            let is_left = |state: &&u32| {
+                !is_fair && !open.strong_arrivals(**state).any(|own| starved.contains(&own))
+            };
+            self.undivided.extend(members.iter().filter(is_left));
+        }
         self.can_keep.push(can_keep);
         self.fair.push(is_fair);
     }
 
-    /// Whether a run can stay in a component for ever: some message is delivered infinitely often,
-    /// and no message is always deliverable but never delivered.
+    /// The strongly fair arrivals that are possible in a component, but not by an edge inside it.
+    fn starved(&self, open: &Open<'_>, members: &[u32]) -> BTreeSet<MessageId> {
+        let mut starved: BTreeSet<MessageId> =
+            members.iter().flat_map(|state| open.strong_arrivals(*state)).collect();
+        let inside = members.iter().flat_map(|state| open.inside(self, *state));
+        for arrival in inside.filter_map(|(_, edge)| open.graph.arrival(edge)) {
+            starved.remove(&arrival);
+        }
+        starved
+    }
+
+    /// Whether a weakly fair run can stay in a component for ever: some message is delivered
+    /// infinitely often, and no message is always deliverable but never delivered.
     fn stays(&self, open: &Open<'_>, members: &[u32]) -> bool {
         let mut inside = members.iter().flat_map(|state| open.inside(self, *state)).peekable();
         if inside.peek().is_none() {

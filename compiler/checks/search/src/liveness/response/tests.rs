@@ -22,6 +22,7 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
         for (to, arrival, sights) in *state {
             let event = graph.events.push(Event {
                 arrival: arrival.map(MessageId::new),
+                is_strong: false,
                 node: NodeId::new(0),
                 sights: sights.to_vec(),
                 is_lie: false,
@@ -165,13 +166,13 @@ impl<'a> Naive<'a> {
         found
     }
 
-    /// Whether a run can stay in exactly these states for ever with every message delivered.
+    /// Whether a fair run can stay in exactly these states for ever.
     fn is_fair(&self, states: &BTreeSet<u32>) -> bool {
         let edges = || states.iter().flat_map(|state| self.graph.edges(*state));
         let inside = |edge: &Edge| states.contains(&edge.to) && !self.keeps(*edge);
         let arrives = |message: MessageId| {
             edges().any(|(_, edge)| inside(&edge) && self.graph.arrival(edge) == Some(message))
-                || states.iter().any(|state| !self.graph.arrivals(*state).any(|own| own == message))
+                || is_excused(self.graph, states, message)
         };
         states.iter().all(|state| self.from(*state, states) == *states)
             && edges().filter_map(|(_, edge)| self.graph.arrival(edge)).all(arrives)
@@ -214,29 +215,45 @@ impl<'a> Naive<'a> {
         } else {
             assert_eq!(states[first], at, "it comes back");
             assert!(!edges[first..].iter().any(|edge| self.keeps(*edge)));
-            for message in self.graph.arrivals(at) {
-                let arrives =
-                    edges[first..].iter().any(|e| self.graph.arrival(*e) == Some(message));
-                let mut there = states[first..].iter();
-                let is_away =
-                    there.any(|state| !self.graph.arrivals(*state).any(|own| own == message));
-                assert!(arrives || is_away, "every message arrives");
-            }
+            assert_fair(self.graph, &found.edges[first..]);
         }
         assert!(self.open.contains(&states[first]));
     }
 }
 
-/// A random graph of a few states, some of which may be unexplored.
+/// Whether a message need not arrive in a run that visits these states again and again.
+pub(in crate::liveness) fn is_excused(
+    graph: &Graph,
+    states: &BTreeSet<u32>,
+    message: MessageId,
+) -> bool {
+    !graph.events.iter().any(|event| event.arrival == Some(message) && event.is_strong)
+        && states.iter().any(|state| !graph.arrivals(*state).any(|own| own == message))
+}
+
+/// Checks that the cycle with these edges is fair.
+pub(in crate::liveness) fn assert_fair(graph: &Graph, cycle: &[u32]) {
+    let edges = || cycle.iter().map(|number| graph.edge(*number));
+    let states: BTreeSet<u32> = edges().map(|edge| edge.to).collect();
+    for message in states.iter().flat_map(|state| graph.arrivals(*state)) {
+        let arrives = edges().any(|edge| graph.arrival(edge) == Some(message));
+        assert!(arrives || is_excused(graph, &states, message), "every message arrives");
+    }
+}
+
+/// A random graph of a few states, some of which may be unexplored. In every other graph, some
+/// messages are strongly fair.
 pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
     let mut graph = Graph::default();
+    let strong = rng.below(2) * rng.below(8);
     for (arrival, sights) in [None, Some(0), Some(1), Some(2)]
         .into_iter()
         .flat_map(|arrival| [vec![], vec![CALL], vec![KEEP], vec![OTHER]].map(|own| (arrival, own)))
     {
+        let is_strong = arrival.is_some_and(|arrival| strong >> arrival & 1 == 1);
         let arrival = arrival.map(MessageId::new);
         let node = NodeId::new(0);
-        graph.events.push(Event { arrival, node, sights, is_lie: false });
+        graph.events.push(Event { arrival, is_strong, node, sights, is_lie: false });
     }
     let len = rng.within(2, 6);
     let explored = if rng.below(4) == 0 { len - 1 } else { len };

@@ -237,7 +237,7 @@ impl<'a> Player<'a> {
 
     /// The nodes at which something has to happen in the end.
     fn waiting(&self) -> BTreeSet<Loc> {
-        let is_fair = self.deployment.analysis.hir.messages.iter().any(|message| message.fair);
+        let is_fair = self.deployment.analysis.hir.messages.iter().any(|message| message.is_fair());
         let acting = self.world.offered().into_iter().filter(|_| is_fair).map(|own| own.at);
         self.deliverable().iter().map(|own| own.to).chain(acting).collect()
     }

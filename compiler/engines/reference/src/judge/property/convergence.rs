@@ -98,7 +98,7 @@ impl Judge<'_> {
     /// Whether a process offers a fair action after these messages, so that the run cannot end.
     fn goes_on(&self, loc: Loc, received: &[Msg]) -> Decided<bool> {
         let reference = self.reference;
-        if !reference.program.hir.messages.iter().any(|message| message.fair) {
+        if !reference.program.hir.messages.iter().any(|message| message.is_fair()) {
             return Ok(false);
         }
         let mut past = Past::new(loc);
@@ -107,7 +107,7 @@ impl Judge<'_> {
             past.receive(reference, msg.clone())?;
         }
         let offers = if past.halted { Vec::new() } else { past.offers(reference)? };
-        Ok(offers.iter().any(|offer| reference.program.hir[offer.message].fair))
+        Ok(offers.iter().any(|offer| reference.program.hir[offer.message].is_fair()))
     }
 
     /// The values that a class would have after these messages at an event that it does not

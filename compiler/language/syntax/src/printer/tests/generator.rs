@@ -147,7 +147,8 @@ impl<'c> Generator<'c> {
         };
         ItemKind::Message {
             direction,
-            fair: direction == Direction::Action && self.maybe(),
+            fairness: (direction == Direction::Action && self.maybe())
+                .then(|| if self.maybe() { Fairness::Weak } else { Fairness::Strong }),
             name: self.new_name(),
             header: self.maybe().then(|| self.expr(2)),
             ty: self.ty(3),
