@@ -125,7 +125,22 @@ fn write_violation(violation: &Violation, out: &mut String) {
         out.push('}');
     });
     out.push_str(",\"variables\":");
-    write_array(&violation.variables, out, |variable, out| {
+    write_named(&violation.variables, out);
+    if let Some(part) = &violation.part {
+        out.push_str(",\"part\":{\"text\":");
+        write_str(&part.text, out);
+        if let Some(name) = &part.definition {
+            out.push_str(",\"definition\":");
+            write_str(name, out);
+        }
+        out.push_str(",\"values\":");
+        write_named(&part.values, out);
+        out.push('}');
+    }
+}
+
+fn write_named(values: &[(String, Shown)], out: &mut String) {
+    write_array(values, out, |variable, out| {
         let (name, value) = variable;
         out.push_str("{\"name\":");
         write_str(name, out);

@@ -81,9 +81,16 @@ impl Case {
             (_, Length::Any) => String::new(),
             (_, Length::Needed) => "; each of its steps is needed for that".to_owned(),
         };
+        let mut part = violation.part.as_ref();
         let why = match found.end {
             _ if let Some((action, other)) = &violation.disabled => {
                 format!("So `{action}` is not enabled in `{other}`.")
+            }
+            End::Any if let Some(own) = part.take_if(|part| part.definition.is_none()) => {
+                format!("So {own}.")
+            }
+            End::Any if let Some(own) = part.take() => {
+                format!("So `{conclusion}` is false, because {own}.")
             }
             End::Any => format!("So `{conclusion}` is false."),
             End::Over => {
@@ -124,7 +131,8 @@ impl Case {
             Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        format!("{what}\n{facts}{stops}{why}\n{}", self.starvation(found.end))
+        let part = part.map(|part| format!("At the end, {part}.\n")).unwrap_or_default();
+        format!("{what}\n{facts}{stops}{why}\n{part}{}", self.starvation(found.end))
     }
 
     /// The sentence on a fair action that the repeated steps of a run put off, if there is one.

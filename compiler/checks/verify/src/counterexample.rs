@@ -192,8 +192,11 @@ impl Task<'_> {
         let waiting = self.waiting(&replayed);
         // The replay of a cut run shows only the violations that the definition knows to be final.
         let prefix = self.run(&replayed.trace)?.with_cut(true);
-        let is_final = |claim| self.judge(claim, &prefix).is_ok();
-        let is_cut = end == End::Any && !waiting.is_empty() && claim.is_none_or(is_final);
+        let goes_on = end == End::Any && !waiting.is_empty();
+        let final_violation = claim
+            .filter(|_| goes_on)
+            .and_then(|claim| Some((claim, self.judge(claim, &prefix).ok()?)));
+        let is_cut = goes_on && (claim.is_none() || final_violation.is_some());
         let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
         let Replayed { trace, journal, .. } = replayed;
         let length = match is_shortest {
@@ -202,6 +205,8 @@ impl Task<'_> {
             false => Length::Needed,
         };
         Ok(judged(&trace)?.map(|claim| {
+            // Other parts of the claim may be false only because the run is not over.
+            let claim = final_violation.or(claim);
             let trace = with_stops(&trace, &stopped, steps(&trace)).with_cut(is_cut);
             Found { network, choices, trace, journal, length, end, stopped, claim }
         }))

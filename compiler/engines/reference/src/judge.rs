@@ -8,6 +8,7 @@
 //! - `property` has the statement of each kind of property, and `supposition` the hypotheses that
 //!   all kinds share. `proposition` decides propositions, and `linearizable` decides the library's
 //!   proposition of that name.
+//! - `false_part` finds the part of a violated claim that is false.
 //! - `prefix` decides whether a violation in a cut run is final. Only a final violation counts.
 //! - `range` determines the values over which a quantifier ranges. If the proposition itself bounds
 //!   a variable, as `X observes n @ e => …` and `0 <= n /\ n < 9 => …` do, `candidates` finds its
@@ -25,6 +26,7 @@ mod candidates;
 mod compared;
 mod conditions;
 mod conflict;
+mod false_part;
 mod index;
 mod linearizable;
 mod path;
@@ -61,12 +63,13 @@ use crate::run::{Happened, Life, Run};
 use crate::{Program, Reference, stack};
 
 pub use conditions::Containment;
+use false_part::Assignment;
 use proposition::Truth;
 pub(crate) use range::Occurring;
 use related::Relations;
 pub use unknown::{Demand, Unknown};
 pub use verdict::{
-    Obstacle, Place, Sample, Shown, Sighting, Supposition, Vacuity, Verdict, Violation,
+    FalsePart, Obstacle, Place, Sample, Shown, Sighting, Supposition, Vacuity, Verdict, Violation,
 };
 
 /// How many expressions are evaluated for one property at most.
@@ -261,14 +264,7 @@ impl Reference {
 
     /// The conclusion of a claim as evml text on one line: the part after `forall` and `=>`.
     pub fn conclusion(&self, claim: Claim) -> String {
-        let conclude = |mut expr: &Expr| loop {
-            expr = match &expr.kind {
-                ExprKind::Quantified(Quantifier::Forall, _, body) => body,
-                ExprKind::Logic(Connective::Implies, _, body) => body,
-                _ => return self.text(expr),
-            };
-        };
-        self.stated(claim).map_or_else(|text| text, conclude)
+        self.stated(claim).map_or_else(|text| text, |expr| self.text(conclusion(expr)))
     }
 
     /// The proposition of a claim; for a property, only the text of its body.
@@ -363,6 +359,16 @@ impl Reference {
         };
         messages.into_iter().map(|message| self.header(message).clone()).collect()
     }
+}
+
+/// The part of a proposition after `forall` and `=>`.
+fn conclusion(mut expr: &Expr) -> &Expr {
+    while let ExprKind::Quantified(Quantifier::Forall, _, body)
+    | ExprKind::Logic(Connective::Implies, _, body) = &expr.kind
+    {
+        expr = body;
+    }
+    expr
 }
 
 /// Why a proposition cannot be decided.
@@ -553,7 +559,15 @@ impl<'a> Judge<'a> {
                 Verdict::NotEvaluated(Obstacle::Sample(self.sampled(truth)))
             }
             _ if self.is_final(false, expr, &Env::default())? => {
-                Verdict::Violated(self.violation())
+                let quantified = self.counterexample.clone();
+                let mut violation = self.violation();
+                let stated = match expr.kind {
+                    ExprKind::Global(id, _) => &self.reference.hir()[id].body,
+                    _ => expr,
+                };
+                let assignment = Assignment { quantified, ..Assignment::default() };
+                self.add_false_part(&mut violation, stated, conclusion(stated), assignment);
+                Verdict::Violated(violation)
             }
             _ => Verdict::NotEvaluated(Obstacle::Unfinished(self.run.pending())),
         })

@@ -13,6 +13,7 @@ use evc_hir::{Expr, LocalId, Property, PropertyKind, StateKind, With};
 use evc_runtime::Value;
 
 use super::conflict::Conflicts;
+use super::false_part::Assignment;
 use super::proposition::Truth;
 use super::{Decided, Judge, Obstacle, Sighting, Trouble, Vacuity, Verdict, Violation};
 use crate::equality::structure;
@@ -32,6 +33,8 @@ struct Tally {
     trouble: Option<Trouble>,
     /// The first violation, with its last event.
     violation: Option<(usize, Violation)>,
+    /// The values for which the body is false in that violation.
+    assignment: Assignment,
 }
 
 impl Tally {
@@ -82,12 +85,19 @@ impl Judge<'_> {
             Ok(truth) => truth,
             Err(vacuity) => return Ok(Verdict::Vacuous(vacuity)),
         };
-        let mut tally = Tally { applies: false, truth, trouble: None, violation: None };
+        let assignment = Assignment::default();
+        let mut tally = Tally { applies: false, truth, trouble: None, violation: None, assignment };
         let outcome = self.arguments(property, &property.variables, &Env::default(), &mut tally);
-        let Tally { applies, truth, trouble, violation } = tally;
+        let Tally { applies, truth, trouble, violation, assignment } = tally;
         let obstacle = outcome.err().or(trouble).map(Obstacle::from);
         Ok(match (violation, obstacle) {
-            (Some((_, violation)), _) if supposed.certain => Verdict::Violated(violation),
+            (Some((_, mut violation)), _) if supposed.certain => {
+                // A search judges many excerpts, and shows none of them.
+                if !self.is_excerpt {
+                    self.add_false_part(&mut violation, &property.body, &property.body, assignment);
+                }
+                Verdict::Violated(violation)
+            }
             (None, Some(obstacle)) => Verdict::NotEvaluated(obstacle),
             (None, None) if truth.holds && applies => Verdict::Held(self.sampled(truth)),
             (None, None) if truth.holds => Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth))),
@@ -168,7 +178,7 @@ impl Judge<'_> {
                 if self.is_violated(property, &env, tally)? {
                     let text = &property.text.first;
                     let sighting = self.sighting(*at, text, value, &property.class);
-                    self.blame(applied, *at, vec![sighting], tally);
+                    self.blame(applied, *at, vec![sighting], env, tally);
                     return Ok(());
                 }
             }
@@ -230,7 +240,7 @@ impl Judge<'_> {
                         }));
                         let text = &property.text.second;
                         sightings.push(self.sighting(*at, text, value, &property.class));
-                        self.blame(applied, *at, sightings, tally);
+                        self.blame(applied, *at, sightings, env, tally);
                         return Ok(());
                     }
                 }
@@ -412,8 +422,15 @@ impl Judge<'_> {
         Some(self.sighting(at, name, value, &with.class))
     }
 
-    /// Stores a violation if it happened before the known one.
-    fn blame(&self, applied: &Applied, at: usize, sightings: Vec<Sighting>, tally: &mut Tally) {
+    /// Stores a violation if it happened before the known one. The body is false in `env`.
+    fn blame(
+        &self,
+        applied: &Applied,
+        at: usize,
+        sightings: Vec<Sighting>,
+        env: Env,
+        tally: &mut Tally,
+    ) {
         if tally.violation.as_ref().is_some_and(|(known, _)| *known <= at) {
             return;
         }
@@ -421,7 +438,8 @@ impl Judge<'_> {
         let bound = bound.filter_map(|id| Some(self.variable(*id, &applied.env.get(*id)?)));
         let others = self.counterexample.iter().map(|(id, value)| self.variable(*id, value));
         let variables = bound.chain(others).collect();
-        tally.violation = Some((at, Violation { sightings, variables, disabled: None }));
+        tally.violation = Some((at, Violation { sightings, variables, ..Violation::default() }));
+        tally.assignment = Assignment { env, quantified: self.counterexample.clone() };
     }
 }
 

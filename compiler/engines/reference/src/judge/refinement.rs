@@ -65,6 +65,7 @@ impl Judge<'_> {
                     let name = &refinement.spec[step.action].name;
                     let variables = refined.state(loc)?;
                     return Ok(Verdict::Violated(Violation {
+                        part: None,
                         sightings: vec![self.sighting(at, name, value, &step.class)],
                         variables,
                         disabled: Some((name.to_string(), refinement.name.to_string())),

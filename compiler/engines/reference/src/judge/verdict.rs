@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use evc_base::joined;
 use evc_runtime::{Fault, Loc, Value};
 
 use crate::partial::Gap;
@@ -39,6 +40,20 @@ pub struct Violation {
     /// For a refinement: the action that is not enabled, and the specification that declares it.
     /// `variables` then holds the state of that specification.
     pub disabled: Option<(String, String)>,
+    /// The part of the claim that is false, if it is not the whole conclusion or has further
+    /// values.
+    pub part: Option<FalsePart>,
+}
+
+/// The part of a claim that makes it false.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FalsePart {
+    /// The part, as evml text on one line.
+    pub text: String,
+    /// The name of the definition that contains it, unless the claim itself does.
+    pub definition: Option<String>,
+    /// Its operands and variables, as evml text, with their values.
+    pub values: Vec<(String, Shown)>,
 }
 
 /// A value of a class at an event.
@@ -152,7 +167,8 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// A line for each observed value, and one for the variables; each starts with a line end.
+/// A line for each observed value, one for the variables, and one for the false part; each starts
+/// with a line end.
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for Sighting { event, name, value } in &self.sightings {
@@ -163,6 +179,20 @@ impl fmt::Display for Violation {
         }
         for (at, (name, value)) in self.variables.iter().enumerate() {
             write!(f, "{} {name} = {value}", if at == 0 { "\n  where" } else { "," })?;
+        }
+        self.part.iter().try_for_each(|part| write!(f, "\n  {part}"))
+    }
+}
+
+/// As a sentence without a full stop.
+impl fmt::Display for FalsePart {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "`{}`", self.text)?;
+        self.definition.iter().try_for_each(|name| write!(f, " in `{name}`"))?;
+        f.write_str(" is false")?;
+        let values = self.values.iter().map(|(term, value)| format!("`{term}` is {value}"));
+        if !self.values.is_empty() {
+            write!(f, ": {}", joined(&values.collect::<Vec<_>>()))?;
         }
         Ok(())
     }

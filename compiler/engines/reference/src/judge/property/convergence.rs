@@ -10,6 +10,7 @@ use evc_runtime::{Header, Loc, Value};
 
 use super::{Applied, Tally};
 use crate::boundary::enter;
+use crate::judge::false_part::Assignment;
 use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Verdict, Violation};
 use crate::judge::{WORK_MAX, WORK_OF_CLASS};
 use crate::meaning::{Bag, Env, Meaning, Part};
@@ -72,6 +73,7 @@ impl Judge<'_> {
         for (env, chosen) in choices {
             if tally.violation.is_none() && self.is_violated(property, &env, tally)? {
                 self.blame_states(applied, &chosen, tally);
+                tally.assignment = Assignment { env, quantified: self.counterexample.clone() };
             }
         }
         Ok(())
