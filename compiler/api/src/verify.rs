@@ -23,6 +23,7 @@ mod tally;
 #[cfg(test)]
 mod tests;
 mod text;
+mod unreached;
 mod upgrade;
 
 pub use agreement::{Agreement, agree};

@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::case::Case;
 use super::report::{Abandoned, Report};
+use super::unreached;
 use crate::answer::Answer;
 use crate::json::{self, Raw, Verdict};
 use crate::style::Style;
@@ -31,6 +32,7 @@ pub(crate) struct Search<'a> {
     /// The limit that has ended the search.
     limit: Option<String>,
     claims: Vec<Claim<'a>>,
+    unreached: Option<unreached::Member<'a>>,
     run: Option<Run>,
 }
 
@@ -118,6 +120,7 @@ impl Case {
                 _ => None,
             },
             claims: claims.map(|judgement| self.claim(judgement)).collect(),
+            unreached: self.unreached(),
             run,
         }
     }

@@ -59,6 +59,7 @@ impl Case {
                 "a step of some run faults ({fault}), and a limit ended the search for that run\n"
             ));
         }
+        text.push_str(&self.unreached_line());
         findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
         text + &Palette::led(self.answer().style(palette), &self.last_line())
     }

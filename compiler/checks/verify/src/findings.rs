@@ -17,6 +17,7 @@ use crate::lockstep::Miscompilation;
 use crate::monitor::Application;
 use crate::observations::Occurring;
 use crate::round::Reason;
+use crate::unreached::Unreached;
 
 /// The runs for which a verdict was shown. Each variant covers fewer runs than the one before.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -180,6 +181,8 @@ pub struct Findings {
     /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
     /// each part.
     pub growth: Vec<String>,
+    /// The parts of the specification that were not reached, unless a run violates something.
+    pub unreached: Unreached,
     /// The coverage of the search for faults and safety properties.
     pub coverage: Coverage,
     /// Remarks on that search.

@@ -23,7 +23,7 @@
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
 //! begin with another version. `growth` finds out why a search does not end. `observed_fault`
 //! handles faults in classes that only claims observe, and `causal/application` looks for a run to
-//! which a claim applies.
+//! which a claim applies. `unreached` lists the parts of the specification that no round has seen.
 //!
 //! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
 //! has its `history`, and a `ledger` keeps the steps, or a sample of them. In the `confirmation`,
@@ -110,6 +110,7 @@ mod supervisor;
 mod symmetry_report;
 mod system;
 mod task;
+mod unreached;
 mod upgrade;
 
 pub use bounds::{Bounds, ReductionKind, Thresholds};
@@ -131,4 +132,5 @@ pub use settings::{Resources, Settings};
 pub use supervisor::{Meter, Supervisor};
 pub use system::Setup;
 pub use task::Engines;
+pub use unreached::Unreached;
 pub use upgrade::Upgrade;

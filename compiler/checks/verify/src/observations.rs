@@ -4,7 +4,7 @@
 //! of what a step sends.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use evc_claims::{Refused, Seen};
 use evc_hir::ty::TyId;
@@ -29,6 +29,10 @@ pub(crate) struct Observations {
     pub(crate) fair: BTreeSet<Header>,
     /// The messages that were handled or sent.
     pub(crate) heard: BTreeSet<Message>,
+    /// The headers of those messages, each with the location to which it went.
+    pub(crate) addressed: BTreeSet<(Loc, Header)>,
+    /// The outputs of all steps that this observer or another one has seen.
+    pub(crate) outputs: SharedOutputs,
     /// The classifier to which the processes report observed faults.
     pub(crate) classifier: Arc<FaultClassifier>,
     /// The first observed fault. If there is one, the search lacks the runs through it.
@@ -37,6 +41,32 @@ pub(crate) struct Observations {
     pub(crate) to_liars: BTreeMap<Loc, BTreeSet<Message>>,
     /// The steps that were observed, if their values can be arguments of classes.
     pub(crate) seen: Option<BTreeSet<Seen>>,
+}
+
+/// The headers of the messages that steps send to other locations than honest nodes. All searches
+/// and local analyses of a verification add to one set.
+#[derive(Clone)]
+pub(crate) struct SharedOutputs {
+    nodes: Arc<BTreeSet<Loc>>,
+    headers: Arc<Mutex<BTreeSet<Header>>>,
+}
+
+impl SharedOutputs {
+    /// The empty set for a system with these honest nodes.
+    pub(crate) fn new(nodes: impl Iterator<Item = Loc>) -> Self {
+        Self { nodes: Arc::new(nodes.collect()), headers: Arc::default() }
+    }
+
+    pub(crate) fn headers(&self) -> BTreeSet<Header> {
+        self.headers.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Adds the header of a message, unless it goes to an honest node.
+    fn note(&self, to: Loc, header: &Header) {
+        if !self.nodes.contains(&to) {
+            self.headers.lock().unwrap_or_else(PoisonError::into_inner).insert(header.clone());
+        }
+    }
 }
 
 impl Observations {
@@ -53,6 +83,12 @@ impl Observations {
             values[class].push(send.msg.body);
         }
         self.heard.extend(sends.iter().map(|send| &send.msg).chain([msg]).cloned());
+        for (to, msg) in sends.iter().map(|send| (send.to, &send.msg)).chain([(loc, msg)]) {
+            let header = self.schema.header(msg);
+            if self.addressed.insert((to, header.clone())) {
+                self.outputs.note(to, header);
+            }
+        }
         for (liar, messages) in &mut self.to_liars {
             messages.extend(sends.iter().filter(|send| send.to == *liar).map(|it| it.msg.clone()));
         }
@@ -85,7 +121,8 @@ impl Observations {
         let messages = self.heard.iter().map(|msg| told(msg, &self.schema)).collect();
         let to_liars = self.to_liars.iter();
         let to_liars = to_liars.flat_map(|(to, all)| all.iter().map(|msg| (*to, msg.clone())));
-        Occurring { messages, to_liars: to_liars.collect(), ..Occurring::default() }
+        let addressed = self.addressed.clone();
+        Occurring { messages, addressed, to_liars: to_liars.collect(), ..Occurring::default() }
     }
 }
 
@@ -94,6 +131,8 @@ impl Observations {
 pub(crate) struct Occurring {
     /// The messages that are handled or sent.
     pub(crate) messages: BTreeSet<Msg>,
+    /// Their headers, each with the location to which it goes.
+    pub(crate) addressed: BTreeSet<(Loc, Header)>,
     /// The messages that are sent to liars.
     pub(crate) to_liars: BTreeSet<(Loc, Message)>,
     /// The values of the observed classes, each with the type of its class.
@@ -106,6 +145,7 @@ impl Occurring {
     /// Adds the values of other runs.
     pub(crate) fn extend(&mut self, other: &Self) {
         self.messages.extend(other.messages.iter().cloned());
+        self.addressed.extend(other.addressed.iter().cloned());
         self.to_liars.extend(other.to_liars.iter().cloned());
         self.produced.extend(other.produced.iter().cloned());
         self.is_guess |= other.is_guess;

@@ -26,6 +26,7 @@ use crate::safety::Safety;
 use crate::scope::Scope;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task};
+use crate::unreached::Unreached;
 use crate::{causal, convergence, forgetting, hypotheses, liveness, random_runs};
 
 /// The number of states of a trial with liars. The trial finds most values that occur. It also
@@ -78,6 +79,7 @@ pub fn verify(
             }
         }
         plan.confirm()?;
+        plan.list_unreached()?;
         plan.explain_limit(&mut *meter)?;
         if let Some(reason) = upgrade.and_then(|upgrade| upgrade.doubted()) {
             plan.findings.withdraw(&reason);
@@ -446,6 +448,17 @@ impl<'a> Plan<'a> {
         match confirmed {
             Ok(confirmed) => findings.confirmation = confirmed.map(Ok),
             Err(miscompilation) => findings.reject(miscompilation),
+        }
+        Ok(())
+    }
+
+    /// Adds the parts that were not reached to the findings, unless the searches have ended early
+    /// at a violation, or cannot be trusted.
+    fn list_unreached(&mut self) -> Outcome {
+        let findings = &mut self.findings;
+        if findings.found.is_none() && !matches!(findings.confirmation, Some(Err(_))) {
+            let is_complete = findings.limit.is_none();
+            findings.unreached = Unreached::new(&self.whole, &self.occurring, is_complete)?;
         }
         Ok(())
     }

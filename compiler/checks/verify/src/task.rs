@@ -24,7 +24,7 @@ use crate::fairness;
 use crate::ledger::Ledger;
 use crate::lowerings::{self, Lowerings};
 use crate::memory::Memory;
-use crate::observations::{Observations, told};
+use crate::observations::{Observations, SharedOutputs, told};
 use crate::observed_fault::{FaultClassifier, has_report};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::scope::Scope;
@@ -69,6 +69,8 @@ pub(crate) struct Task<'a> {
     pub(crate) lowerings: Lowerings,
     /// The steps on which the verdicts so far depend.
     pub(crate) recordings: Arc<Recordings>,
+    /// The outputs of all steps so far.
+    pub(crate) outputs: SharedOutputs,
 }
 
 /// A specification that was lowered with observations.
@@ -104,6 +106,7 @@ impl<'a> Task<'a> {
             observes_whole_values: false,
             lowerings: Lowerings::default(),
             recordings: Arc::default(),
+            outputs: SharedOutputs::new(deployment.config.internal()),
             deployment: deployment.clone(),
             reference,
             bounds: bounds.clone(),
@@ -126,6 +129,7 @@ impl<'a> Task<'a> {
             memory: None,
             lowerings: Lowerings::default(),
             recordings: Arc::clone(&self.recordings),
+            outputs: self.outputs.clone(),
             ..*self
         })
     }
@@ -196,6 +200,8 @@ impl<'a> Task<'a> {
             external,
             fair: fairness::actions(&self.reference),
             heard: BTreeSet::new(),
+            addressed: BTreeSet::new(),
+            outputs: self.outputs.clone(),
             classifier: FaultClassifier::new(self.setup(network).installed()?).into(),
             fault: None,
             to_liars: self.deployment.liars.iter().map(|liar| (*liar, BTreeSet::new())).collect(),

@@ -10,12 +10,16 @@ use evc_base::Span;
 use evc_hir::{Component, DefId, Expr, ExprKind, Hir, MessageId};
 use evc_runtime::{Fault, Header, Loc};
 
-use crate::Reference;
 use crate::meaning::{Class, Env, Form, Meaning, Part};
+use crate::{Reference, stack};
 
 /// The messages found, and what was visited.
 #[derive(Default)]
-struct Heard {
+struct Heard<'r> {
+    /// The location whose parts are visited, if those of other locations are left out.
+    at: Option<(&'r Reference, Loc)>,
+    /// Whether a visited class makes up events for another one.
+    simulates: bool,
     messages: BTreeSet<MessageId>,
     /// The places of the visited definitions and classes.
     places: Vec<Span>,
@@ -40,6 +44,17 @@ pub(crate) fn uses_any(hir: &Hir, class: &Expr, env: &Env, defs: &BTreeSet<DefId
     heard.expr(hir, class, env);
     let mut bodies = defs.iter().map(|id| hir[*id].body.span);
     bodies.any(|body| heard.places.iter().any(|place| body.contains(*place)))
+}
+
+/// The places of the classes and definitions that the process of a location can consist of; `None`
+/// if one of them faults, or makes up events for another one.
+pub(crate) fn parts_at(reference: &Reference, loc: Loc) -> Option<Vec<Span>> {
+    stack::ample_at(loc, || {
+        let mut heard = Heard { at: Some((reference, loc)), ..Heard::default() };
+        heard.class(reference.hir(), &*reference.main().ok()?);
+        reference.offering().ok()?.iter().for_each(|class| heard.class(reference.hir(), class));
+        (!heard.simulates).then_some(heard.places)
+    })
 }
 
 impl Reference {
@@ -94,7 +109,7 @@ impl Reference {
     }
 }
 
-impl Heard {
+impl Heard<'_> {
     /// Whether this is the first visit.
     fn is_new<T>(&mut self, what: &T, env: &Env) -> bool {
         self.known.insert((from_ref(what).addr(), env.address()))
@@ -109,6 +124,7 @@ impl Heard {
                 self.places.push(hir[*id].body.span);
                 self.expr(hir, &hir[*id].body, &Env::default());
             }
+            ExprKind::Simulated(..) => self.simulates = true,
             ExprKind::Local(id, _) => {
                 env.get(*id).into_iter().for_each(|meaning| self.meaning(hir, &meaning));
             }
@@ -125,6 +141,17 @@ impl Heard {
             }
             Meaning::Tuple(parts) | Meaning::Record(_, parts) => {
                 parts.iter().for_each(|part| self.meaning(hir, part));
+            }
+            Meaning::List(_)
+            | Meaning::Bag(_)
+            | Meaning::Map(_)
+            | Meaning::Operator(..)
+            | Meaning::Inl(_)
+            | Meaning::Inr(_)
+            | Meaning::Data(..)
+                if self.at.is_some() =>
+            {
+                contents(meaning).into_iter().for_each(|part| self.meaning(hir, part));
             }
             _ => {}
         }
@@ -156,7 +183,18 @@ impl Heard {
             Form::Once(x) | Form::Prior(x) | Form::Skip(x) | Form::Default(x, _) => {
                 self.class(hir, x)
             }
-            Form::At(there, _) | Form::Simulated(there, ..) => self.expr(hir, &there.class, env),
+            Form::At(there, locations) => match self.at {
+                Some((reference, loc))
+                    if reference.is_among(loc, locations, class) == Ok(false) => {}
+                Some((reference, _)) if let Ok(inner) = reference.there(there, class) => {
+                    self.class(hir, &inner);
+                }
+                _ => self.expr(hir, &there.class, env),
+            },
+            Form::Simulated(there, ..) => {
+                self.simulates = true;
+                self.expr(hir, &there.class, env);
+            }
             Form::OnLoc(inner) => self.expr(hir, &inner.function, env),
             Form::Delegate(x, function) => {
                 self.class(hir, x);
@@ -167,5 +205,16 @@ impl Heard {
                 self.meaning(hir, value);
             }
         }
+    }
+}
+
+/// The values in a collection, in a constructor, or in the arguments of an operator.
+fn contents(meaning: &Meaning) -> Vec<&Meaning> {
+    match meaning {
+        Meaning::List(list) => list.elements().iter().collect(),
+        Meaning::Bag(parts) | Meaning::Operator(_, parts) => parts.iter().collect(),
+        Meaning::Map(entries) => entries.values().map(|(_, value)| value).collect(),
+        Meaning::Inl(part) | Meaning::Inr(part) | Meaning::Data(_, part) => vec![part],
+        _ => Vec::new(),
     }
 }

@@ -45,6 +45,7 @@ mod eval;
 pub mod extent;
 mod generators;
 mod halting;
+pub mod handlers;
 mod heard;
 pub mod judge;
 mod library;

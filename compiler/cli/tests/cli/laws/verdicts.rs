@@ -31,6 +31,7 @@ mod oracle;
 mod reductions;
 mod relations;
 mod translation;
+mod unreached;
 mod verification;
 mod witnesses;
 
@@ -53,6 +54,7 @@ const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
 const FAIRNESS: Comparison =
     Comparison { generate: fairness::protocol, compare: fairness::verdicts };
+const UNREACHED: Comparison = Comparison { generate: protocol, compare: unreached::check };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// A protocol with repeated messages, or with interchangeable replicas.
@@ -127,6 +129,15 @@ fn verdicts_on_infinite_runs_are_those_of_all_fair_cycles() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in [fairness::NEEDS_STRONG, fairness::STRONG_CYCLE] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
+    }
+}
+
+#[test]
+fn no_run_has_what_never_happens() {
+    let tally = compare(0..2 * PROTOCOLS, "unreached", UNREACHED);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in [unreached::NAMED, unreached::EXACT] {
+        assert!(tally.verdicts.get(word).is_some_and(|count| *count >= 5), "{tally:?}");
     }
 }
 
@@ -231,6 +242,12 @@ fn verdicts_for_long() {
 #[ignore = "it takes as long as one wants"]
 fn fairness_for_long() {
     compare_for_long("fairness-for-long", FAIRNESS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn unreached_for_long() {
+    compare_for_long("unreached-for-long", UNREACHED);
 }
 
 #[test]

@@ -81,6 +81,11 @@ impl<'a> Runs<'a> {
         Ok(Self { all, is_whole: false })
     }
 
+    /// The traces of the runs.
+    pub fn traces(&self) -> impl Iterator<Item = Trace> {
+        self.all.iter().map(Player::trace)
+    }
+
     /// The verdicts of the runs on each claim.
     pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
         let none = Witness {

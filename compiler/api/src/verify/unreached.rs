@@ -1,0 +1,85 @@
+//! The actions, messages and handlers that a verification has not reached, as text and as JSON.
+
+use evc_base::joined;
+use evc_hir::{Direction, MessageId};
+use evc_reference::handlers::Handler;
+use evc_search::Faults;
+use serde::Serialize;
+
+use super::case::Case;
+
+/// The greatest number of names of one kind in the text.
+const NAMED_MAX: usize = 6;
+
+/// The member of a search.
+#[derive(Serialize)]
+pub(super) struct Member<'a> {
+    /// Whether no run has them.
+    certain: bool,
+    actions: Vec<String>,
+    messages: Vec<String>,
+    handlers: Vec<NamedHandler<'a>>,
+}
+
+#[derive(Serialize)]
+struct NamedHandler<'a> {
+    process: &'a str,
+    on: &'a str,
+}
+
+impl Case {
+    /// The parts that were not reached, if there are any.
+    pub(super) fn unreached(&self) -> Option<Member<'_>> {
+        let unreached = &self.findings.unreached;
+        let hir = self.reference.hir();
+        let (actions, messages): (Vec<MessageId>, Vec<MessageId>) =
+            unreached.messages.iter().partition(|id| hir[**id].direction == Direction::Action);
+        let name = |id: MessageId| match hir[id].include {
+            Some(include) => format!("{}_{}", hir[include].name, hir[id].name),
+            None => hir[id].name.to_string(),
+        };
+        let handlers = unreached.handlers.iter();
+        (!unreached.messages.is_empty() || !unreached.handlers.is_empty()).then(|| Member {
+            certain: unreached.is_certain,
+            actions: actions.into_iter().map(name).collect(),
+            messages: messages.into_iter().map(name).collect(),
+            handlers: handlers
+                .map(|it| NamedHandler { process: &it.process, on: &it.class })
+                .collect(),
+        })
+    }
+
+    /// The line that names these parts; empty if there are none. It leaves out the handlers of the
+    /// actions and messages that it names.
+    pub(super) fn unreached_line(&self) -> String {
+        let Some(Member { certain, actions, messages, .. }) = self.unreached() else {
+            return String::new();
+        };
+        let unreached = &self.findings.unreached;
+        let is_implied =
+            |handler: &&Handler| handler.messages.iter().all(|it| unreached.messages.contains(it));
+        let handlers = unreached.handlers.iter().filter(|handler| !is_implied(handler));
+        let handlers: Vec<_> =
+            handlers.map(|it| format!("`on {}` of `{}`", it.class, it.process)).collect();
+        let may_fault = self.scope.bounds.faults == Faults::Allowed
+            && !(actions.is_empty() && handlers.is_empty());
+        let quoted = |names: Vec<String>| names.iter().map(|name| format!("`{name}`")).collect();
+        let kinds =
+            [("action", quoted(actions)), ("message", quoted(messages)), ("handler", handlers)];
+        let kinds = kinds.into_iter().filter(|(_, names)| !names.is_empty());
+        let parts: Vec<String> = kinds.map(|(kind, names)| listed(kind, names)).collect();
+        let extent = if certain { "never happens" } else { "not seen in this search" };
+        let but = if may_fault { ", except in steps that fault" } else { "" };
+        format!("{extent}{but}: {}\n", parts.join("; "))
+    }
+}
+
+/// Some things of one kind, as in "the actions `a` and `b`".
+fn listed(kind: &str, mut names: Vec<String>) -> String {
+    let plural = if names.len() == 1 { "" } else { "s" };
+    if names.len() > NAMED_MAX {
+        let others = names.split_off(NAMED_MAX - 1);
+        names.push(format!("{} more", others.len()));
+    }
+    format!("the {kind}{plural} {}", joined(&names))
+}

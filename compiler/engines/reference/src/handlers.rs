@@ -1,0 +1,81 @@
+//! The handlers of processes, with the messages that can make them run, and the nodes at which they
+//! can.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_base::Span;
+use evc_hir::{ClassForm, Component, Def, DefKind, Expr, ExprKind, Hir, MessageId};
+use evc_runtime::Loc;
+
+use crate::Reference;
+use crate::heard::parts_at;
+
+/// A handler `on X …` of a process. It runs only at one of its nodes, for one of its messages.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Handler {
+    /// The name of the process.
+    pub process: String,
+    /// `X`, as evml text.
+    pub class: String,
+    /// The messages at whose events `X` can have a value.
+    pub messages: BTreeSet<MessageId>,
+    /// The nodes at which the process can be a part of the main class, or of an `enable`.
+    pub nodes: Vec<Loc>,
+}
+
+impl Reference {
+    /// The handlers that only certain messages make run, of the processes that some of these nodes
+    /// have. There are none if a class of a node faults, or makes up events for another class.
+    pub fn handlers(&self, nodes: &[Loc]) -> Vec<Handler> {
+        let hir = self.hir();
+        let parts: Option<Vec<_>> = nodes.iter().map(|loc| parts_at(self, *loc)).collect();
+        let Some(parts) = parts else { return Vec::new() };
+        let is_process = |def: &&Def| matches!(def.kind, DefKind::Process | DefKind::ProcessState);
+        // Each handler can occur in three definitions. Its place in the text identifies it.
+        let mut found = BTreeMap::new();
+        for def in hir.defs.iter().skip(hir.library).filter(is_process) {
+            let whole = def.body.under_lambdas().0;
+            let has_it = |parts: &[Span]| parts.iter().any(|part| whole.span.contains(*part));
+            let own = nodes.iter().zip(&parts).filter(|(_, parts)| has_it(parts));
+            let own: Vec<Loc> = own.map(|(loc, _)| *loc).collect();
+            let mut classes = Vec::new();
+            handled(whole, &mut classes);
+            for class in classes.into_iter().filter(|_| !own.is_empty()) {
+                let Some(messages) = triggers(hir, class) else { continue };
+                let process = def.declared_name().to_owned();
+                let class_text = self.program.sources.text(class.span).split_whitespace();
+                let text = class_text.collect::<Vec<_>>().join(" ");
+                let handler = Handler { process, class: text, messages, nodes: own.clone() };
+                found.insert((class.span, handler.messages.clone()), handler);
+            }
+        }
+        found.into_values().collect()
+    }
+}
+
+/// Collects the classes after `on` from one of the definitions that a process stands for.
+fn handled<'e>(expr: &'e Expr, classes: &mut Vec<&'e Expr>) {
+    match &expr.kind {
+        ExprKind::State(_, _, transitions) => classes.extend(transitions.iter().map(|(_, it)| it)),
+        ExprKind::Compose(_, inputs, _) => classes.extend(inputs.first()),
+        ExprKind::Let(_, _, outputs) => handled(outputs, classes),
+        ExprKind::Parallel(x, y) => [x, y].into_iter().for_each(|part| handled(part, classes)),
+        _ => {}
+    }
+}
+
+/// The messages at whose events a class can have a value; `None` if its form does not say so.
+fn triggers(hir: &Hir, class: &Expr) -> Option<BTreeSet<MessageId>> {
+    match &class.kind {
+        ExprKind::Component(message, Component::Base | Component::Verify) => {
+            Some([*message].into())
+        }
+        ExprKind::Parallel(x, y) => Some(&triggers(hir, x)? | &triggers(hir, y)?),
+        ExprKind::Compose(_, inputs, _) => inputs.iter().find_map(|input| triggers(hir, input)),
+        ExprKind::At(x, _) | ExprKind::Until(x, _) | ExprKind::Form(ClassForm::Once, x) => {
+            triggers(hir, x)
+        }
+        ExprKind::Global(id, _) => triggers(hir, &hir[*id].body),
+        _ => None,
+    }
+}
