@@ -21,6 +21,7 @@ use evc_verify::{Bounds, Supervisor};
 
 pub use deadline::Deadline;
 use limits::Forced;
+pub use limits::end_for_lack_of_memory;
 use progress::Watch;
 use runs::RunCounter;
 
@@ -75,11 +76,11 @@ impl Local {
 impl Host for Local {
     fn threads(&self) -> usize {
         let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-        self.threads.unwrap_or_else(cores).get()
+        memory::System::local().threads(self.threads.unwrap_or_else(cores).get())
     }
 
     fn memory(&self, asked: Option<u64>) -> u64 {
-        asked.map_or_else(memory::affordable, memory::granted)
+        memory::System::local().granted(asked, self.threads())
     }
 
     fn disk(&self) -> Option<Arc<dyn Disk>> {
@@ -90,12 +91,16 @@ impl Host for Local {
         let watch = Watch::new(bounds, self.tells_progress);
         if let Some(Rest { unsearched, worst, is_json }) = self.rest.clone() {
             let network = bounds.network;
-            watch.limits.enforce(move |Forced { limit, states: (states, unexplored), suspect }| {
-                let report = Abandoned { limit, network, states, unexplored, suspect, unsearched };
-                // The program ends even if printing fails.
-                let _ = print(&if is_json { report.json() } else { report.to_string() });
-                std::process::exit(worst.max(Answer::Unknown).exit_status().into());
-            });
+            let status = worst.max(Answer::Unknown).exit_status();
+            watch.limits.enforce(
+                status,
+                move |Forced { limit, states: (states, unexplored), suspect }| {
+                    let report =
+                        Abandoned { limit, network, states, unexplored, suspect, unsearched };
+                    // The program ends even if printing fails.
+                    let _ = print(&if is_json { report.json() } else { report.to_string() });
+                },
+            );
         }
         Box::new(watch)
     }

@@ -38,13 +38,15 @@ use line::Command;
 pub use line::Line;
 use output::Output;
 
-/// Reports a failure to allocate a stack like other errors of the environment.
+/// Reports a failure to allocate a stack like other errors of the environment, unless a search has
+/// taken the memory.
 fn tell_lack_of_room() {
     let usual = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         let reasons = [evc_base::stack::NO_ROOM, evc_runtime::stack::NO_ROOM];
         match panic.payload_as_str().filter(|reason| reasons.contains(reason)) {
             Some(reason) => {
+                host::end_for_lack_of_memory();
                 failure::tell(&Reason { message: reason.to_owned(), help: None });
                 std::process::exit(2);
             }

@@ -129,10 +129,14 @@ fn largest() -> usize {
     })
 }
 
-/// The limit of the address space in bytes, if `limits` names one.
+/// The limit of the address space in bytes, if `limits` names one. The stacks of threads also count
+/// towards the limit of data.
 fn limited(limits: &str) -> Option<usize> {
-    let line = limits.lines().find_map(|line| line.strip_prefix("Max address space"))?;
-    line.split_whitespace().next()?.parse().ok()
+    let limit = |name| {
+        let line = limits.lines().find_map(|line| line.strip_prefix(name))?;
+        line.split_whitespace().next()?.parse().ok()
+    };
+    ["Max address space", "Max data size"].into_iter().filter_map(limit).min()
 }
 
 /// The size of the largest stack within that limit.

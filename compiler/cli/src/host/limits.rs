@@ -3,24 +3,41 @@
 //! A search checks its limits after every few steps. But a single step of a process, or the
 //! evaluation of a single run, can take more time and memory than all others together. So a
 //! separate thread also checks the limits, and ends the program if the search does not end in time.
+//! One allocation can still exceed `ulimit` before the thread notices. That ends the program with
+//! the same status, but without a report.
 
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use evc_search::{Limit, Progress};
+use evc_verify::Bounds;
 
-use super::memory;
+use super::memory::System;
 use crate::interruption;
 
 /// How long a search may continue after it has reached a limit.
 const GRACE: Duration = Duration::from_secs(5);
 
 /// The interval between the thread's checks.
-const PERIOD: Duration = Duration::from_millis(50);
+const PERIOD: Duration = Duration::from_millis(20);
 
 /// By how much the program may exceed the search's memory limit: for data other than states, and
 /// for the program itself.
 const ALLOWANCE: u64 = 256 << 20;
+
+/// The limits that were enforced last.
+static ENFORCED: Mutex<Weak<Limits>> = Mutex::new(Weak::new());
+
+/// Ends the program as at the memory limit, if a search is under way that has visited states.
+pub fn end_for_lack_of_memory() {
+    let limits = ENFORCED.lock().unwrap_or_else(PoisonError::into_inner).upgrade();
+    let Some(limits) = limits else { return };
+    let mut state = limits.state();
+    if !state.is_over && state.progress.is_some() {
+        state.force(Limit::Memory(limits.memory_max_bytes));
+    }
+}
 
 #[expect(clippy::disallowed_methods, reason = "people want to know how fast it is")]
 pub fn now() -> Instant {
@@ -28,17 +45,21 @@ pub fn now() -> Instant {
 }
 
 /// The limits of a search, and its progress.
-#[derive(Debug)]
 pub struct Limits {
     seconds_max: Option<u64>,
     memory_max_bytes: u64,
+    /// The memory of the program at which a search has to end.
+    resident_max_bytes: u64,
+    /// The memory at which the thread ends the program.
+    forced_at_bytes: u64,
+    /// Whether an abort counts as the end of the memory.
+    catches_aborts: Arc<AtomicBool>,
     state: Mutex<State>,
     /// Wakes the thread when the search is over.
     is_over: Condvar,
 }
 
 /// The mutable part of [`Limits`].
-#[derive(Debug)]
 struct State {
     /// When the clock was last started; `None` while it is paused.
     since: Option<Instant>,
@@ -50,6 +71,8 @@ struct State {
     progress: Option<Progress>,
     /// The claim that the run being evaluated seems to violate.
     suspect: Option<String>,
+    /// The function that ends the program, if the limits are enforced.
+    ending: Option<Box<dyn FnOnce(Forced) + Send>>,
     is_over: bool,
 }
 
@@ -65,16 +88,28 @@ pub struct Forced {
 
 impl Limits {
     /// Creates the limits of a search, and starts the clock.
-    pub fn new(seconds_max: Option<u64>, memory_max_bytes: u64) -> Self {
+    pub fn new(bounds: &Bounds) -> Self {
+        let max = bounds.memory_max_bytes;
+        let room = System::local().room(bounds.threads).unwrap_or(u64::MAX);
+        let most = max.saturating_add(max / 16).saturating_add(2 * ALLOWANCE);
         let state = State {
             since: Some(now()),
             spent: Duration::ZERO,
             is_due: None,
             progress: None,
             suspect: None,
+            ending: None,
             is_over: false,
         };
-        Self { seconds_max, memory_max_bytes, state: Mutex::new(state), is_over: Condvar::new() }
+        Self {
+            seconds_max: bounds.seconds_max,
+            memory_max_bytes: max,
+            resident_max_bytes: max.saturating_add(ALLOWANCE).min(room / 10 * 8),
+            forced_at_bytes: most.min(room / 10 * 9),
+            catches_aborts: Arc::default(),
+            state: Mutex::new(state),
+            is_over: Condvar::new(),
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -102,8 +137,7 @@ impl Limits {
 
     /// Whether the program uses more memory than a search may.
     pub fn is_too_large(&self) -> bool {
-        let max = self.memory_max_bytes.saturating_add(ALLOWANCE);
-        memory::resident().is_some_and(|memory| memory > max)
+        System::local().resident().is_some_and(|memory| memory > self.resident_max_bytes)
     }
 
     /// Records the progress of the search, unless an earlier round has got further.
@@ -135,20 +169,30 @@ impl Limits {
 
     /// Records that the search is over, so that the thread no longer ends it.
     pub fn end(&self) {
+        self.catches_aborts.store(false, Ordering::Relaxed);
         self.state().is_over = true;
         self.is_over.notify_all();
     }
 
-    /// Starts the thread. It calls `force`, which ends the program, if the search does not end in
-    /// time.
-    pub fn enforce(self: &Arc<Self>, force: impl FnOnce(Forced) + Send + 'static) {
+    /// Starts the thread. If the search does not end in time, it calls `report`, and ends the
+    /// program with a status.
+    pub fn enforce(self: &Arc<Self>, status: u8, report: impl FnOnce(Forced) + Send + 'static) {
+        if System::local().may_refuse() {
+            self.catches_aborts.store(true, Ordering::Relaxed);
+            interruption::exit_on_abort(status, Arc::clone(&self.catches_aborts));
+        }
+        self.state().ending = Some(Box::new(move |forced| {
+            report(forced);
+            std::process::exit(status.into());
+        }));
+        *ENFORCED.lock().unwrap_or_else(PoisonError::into_inner) = Arc::downgrade(self);
         let limits = Arc::clone(self);
         let thread = std::thread::Builder::new().name("limits".to_owned());
         // Without the thread, the search still checks its limits itself.
-        let _ = thread.spawn(move || limits.watch(force));
+        let _ = thread.spawn(move || limits.watch());
     }
 
-    fn watch(&self, force: impl FnOnce(Forced)) {
+    fn watch(&self) {
         let mut state = self.state();
         loop {
             let waited = self.is_over.wait_timeout(state, PERIOD);
@@ -157,11 +201,7 @@ impl Limits {
                 return;
             }
             if let Some(limit) = self.overdue(&mut state) {
-                let far = |progress: &Progress| (progress.states, progress.waiting);
-                let states = state.progress.as_ref().map_or((0, 0), far);
-                let suspect = state.suspect.take();
-                // The lock is still held, so a search that ends now cannot print anything.
-                return force(Forced { limit, states, suspect });
+                return state.force(limit);
             }
         }
     }
@@ -169,10 +209,8 @@ impl Limits {
     /// The limit that the search has exceeded for too long, if there is one.
     fn overdue(&self, state: &mut State) -> Option<Limit> {
         state.since?;
-        let max = self.memory_max_bytes;
-        let most = max.saturating_add(max / 16).saturating_add(2 * ALLOWANCE);
-        if memory::resident().is_some_and(|memory| memory > most) {
-            return Some(Limit::Memory(max));
+        if System::local().resident().is_some_and(|memory| memory > self.forced_at_bytes) {
+            return Some(Limit::Memory(self.memory_max_bytes));
         }
         let limit = self.reached_in(state)?;
         let since = *state.is_due.get_or_insert_with(now);
@@ -181,6 +219,14 @@ impl Limits {
 }
 
 impl State {
+    /// Ends the program. The lock is held, so a search that ends now cannot print anything.
+    fn force(&mut self, limit: Limit) {
+        let far = |progress: &Progress| (progress.states, progress.waiting);
+        let states = self.progress.as_ref().map_or((0, 0), far);
+        let ending = self.ending.take().expect("only limits that are enforced end the program");
+        ending(Forced { limit, states, suspect: self.suspect.take() });
+    }
+
     fn elapsed(&self) -> Duration {
         let now = self.since.map_or(Duration::ZERO, |since| now().duration_since(since));
         self.spent + now

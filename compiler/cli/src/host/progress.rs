@@ -36,7 +36,7 @@ impl Watch {
     pub fn new(bounds: &Bounds, tells_progress: bool) -> Self {
         Self {
             bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
-            limits: Arc::new(Limits::new(bounds.seconds_max, bounds.memory_max_bytes)),
+            limits: Arc::new(Limits::new(bounds)),
             tells_progress,
         }
     }

@@ -39,6 +39,7 @@ pub struct LivenessCheck<P: Process> {
     pub runs: StateGraph<P::Msg>,
     coverage: Coverage,
     limit: Option<Limit>,
+    memory_max_bytes: u64,
     /// The states by number.
     rows: StateTable,
     is_reduced: bool,
@@ -67,15 +68,26 @@ impl<P: Process> LivenessCheck<P> {
         ample.iter_mut().for_each(|ample| ample.begin());
         let is_reduced = ample.is_some();
         let coverage = Coverage::default();
-        let mut liveness = Self { expander, runs, coverage, limit: None, rows, is_reduced };
+        let mut liveness = Self {
+            expander,
+            runs,
+            coverage,
+            limit: None,
+            memory_max_bytes: options.memory_max_bytes,
+            rows,
+            is_reduced,
+        };
         let ended = liveness.explore(&row, watcher, ample, options, progress);
         liveness.limit = ended.break_value();
+        let left = options.memory_max_bytes.saturating_sub(liveness.bytes());
+        liveness.runs.product_bytes_max = left + liveness.later_bytes();
         liveness
     }
 
-    /// The limit that kept the search from visiting every state, if any.
+    /// The limit that kept the search from visiting every state, or a later search for a violating
+    /// run from trying every run, if any.
     pub fn limit(&self) -> Option<Limit> {
-        self.limit
+        self.limit.or(self.runs.is_cut.then_some(Limit::Memory(self.memory_max_bytes)))
     }
 
     /// Whether partial-order reduction left out states.
@@ -202,7 +214,7 @@ impl<P: Process> LivenessCheck<P> {
             || !self.runs.graph.has_room(more)
         {
             Some(Limit::States(self.rows.len()))
-        } else if self.bytes() > options.memory_max_bytes {
+        } else if self.bytes() + self.runs.graph.growth_bytes(more) > options.memory_max_bytes {
             Some(Limit::Memory(options.memory_max_bytes))
         } else {
             None
@@ -211,7 +223,11 @@ impl<P: Process> LivenessCheck<P> {
 
     /// The memory in use, with what the search for violating runs needs for each state.
     fn bytes(&self) -> u64 {
-        let later = self.rows.len() * 40;
-        self.runs.graph.bytes() + self.expander.bytes() + self.rows.bytes() + later
+        self.runs.graph.bytes() + self.expander.bytes() + self.rows.bytes() + self.later_bytes()
+    }
+
+    /// The memory that is kept for the search for violating runs.
+    fn later_bytes(&self) -> u64 {
+        self.rows.len() * 40
     }
 }

@@ -32,6 +32,10 @@ pub(crate) struct Product {
     pub(crate) pairs: Vec<Pair>,
     /// The nearest alarm: a pair, and an edge of its state. Pairs beyond it are left out.
     pub(crate) alarm: Option<(u32, u32)>,
+    /// Whether pairs are left out because there is no memory for them.
+    pub(crate) is_cut: bool,
+    /// The maximum memory for the pairs, in bytes.
+    bytes_max: u64,
     /// For each mark, the states that have a pair with it.
     reached: Vec<FixedBitSet>,
 }
@@ -39,9 +43,15 @@ pub(crate) struct Product {
 impl Product {
     /// Visits the pairs breadth first.
     pub(crate) fn new(graph: &Graph, rules: &Monitor) -> Self {
+        Self::within(graph, rules, u64::MAX)
+    }
+
+    /// The same for the nearest pairs that fit into some bytes.
+    pub(crate) fn within(graph: &Graph, rules: &Monitor, bytes_max: u64) -> Self {
         let marks = rules.marks();
         let reached = vec![FixedBitSet::new(); marks.len() + 1];
-        let mut product = Self { pairs: Vec::new(), alarm: None, reached };
+        let mut product =
+            Self { pairs: Vec::new(), alarm: None, is_cut: false, bytes_max, reached };
         let mut sources = marks.iter().flat_map(|mark| &mark.from).map(|(from, _)| *from);
         let needs_all = marks.is_empty()
             || sources.any(|from| from.is_none())
@@ -88,7 +98,12 @@ impl Product {
             reached.grow((pair.state as usize + 1).next_power_of_two());
         }
         if !reached.put(pair.state as usize) {
-            self.pairs.push(pair);
+            // A full list doubles.
+            let is_full = self.pairs.len() == self.pairs.capacity();
+            self.is_cut |= is_full && 2 * size_of_val(&*self.pairs) as u64 > self.bytes_max;
+            if !self.is_cut {
+                self.pairs.push(pair);
+            }
         }
     }
 

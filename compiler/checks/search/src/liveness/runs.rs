@@ -43,6 +43,10 @@ pub struct StateGraph<M> {
     pub(super) nodes: Vec<Loc>,
     /// The remaining effort for finding shortest cycles.
     work: usize,
+    /// The maximum memory for the product with a monitor, in bytes.
+    pub(super) product_bytes_max: u64,
+    /// Whether a product has needed more, so that a violating run may have been missed.
+    pub(super) is_cut: bool,
 }
 
 impl<M: Clone> StateGraph<M> {
@@ -51,7 +55,14 @@ impl<M: Clone> StateGraph<M> {
         let mut graph = Graph::default();
         // A search may end before it has explored the initial state.
         graph.resize(1);
-        Self { graph, choices: IdVec::new(), nodes, work: response::WORK_MAX }
+        Self {
+            graph,
+            choices: IdVec::new(),
+            nodes,
+            work: response::WORK_MAX,
+            product_bytes_max: u64::MAX,
+            is_cut: false,
+        }
     }
 
     /// Adds an event, which labels transitions, and returns its number. `due` identifies the
@@ -81,10 +92,10 @@ impl<M: Clone> StateGraph<M> {
         self.graph.resize(states);
     }
 
-    /// Whether the effort for shortest runs is used up, so that violating runs found from now on
-    /// are short, but perhaps not shortest.
+    /// Whether the effort or the memory for shortest runs is used up, so that violating runs found
+    /// from now on are short, but perhaps not shortest.
     pub fn is_tired(&self) -> bool {
-        self.work == 0
+        self.work == 0 || self.is_cut
     }
 
     /// Whether an infinite run can have one of `sights` infinitely often. `may_stop` says whether
@@ -98,7 +109,8 @@ impl<M: Clone> StateGraph<M> {
     /// Nodes may stop for good as the monitor [allows](Monitor::let_stop): from some time on,
     /// nothing happens there.
     pub fn breach(&mut self, rules: &Monitor, keeping: Keeping) -> Option<Breach<M>> {
-        let product = Product::new(&self.graph, rules);
+        let product = Product::within(&self.graph, rules, self.product_bytes_max);
+        self.is_cut |= product.is_cut;
         let alarm = product.alarm.map(|(pair, edge)| {
             let edges = [product.path(pair), vec![edge]].concat();
             let broken = Broken { edges, repeated: 0, could_keep: false };
@@ -130,7 +142,7 @@ impl<M: Clone> StateGraph<M> {
             let found = broken(&self.graph, &mut self.work);
             let found = found.map(|found| self.run(&found, &self.graph.stopping));
             best = best.into_iter().chain(found).min_by_key(|breach| breach.choices.len());
-            if best.is_some() && self.is_tired() {
+            if best.is_some() && self.work == 0 {
                 break;
             }
         }

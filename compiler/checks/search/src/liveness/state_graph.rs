@@ -115,6 +115,13 @@ impl Graph {
         self.edges.len() as u64 + more < u32::MAX.into()
     }
 
+    /// The further memory that it needs for a moment to add `more` edges, in bytes.
+    pub(crate) fn growth_bytes(&self, more: u64) -> u64 {
+        let capacity = self.edges.capacity() as u64;
+        let doubles = self.edges.len() as u64 + more > capacity;
+        if doubles { capacity * size_of::<Edge>() as u64 } else { 0 }
+    }
+
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let bytes = self.edges.capacity() * size_of::<Edge>()

@@ -86,7 +86,7 @@ pub struct Arguments {
     #[arg(long, value_name = "N", conflicts_with_all = ["plain", "agree"])]
     local: Option<u64>,
     /// Use at most this much memory, in MiB [default: half of the machine's, or three quarters of
-    /// the free memory if that is less]
+    /// the free memory if that is less]. A container and `ulimit` lower it
     #[arg(long, value_name = "MIB")]
     memory: Option<u64>,
     /// When memory runs out, move visited states to temporary files in this folder and go on

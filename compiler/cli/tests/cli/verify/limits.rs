@@ -9,6 +9,11 @@ use crate::command::{Ended, SPEC, end_of, folder, root, run};
 
 /// Verifies a specification in which `node` receives `go` with each of the given numbers.
 fn verify(folder: &Path, specification: &str, numbers: &[u64], more: &[&str]) -> Ended {
+    run(&[&["verify", &written(folder, specification, numbers)], more].concat())
+}
+
+/// Writes the files for [`verify`], and returns the path of the specification.
+fn written(folder: &Path, specification: &str, numbers: &[u64]) -> String {
     let messages = numbers
         .iter()
         .map(|number| format!("[[messages]]\nto = \"n\"\nheader = \"go\"\nvalue = \"{number}\"\n"));
@@ -20,7 +25,7 @@ fn verify(folder: &Path, specification: &str, numbers: &[u64], more: &[&str]) ->
     let path = folder.join("spec.evml");
     std::fs::write(&path, specification).expect("the folder can be written");
     std::fs::write(folder.join("config.toml"), config).expect("the folder can be written");
-    run(&[&["verify", path.to_str().expect("a path is text")], more].concat())
+    path.to_str().expect("a path is text").to_owned()
 }
 
 /// Each event delivers two numbers at once, so there are two sums.
@@ -240,11 +245,11 @@ fn a_circle_among_many_states_is_shown_soon() {
         violated"#]].assert_eq(&ended.out.lines().filter(is_told).collect::<Vec<_>>().join("\n"));
 }
 
-/// Runs the command with limited address space, in KiB.
+/// Runs the command with a limit of `ulimit`, in KiB.
 #[cfg(target_os = "linux")]
-fn within(kib: u32, arguments: &[&str]) -> Ended {
+fn within(option: &str, kib: u32, arguments: &[&str]) -> Ended {
     let mut command = std::process::Command::new("sh");
-    command.args(["-c", &format!("ulimit -v {kib} && exec \"$0\" \"$@\"")]);
+    command.args(["-c", &format!("ulimit {option} {kib} && exec \"$0\" \"$@\"")]);
     command.arg(env!("CARGO_BIN_EXE_evc")).args(arguments).current_dir(root());
     end_of(&mut command, b"")
 }
@@ -256,15 +261,51 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
     for command in ["check", "sim", "verify"] {
         let config = if command == "check" { &[] } else { &config[..] };
         let arguments = [&[command, SPEC], config].concat();
-        let ended = within(1_000_000, &arguments);
+        let ended = within("-v", 1_000_000, &arguments);
         assert_eq!((ended.status, &ended.out), (Some(0), &run(&arguments).out), "{}", ended.err);
     }
-    let ended = within(120_000, &["check", SPEC]);
+    let ended = within("-v", 120_000, &["check", SPEC]);
     expect![[r#"
         error: not enough address space for another stack: allow more, as with `ulimit -v`
     "#]]
     .assert_eq(&ended.err);
     assert_eq!(ended.status, Some(2));
+}
+
+/// Each number goes round forever, so there are many states, and few local transitions.
+#[cfg(target_os = "linux")]
+const WHEELS: &str = "specification wheels
+parameter node : Loc
+parameter client : Loc
+input go : Int
+internal turn : Int * Int
+class Turns = turn'base || ((\\slf. \\wheel. {(wheel, 0)}) o go'base) ;;
+let next n = if n < 40 then n + 1 else 0 ;;
+let begins = forall e1 : Event. go'base observes 1 @ e1
+  => exists e2 : Event. turn'base observes (1, 1) @ e2 ;;
+main ((\\slf. \\(wheel, n). {turn'send slf (wheel, next n)}) o Turns) @ {node}
+";
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_search_keeps_within_ulimit() {
+    let folder = folder("limits-ulimit");
+    let path = written(&folder, WHEELS, &[1, 2, 3, 4, 5, 6, 7, 8]);
+    let cases: [(_, _, &[&str]); 3] = [
+        ("-d", 260_000, &["--plain", "--threads", "2", "--memory", "10000"]),
+        ("-v", 480_000, &["--plain", "--search", "swarm", "--threads", "1"]),
+        // The round for liveness begins when that for safety has used up the memory.
+        ("-d", 260_000, &["--plain", "--check", "begins", "--threads", "1"]),
+    ];
+    for (option, kib, more) in cases {
+        let ended = within(option, kib, &[&["verify", &path], more].concat());
+        let last = ended.out.lines().last().unwrap_or_default();
+        let is_memory = last.starts_with("incomplete") && last.contains("MiB of memory");
+        assert!(ended.status == Some(3) && is_memory, "{more:?}: {}{}", ended.out, ended.err);
+    }
+    // One step takes all the memory, perhaps before the program can report it.
+    let ended = within("-d", 260_000, &["verify", &written(&folder, ENDLESS, &[50])]);
+    assert_eq!(ended.status, Some(3), "{}", ended.err);
 }
 
 /// The search for linearizability takes all the time, and the search for faults gets none.

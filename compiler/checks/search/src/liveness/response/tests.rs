@@ -324,3 +324,15 @@ fn a_search_that_ends_before_its_first_step_shows_no_violation() {
     let mut runs = crate::StateGraph::<()>::new(Vec::new());
     assert!(runs.breach(&rules, Keeping::Always).is_none());
 }
+
+#[test]
+fn a_product_without_memory_is_cut() {
+    let chain: Vec<_> = (1..100).map(|next| [(next, Some(0), &[CALL][..])]).collect();
+    let edges: Vec<_> = chain.iter().map(|state| &state[..]).chain([&[][..]]).collect();
+    let graph = graph(&edges, 100);
+    let rules = response(CALL, KEEP);
+    let whole = Product::new(&graph, &rules);
+    assert_eq!((whole.pairs.len(), whole.is_cut), (199, false));
+    let cut = Product::within(&graph, &rules, 2_000);
+    assert_eq!((cut.pairs.len(), cut.is_cut), (64, true));
+}
