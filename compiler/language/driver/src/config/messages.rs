@@ -139,7 +139,11 @@ impl Checker {
             return Some((Forgotten::Message(id), hir[id].ty));
         }
         let class = hir.defs.iter().rfind(|def| header.tokens == [def.name.as_str()])?;
-        match hir.types.view(class.scheme.ty) {
+        // The variable of a process has the values of its state, not of what it sends.
+        let state = format!("{}'state", class.name);
+        let state =
+            hir.defs.iter().rfind(|def| class.kind == hir::DefKind::Process && def.name == state);
+        match hir.types.view(state.unwrap_or(class).scheme.ty) {
             View::Con(Con::Class, [value]) => Some((Forgotten::Class(class.name.clone()), *value)),
             _ => None,
         }
