@@ -91,6 +91,7 @@ fn more_local_transitions_prove_more() {
         nodes: `n` may stop; none restarts
         compiled as defined: 1 local transition, all that were searched
         invariant small: held
+        never happens: the message `done`
         verified: in every state, with messages delayed or lost
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &[]).out);
@@ -101,6 +102,7 @@ fn more_local_transitions_prove_more() {
         nodes: `n` may stop, or crash and restart, any number of times
         compiled as defined: 1000 local transitions, all that were searched
         invariant small: held
+        never happens: the message `done`
         verified: for any loss, duplication, delay and crash
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
