@@ -135,10 +135,12 @@ fn a_broken_election_is_found() {
         invariant leaders_vote: held
         guarantee one_leader: violated
           where e1 = event 7 at n2, e2 = event 8 at n3, i1 = (0, client, MSG(``leader``, (1, n2))), i2 = (0, client, MSG(``leader``, (1, n3))), s1 = {epoch := 1; succ := n3; voted := false; elected := false}, s2 = {epoch := 1; succ := n1; voted := false; elected := false}
+          `location e1 = location e2` is false: `location e1` is n2 and `location e2` is n3
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: violated
           where e = event 7 at n2, i = (0, client, MSG(``leader``, (1, n2))), s = {epoch := 1; succ := n3; voted := false; elected := false}
+          `propose'base observes (s.epoch, uid (location e)) @ e` is false: `s.epoch` is 1
     "#]].assert_eq(verdicts(&ended));
 }
 

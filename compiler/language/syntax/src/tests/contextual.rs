@@ -101,7 +101,28 @@ fn strongly_is_a_name_where_it_can_end_a_declaration() {
             "let strongly = true ;; guarantee a strongly fair action vote : Int",
             "let strongly = true ;; guarantee a\nstrongly fair action vote : Int",
         ],
-        expect![[r#""#]],
+        expect![[r#"
+            strongly fair action vote : Int
+                (strongly-fair-action vote Int)
+            input a : Int
+            strongly fair action vote : Int strongly fair action strongly : Int
+                (input a Int)
+                (strongly-fair-action vote Int)
+                (strongly-fair-action strongly Int)
+            input a : Int strongly
+            fair action vote : Int
+                (input a (strongly Int))
+                (fair-action vote Int)
+            let strongly = true ;; guarantee a strongly fair action vote : Int
+                (let strongly true)
+                (guarantee a strongly)
+                (fair-action vote Int)
+            let strongly = true ;; guarantee a
+            strongly fair action vote : Int
+                (let strongly true)
+                (guarantee a)
+                (strongly-fair-action vote Int)
+        "#]],
     );
 }
 
