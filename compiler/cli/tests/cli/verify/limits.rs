@@ -58,12 +58,13 @@ main Tell @ {node}
 #[test]
 fn processes_that_grow_without_end_are_not_followed_by_themselves() {
     let folder = folder("limits-growth");
-    for (specification, claim) in [(SUMS, "invariant small"), (HANDLERS, "invariant positive")] {
+    let sums = "invariant small: held\nnever happens: the message `done`";
+    for (specification, lines) in [(SUMS, sums), (HANDLERS, "invariant positive: held")] {
         let ended = verify(&folder, specification, &[1], &[]);
         let last = "verified: in every state, with messages delayed or lost\n";
-        let end = format!("{claim}: held\n{last}");
-        assert!(ended.out.ends_with(&end), "{}{}", ended.out, ended.err);
+        let end = format!("{lines}\n{last}");
         assert!(verify(&folder, specification, &[1], &["--plain"]).out.ends_with(&end));
+        assert!(ended.out.ends_with(&end), "{}{}", ended.out, ended.err);
     }
     let ended = verify(&folder, SUMS, &[3, 4], &[]);
     assert!(ended.out.contains("invariant small: violated"), "{}", ended.out);
