@@ -6,13 +6,13 @@
 
 use std::ops::ControlFlow;
 
-use evc_search::Progress;
+use evc_search::{LocalReachability, Progress};
 
 use crate::bounds::Bounds;
-use crate::local::{Effort, Local};
+use crate::local::{Effort, Local, within};
 use crate::monitor::ClaimMonitor;
 use crate::supervisor::Meter;
-use crate::task::Observable;
+use crate::task::{Observable, Unobserving};
 
 /// The factor by which the limit of local transitions grows with each attempt.
 const STEPS_GROWTH: u64 = 4;
@@ -62,9 +62,28 @@ impl Reanalysis {
         self.steps = self.steps.saturating_mul(STEPS_GROWTH);
         self.states = self.states.saturating_mul(STATES_GROWTH);
         let bytes = bounds.memory_max_bytes.saturating_sub(progress.memory_bytes);
+        if !self.fits(bounds, observable, bytes, meter) {
+            return ControlFlow::Continue(());
+        }
         let effort = Effort::new(self.steps, bytes);
         self.local = Local::with_effort(bounds, observable, &mut self.monitor, effort, meter);
         if self.is_useful(bounds) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    }
+
+    /// Whether the processes alone stay within the limits. Most attempts fail, and judging claims
+    /// takes most of the time of an analysis, so this one judges none.
+    fn fits(
+        &self,
+        bounds: &Bounds,
+        Observable { system, observations, ledger, .. }: &Observable,
+        bytes: u64,
+        meter: &mut dyn Meter,
+    ) -> bool {
+        let mut blind = Unobserving::new(Some(observations.clone()));
+        let mut goes_on = within(bounds, bytes, meter);
+        [LocalReachability::new, LocalReachability::exact].into_iter().any(|explore| {
+            ledger.attempt(|| explore(system, &mut blind, self.steps, &mut goes_on)).is_some()
+        })
     }
 
     /// Whether an attempt has succeeded, and shortens the search. With crashes, only a proof does.
