@@ -94,15 +94,13 @@ impl Writer<'_> {
             self.messages.push(Message { direction: Direction::Internal, name: "step".into(), ty });
         }
         let messages = self.messages.clone();
+        let strongly = if messages.len().is_multiple_of(2) { "strongly " } else { "" };
         let declaration = |Message { direction, name, ty }: Message| match direction {
             Direction::Input => format!("input {name} : {ty}"),
             Direction::Internal if name == "step" => format!("internal step, ``step`` : {ty}"),
             Direction::Internal => format!("internal {name} : {ty}"),
             Direction::Output => format!("output {name} : {ty}"),
-            Direction::Action if self.one_in(4) => {
-                let strongly = if name.len().is_multiple_of(2) { "strongly " } else { "" };
-                format!("{strongly}fair action {name} : {ty}")
-            }
+            Direction::Action if self.one_in(4) => format!("{strongly}fair action {name} : {ty}"),
             Direction::Action => format!("action {name} : {ty}"),
         };
         messages.into_iter().map(declaration).collect()

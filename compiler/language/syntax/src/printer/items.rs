@@ -91,7 +91,7 @@ impl Printer {
                 match fairness {
                     None => message,
                     Some(Fairness::Weak) => after("fair", [message]),
-                    Some(Fairness::Strong) => after("strongly fair", [message]),
+                    Some(Fairness::Strong) => after("strongly", [after("fair", [message])]),
                 }
             }
             ItemKind::Enable { action, after, class } => self.enable(action, after.as_ref(), class),
