@@ -108,21 +108,25 @@ fn convergences_speak_of_the_end() {
         both,
         "a9",
         expect![[r#"
-        same: violated
-          event 0 at a: s = 9
-          where t at b = 0
-        before: violated
-          event 0 at a: s = 9
-          where t at b = 0
-        latest: violated
-          event 0 at a: s = 9
-          where t at b = 0
-        nine: violated
-          where s at b = 0
-        small: violated
-          event 0 at a: s = 18
-        apart: held
-    "#]],
+            same: violated
+              event 0 at a: s = 9
+              where t at b = 0
+              `s = t` is false: `t` is 0
+            before: violated
+              event 0 at a: s = 9
+              where t at b = 0
+              `s = t` is false: `t` is 0
+            latest: violated
+              event 0 at a: s = 9
+              where t at b = 0
+              `s = t` is false: `t` is 0
+            nine: violated
+              where s at b = 0
+              `s = 9` is false: `s` is 0
+            small: violated
+              event 0 at a: s = 18
+            apart: held
+        "#]],
     );
     settled(
         ENDS,
@@ -201,8 +205,10 @@ fn a_node_that_restarts_begins_anew() {
         convergence same: violated
           event 1 at b: t = 2
           where s at a = 0
+          `s = t` is false: `s` is 0
         convergence two: violated
           where s at a = 0
+          `s = 2` is false: `s` is 0
         convergence same: held
         convergence two: held
     "#]]
@@ -225,6 +231,7 @@ fn orderings_and_consistencies_speak_of_two_events_of_one_location() {
             consistency signs: violated
               event 3 at b: s1 = 5
               event 6 at b: s2 = ~1
+              `(s1 > 0) = (s2 > 0)` is false: `s1 > 0` is true and `s2 > 0` is false
             consistency same: violated
               event 0 at a: s1 = 3
               event 2 at a: s2 = 4
@@ -442,6 +449,7 @@ fn propositions_speak_of_all_events() {
         let sent: held
         let there: violated
           where e1 = event 0 at a, e2 = event 1 at a
+          `!(location e1 = location e2)` is false: `location e1` is a and `location e2` is a
         let greater: held for the 2 values of type `Int` that occur in the run
         let even: held for the 2 values of type `Int` that occur in the run
         let wrong: not evaluated: test.evml:9:40: division by zero

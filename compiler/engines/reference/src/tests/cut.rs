@@ -107,7 +107,8 @@ fn the_counterexample_is_one_that_stays() {
     let small = r"forall n : Int. forall e : Event. Ask observes n @ e => answered n /\ n < 3";
     expect![[r#"
         violated
-          where n = 5, e = event 1 at b"#]]
+          where n = 5, e = event 1 at b
+          `n < 3` is false"#]]
     .assert_eq(&guarantee(small, "a?1 b?5").to_string());
 }
 
@@ -117,6 +118,7 @@ fn a_property_may_speak_of_later_events() {
     assert!(matches!(verdict(invariant, "a?1"), Verdict::NotEvaluated(_)));
     expect![[r#"
         violated
-          event 1 at a: n = 5"#]]
+          event 1 at a: n = 5
+          `n < 3` is false"#]]
     .assert_eq(&verdict(invariant, "a?1 a?5").to_string());
 }
