@@ -3,7 +3,9 @@
 //! Each [`Part`] prints a line with its results, and [`join()`] adds up these lines.
 
 mod join;
+mod mixed_tally;
 mod part;
 
 pub use join::{Joined, join};
+pub use mixed_tally::MixedTally;
 pub use part::{Origin, Part};

@@ -1,10 +1,11 @@
 //! Chosen runs: by a seed, a trace, an attacker or a person.
 //!
 //! [`simulate`] makes one run and judges the claims on it. [`survey`] does so for many seeds,
-//! [`attack()`] orders the deliveries so that a claim stays open, and [`play()`] leaves each step
-//! to the caller.
+//! [`mixed_runs`] looks for deep mistakes, [`attack()`] orders the deliveries so that a claim stays
+//! open, and [`play()`] leaves each step to the caller.
 
 mod attack;
+mod mixed;
 mod play;
 mod prepared;
 mod report;
@@ -19,6 +20,7 @@ use evc_sim::Claims;
 pub use attack::{Attack, AttackReport, attack};
 pub use evc_runtime::sim::{Delay, Schedule};
 pub use evc_sim::{Counterexample, Settings as RunSettings, Survey};
+pub use mixed::{Mixed, MixedReport, mixed_run, mixed_runs};
 pub use play::{Game, Player, play};
 use prepared::Prepared;
 pub use report::Report;

@@ -7,6 +7,7 @@ use evc_driver::Files;
 use evc_sim::{Counterexample, Survey};
 use serde::Deserialize;
 
+use super::mixed_tally::MixedTally;
 use super::part::{FORMAT, REPORT_START, Report};
 use crate::answer::Answer;
 use crate::error::{Error, Result};
@@ -22,7 +23,7 @@ pub struct Joined {
     pub answer: Answer,
     /// The numbers of parts, runs or states, and the verdicts.
     pub text: String,
-    /// The shortest run with a violation.
+    /// The shortest run with a violation; otherwise one that seems to stall.
     pub worst: Option<Counterexample>,
 }
 
@@ -32,6 +33,7 @@ pub struct Joined {
 enum Results {
     Runs(Survey),
     Search(Tally),
+    Mixed(MixedTally),
 }
 
 impl Results {
@@ -39,6 +41,7 @@ impl Results {
         match self {
             Self::Runs(survey) => survey.worst.as_ref(),
             Self::Search(tally) => tally.worst.as_ref(),
+            Self::Mixed(tally) => tally.worst.as_ref(),
         }
     }
 
@@ -46,6 +49,7 @@ impl Results {
         match (self, other) {
             (Self::Runs(survey), Self::Runs(other)) => survey.join(other),
             (Self::Search(tally), Self::Search(other)) => tally.join(other),
+            (Self::Mixed(tally), Self::Mixed(other)) => tally.join(other),
             _ => return Err(Error::input("the parts have results of different commands")),
         }
         Ok(())
@@ -93,6 +97,10 @@ pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
             text += &tally.text();
             tally.is_complete
         }
+        Results::Mixed(tally) => {
+            text += &tally.text();
+            tally.suffices && missing.is_empty()
+        }
     };
     if !missing.is_empty() {
         let more = if absent > missing.len() { ", …" } else { "" };
@@ -103,7 +111,8 @@ pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
         None if is_complete => Answer::Yes,
         None => Answer::Unknown,
     };
-    Ok(Joined { answer, text, worst: sum.worst().cloned() })
+    let stall = if let Results::Mixed(tally) = &sum { tally.stall.as_ref() } else { None };
+    Ok(Joined { answer, text, worst: sum.worst().or(stall).cloned() })
 }
 
 /// The reports in some files, whose other lines are ignored.

@@ -41,8 +41,8 @@ impl Part {
         bound(self.index)..bound(self.index + 1)
     }
 
-    /// The line with the results of this part: a [`Survey`](crate::sim::Survey) or a
-    /// [`Tally`](crate::verify::Tally).
+    /// The line with the results of this part: a [`Survey`](crate::sim::Survey), a
+    /// [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally).
     pub fn line(self, origin: Origin<'_>, results: &impl Serialize) -> String {
         let report = Report { format: FORMAT, part: self, search: Search::of(origin), results };
         serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"

@@ -32,6 +32,7 @@ pub struct Report {
 pub(super) enum Order {
     Timed { seed: u64 },
     Random { seed: u64 },
+    Mixed { seed: u64 },
     Fifo,
     Recorded,
     Adversarial,
@@ -105,6 +106,7 @@ impl Report {
         let (schedule, seed) = match self.order {
             Order::Timed { seed } => ("timed", Some(seed)),
             Order::Random { seed } => ("random", Some(seed)),
+            Order::Mixed { seed } => ("mixed", Some(seed)),
             Order::Fifo => ("fifo", None),
             Order::Recorded => ("recorded", None),
             Order::Adversarial => ("adversarial", None),

@@ -6,7 +6,7 @@ use evc_reference::Reference;
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
 use evc_search::{Coverage, Faults};
-use evc_verify::{Conclusion, End, Findings, Length, Scope, Status};
+use evc_verify::{Conclusion, End, Findings, Found, Length, Scope, Status};
 
 use super::upgrade::Upgrade;
 use crate::answer::Answer;
@@ -76,20 +76,28 @@ impl Case {
         larger.unwrap_or(coverage)
     }
 
-    /// The counterexample, or the run to the goal.
+    /// The counterexample, the run to the goal, or the beginning of a run that seems to stall.
     pub fn trace(&self) -> Option<&Trace> {
-        self.findings.found.as_ref().map(|found| &found.trace)
+        self.shown().map(|found| &found.trace)
+    }
+
+    fn shown(&self) -> Option<&Found> {
+        let Findings { found, stall, .. } = &self.findings;
+        found.as_ref().or(stall.as_ref().map(|stall| &stall.found))
     }
 
     /// The chart of that run. Messages that are in flight at the end are shown only if they matter
     /// for the violation.
     pub fn chart(&self) -> Option<Chart> {
-        let found = self.findings.found.as_ref()?;
+        let found = self.shown()?;
         let violated = found.claim.as_ref().map(|(claim, violation)| {
             let kind = self.reference.kind(*claim);
             let name = self.reference.name(*claim);
             match &self.goal {
                 Some(goal) => marked(format!("reaches {goal}"), violation),
+                None if self.findings.found.is_none() => {
+                    marked(format!("seems to violate {kind} {name}"), violation)
+                }
                 None => marked(format!("violates {kind} {name}"), violation),
             }
         });

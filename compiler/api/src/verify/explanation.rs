@@ -111,14 +111,15 @@ impl Case {
                     false => ("never becomes true", ""),
                 };
                 let though = match could_keep {
-                    true => "at any time, other steps could make it true",
-                    false => "no other step can make it true",
+                    Some(true) => format!(": at any time, other steps could make it true{good}"),
+                    Some(false) => format!(": no other step can make it true{good}"),
+                    None => String::new(),
                 };
                 let rounds = match self.scope.deployment.configuration.forget.is_empty() {
                     true => "",
                     false => ", apart from forgotten values",
                 };
-                format!("{repeats} forever{rounds}, and `{conclusion}` {never}: {though}{good}.")
+                format!("{repeats} forever{rounds}, and `{conclusion}` {never}{though}.")
             }
         };
         let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };

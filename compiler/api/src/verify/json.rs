@@ -1,6 +1,6 @@
 //! The reports of verifications as JSON. The manual describes the members.
 
-use evc_verify::{Conclusion, Judgement, Status};
+use evc_verify::{Conclusion, Judgement, RunCounts, Stall, Status};
 use serde::Serialize;
 
 use super::case::Case;
@@ -34,6 +34,18 @@ pub(crate) struct Search<'a> {
     claims: Vec<Claim<'a>>,
     unreached: Option<unreached::Member<'a>>,
     run: Option<Run>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    mixed: Option<Mixed>,
+}
+
+/// The mixed runs of a case.
+#[derive(Serialize)]
+struct Mixed {
+    runs: u64,
+    steps: u64,
+    /// The seed of the one with the counterexample or the stall.
+    seed: Option<u64>,
+    stall: Option<Run>,
 }
 
 #[derive(Serialize)]
@@ -122,7 +134,19 @@ impl Case {
             claims: claims.map(|judgement| self.claim(judgement)).collect(),
             unreached: self.unreached(),
             run,
+            mixed: self.findings.mixed.map(|counts| self.mixed(counts)),
         }
+    }
+
+    fn mixed(&self, RunCounts { runs, steps, .. }: RunCounts) -> Mixed {
+        let stall = self.findings.stall.as_ref();
+        let run = |stall: &Stall| Run {
+            claim: stall.found.claim.as_ref().map(|(claim, _)| self.reference.name(*claim)),
+            explanation: self.suspicion(stall).trim_end().to_owned(),
+            trace: json::trace(&stall.found.trace),
+        };
+        let seed = self.findings.seed.or(stall.map(|stall| stall.seed));
+        Mixed { runs, steps, seed, stall: stall.map(run) }
     }
 
     fn claim<'a>(&self, Judgement { claim, status, .. }: &'a Judgement) -> Claim<'a> {

@@ -32,20 +32,25 @@ impl Report {
         self.cases.last().expect("there is a set of liars, which may be empty")
     }
 
+    /// The first search.
+    pub(crate) fn into_first(self) -> Case {
+        self.cases.into_iter().next().expect("there is a set of liars, which may be empty")
+    }
+
     /// [`Answer::Yes`] if all claims are verified, or a run reaches the goal.
     pub fn answer(&self) -> Answer {
         let is_open = self.cases.iter().any(|case| case.answer() == Answer::Unknown);
         if is_open && !self.last().is_decisive() { Answer::Unknown } else { self.last().answer() }
     }
 
-    /// The counterexample, or the run to the goal.
+    /// The counterexample or the run to the goal; otherwise the last run that seems to stall.
     pub fn trace(&self) -> Option<&Trace> {
-        self.last().trace()
+        self.cases.iter().rev().find_map(Case::trace)
     }
 
     /// The chart of that run.
     pub fn chart(&self) -> Option<Chart> {
-        self.last().chart()
+        self.cases.iter().rev().find_map(Case::chart)
     }
 
     /// The texts of all cases, and the [conclusion](Self::conclusion).

@@ -2,6 +2,7 @@
 
 use evc_base::counted;
 use evc_sim::Counterexample;
+use evc_verify::Found;
 use serde::{Deserialize, Serialize};
 
 use super::report::Report;
@@ -21,7 +22,8 @@ pub struct Tally {
 impl Tally {
     /// The results of a verification with a seed.
     pub fn of(report: &Report, seed: u64) -> Self {
-        let worst = report.trace().map(|trace| Counterexample {
+        let found = report.last().findings.found.as_ref();
+        let worst = found.map(|Found { trace, .. }| Counterexample {
             events: trace.summary().events,
             seed,
             trace: trace.to_json_lines(),

@@ -10,6 +10,7 @@ use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
 use super::case::Case;
 use super::covered::{clients, conditions, environment, failures, incomplete};
 use super::explanation::steps;
+use super::mixed;
 use crate::answer::Answer;
 use crate::style::Style;
 
@@ -24,6 +25,11 @@ const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can g
 impl Case {
     /// The coverage, the verdicts, the counterexample, and the last line.
     pub fn text(&self, style: &Style) -> String {
+        self.body(style) + &Palette::led(self.answer().style(&style.palette), &self.last_line())
+    }
+
+    /// The text without its last line.
+    pub(crate) fn body(&self, style: &Style) -> String {
         let findings = &self.findings;
         let Findings { claims, found, .. } = findings;
         let palette = &style.palette;
@@ -50,7 +56,8 @@ impl Case {
             text.push_str(&format!("\n{miscompilation}\n"));
         } else if let Some(found) = found {
             let chart = self.chart().expect("a run has a chart");
-            text.push_str(&format!("\n{}\n{}\n", steps(&chart, style), self.explanation(found)));
+            let why = self.explanation(found) + &self.repetition();
+            text.push_str(&format!("\n{}\n{why}\n", steps(&chart, style)));
             if findings.is_contradicted {
                 text.push_str("The search missed this run, which is random: please report that.\n");
             }
@@ -59,9 +66,10 @@ impl Case {
                 "a step of some run faults ({fault}), and a limit ended the search for that run\n"
             ));
         }
+        text.extend(findings.stall.iter().map(|stall| self.stall(stall, style)));
         text.push_str(&self.unreached_line());
         findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
-        text + &Palette::led(self.answer().style(palette), &self.last_line())
+        text
     }
 
     /// The last line, which may follow a hint.
@@ -87,6 +95,12 @@ impl Case {
             text.push_str(&format!("; {}", counted(alone, "local transition")));
         }
         text.push('\n');
+        match findings.mixed.map(mixed::coverage) {
+            Some(runs) if self.scope.bounds.mixing.is_alone() => {
+                text = format!("{}: {runs}\n", self.scope.deployment.name());
+            }
+            runs => text.extend(runs.map(|runs| format!("beside the search: {runs}\n"))),
+        }
         findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
         if findings.remarks.is_saturated {
             text.push_str("saturation: states with more messages stand for those with fewer\n");
@@ -94,11 +108,9 @@ impl Case {
         if self.scope.bounds.route.is_some() && *states > SYMMETRY_STATES {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
-        text.push_str(&failures(
-            &self.scope.deployment,
-            self.scope.bounds.network,
-            self.is_for_any_network(),
-        ));
+        let Scope { deployment, bounds, .. } = &self.scope;
+        let network = if bounds.mixing.is_alone() { bounds.given } else { bounds.network };
+        text.push_str(&failures(deployment, network, self.is_for_any_network()));
         text.push_str(&clients(&self.scope.deployment));
         if let Some(upgrade) = &self.scope.upgrade {
             let named = self.upgrade.as_ref().expect("an upgrade has an old version");
@@ -110,7 +122,9 @@ impl Case {
             .iter()
             .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
         let conditions = self.conditions();
-        if found.is_some() && liveness_coverage.is_some() && !conditions.is_empty() {
+        let has_calm_runs = findings.mixed.is_some_and(|counts| counts.calm > 0);
+        let is_about_liveness = found.is_some() && liveness_coverage.is_some() || has_calm_runs;
+        if is_about_liveness && !conditions.is_empty() {
             text.push_str(&format!(
                 "liveness properties have to hold if {}\n",
                 joined(&conditions)
@@ -174,6 +188,9 @@ impl Case {
                     .to_owned();
             }
             Conclusion::Violated => return "violated\n".to_owned(),
+            Conclusion::Cut(limit, _) if self.scope.bounds.mixing.is_alone() => {
+                return self.mixed_verdict(limit);
+            }
             Conclusion::Cut(limit, coverage) => {
                 let disk_helps = matches!(limit, Limit::Memory(_))
                     && self.scope.bounds.disk.is_none()

@@ -25,6 +25,13 @@ pub enum Truth {
     Unknown(Refused),
 }
 
+impl Truth {
+    /// A truth value that is known.
+    pub(crate) fn of(is_true: bool) -> Self {
+        if is_true { Self::True } else { Self::False }
+    }
+}
+
 /// The types of which only some values were tried, each with the number of values tried.
 pub type Samples = BTreeMap<String, usize>;
 

@@ -20,6 +20,8 @@ pub struct Form {
     /// Whether it requires something of events that are still to come, so that only complete runs
     /// violate the claim.
     pub is_liveness: bool,
+    /// Whether some way to violate the claim does.
+    pub may_stay_open: bool,
     /// Whether it requires a later event after each event, so that no run with a last event
     /// violates the claim.
     pub is_endless: bool,
@@ -72,6 +74,7 @@ impl Formulas {
             is_local: needed.iter().all(Needed::is_local),
             is_liveness: violation != Formula::FALSE
                 && alternatives.iter().all(|formula| self.is_liveness(*formula)),
+            may_stay_open: alternatives.iter().any(|formula| self.is_liveness(*formula)),
             is_endless: self.is_endless(violation, &[]),
         }
     }

@@ -4,6 +4,7 @@
 //! translate its negation to a formula, whose normal form `formula` defines. A search observes
 //! single steps: `residual` says what is left to be true after one, and `decision` whether the run
 //! violates the claim, with the values that `range` finds. [`Automaton`] puts these together.
+//! Along single runs, [`Joins`] follow a violation faster if it has the form of a `rule`.
 //!
 //! | term | is |
 //! |---|---|
@@ -31,12 +32,14 @@ mod decision;
 mod form;
 mod formula;
 mod instance;
+mod joins;
 mod keys;
 mod linearizable;
 mod normal;
 mod range;
 mod refused;
 mod residual;
+mod rule;
 mod selection;
 mod statement;
 mod step;
@@ -50,6 +53,7 @@ pub use decision::{Samples, Truth};
 pub use form::{Form, Reading};
 pub use formula::Formula;
 pub use instance::{Arguments, Candidates, instantiate};
+pub use joins::{Effect, Joins};
 pub use linearizable::Linearizable;
 pub use refused::{BOUND_IT, Refused};
 pub use statement::Statement;

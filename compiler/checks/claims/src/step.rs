@@ -88,7 +88,7 @@ fn selected(
 }
 
 /// A step of a process, as far as a claim observes it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Seen {
     /// The location of the process.
     pub loc: Loc,

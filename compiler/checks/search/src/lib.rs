@@ -56,6 +56,7 @@
 //! - `search/visited`, `search/shard`, `search/workers`: the visited set, in parts that threads
 //!   fill without locks. `search/partition` groups successors by these parts.
 //! - `search/spill`: visited states on disk, with their index in memory.
+//! - `walk`: single runs that store no states, for a scheduler.
 //! - `observer`: observer automata.
 //! - `reduce/reachability`: thread-modular over-approximation (C. Flanagan, S. Qadeer, 2003).
 //! - `reduce/precedence`: events that must precede others, by data flow analysis (G. Kildall,
@@ -103,6 +104,7 @@ mod system;
 #[cfg(test)]
 mod tests;
 mod threads;
+mod walk;
 
 pub use automaton::Automaton;
 pub use flight::{DeliveryConstraint, Flight};
@@ -134,3 +136,4 @@ pub use search::spill::{Disk, File};
 pub use search::strategies::{Strategy, explore_with};
 pub use state::{Output, State};
 pub use system::{Choice, Colouring, System, Taken};
+pub use walk::{Pending, Seeing, Stride, Walk, Work};

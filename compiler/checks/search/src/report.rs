@@ -86,6 +86,8 @@ pub enum Limit {
     Standstill,
     /// This many consecutive steps of a random search found nothing new.
     Vain(u64),
+    /// A search that stores no states has made this many runs.
+    Runs(u64),
 }
 
 /// How much a search has explored.
@@ -155,6 +157,8 @@ impl fmt::Display for Limit {
                  ends after that are not explored",
             ),
             Self::Vain(steps) => write!(f, "the last {steps} steps found no new state"),
+            Self::Runs(1) => f.write_str("one run does not cover all states"),
+            Self::Runs(runs) => write!(f, "{runs} runs do not cover all states"),
             Self::Stopped | Self::Observer | Self::Misled | Self::Reduced => {
                 f.write_str("the search was stopped")
             }

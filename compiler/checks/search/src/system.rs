@@ -233,6 +233,11 @@ impl<P: Process> System<P> {
         !self.lies.all().is_empty()
     }
 
+    /// The messages that liars can send.
+    pub fn lies(&self) -> &Lies<P::Msg> {
+        &self.lies
+    }
+
     /// The failures that the environment may cause.
     pub fn network(&self) -> Network {
         self.network

@@ -7,3 +7,4 @@ pub(crate) mod fixtures;
 mod lies;
 mod reductions;
 mod simulator;
+mod walks;

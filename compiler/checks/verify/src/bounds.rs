@@ -6,6 +6,8 @@ use std::sync::Arc;
 use evc_interp::Message;
 use evc_search::{Disk, Faults, Keeping, Lies, Links, Network, Options, Stops, Strategy};
 
+use crate::mixing::Mixing;
+
 /// The environment that a search explores, and its limits.
 #[derive(Clone, Debug)]
 pub struct Bounds {
@@ -44,6 +46,8 @@ pub struct Bounds {
     pub keeping: Keeping,
     /// The order of the search with the seed of its random choices; `None` for breadth first.
     pub route: Option<(Strategy, u64)>,
+    /// The mixed runs.
+    pub mixing: Mixing,
     /// The number of random runs against which verdicts are checked.
     pub runs: u32,
     /// The maximum number of instances of a claim.

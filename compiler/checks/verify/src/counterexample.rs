@@ -38,8 +38,8 @@ pub enum End {
         steps: usize,
         /// The number of the first of them in the trace.
         first: u64,
-        /// Whether other steps could fulfil the property at any time.
-        could_keep: bool,
+        /// Whether other steps could fulfil the property at any time, if that is known.
+        could_keep: Option<bool>,
         /// A weakly fair action that is enabled again and again, but never happens.
         starved: Option<MessageId>,
     },
@@ -81,6 +81,17 @@ impl Found {
     pub(crate) fn shorter(first: Option<Self>, second: Self) -> Option<Self> {
         first.into_iter().chain([second]).min_by_key(|found| found.choices.len())
     }
+}
+
+/// A suspicion: in a run, an obligation has stayed open long after the last failure. No state has
+/// repeated, so later steps may still fulfil it.
+pub struct Stall {
+    /// The beginning of the run, with the obligation as the violation of its claim.
+    pub found: Found,
+    /// The seed of the mixed run.
+    pub seed: u64,
+    /// The number of steps without failures for which the obligation has stayed open.
+    pub steps: u64,
 }
 
 /// A run that seems to violate something.
@@ -153,24 +164,24 @@ impl Task<'_> {
             let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
             Ok::<_, VerifyError>(judged.transpose())
         };
-        if let Err(reason) = judged(&setup.replay(choices)?.trace)? {
+        let whole = setup.replay(choices)?.trace;
+        if let Err(reason) = judged(&whole)? {
             return Ok(Err(reason));
         }
+        let is_by_prefix =
+            !is_shortest && end == End::Any && judged(&whole.with_cut(true))?.is_ok();
         // The choices that are possible, if these still violate the claim.
         let violates = |choices: &[Choice<Message>]| {
             if self.supervisor.is_over() {
                 return Ok(None);
             }
             let replayed = setup.try_replay(choices, &[])?;
-            let mut records = replayed.trace.records().iter();
             let is_wrong = match claim {
-                Some(_) => {
-                    let is_over = || self.bounds.stops.allow(&self.waiting(&replayed));
-                    (end != End::Over || is_over()) && judged(&replayed.trace)?.is_ok()
-                }
-                None => {
-                    records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
-                }
+                Some(_) if end == End::Over && !self.may_end(&replayed) => false,
+                // The definition takes a run as complete, unless it is cut.
+                Some(_) if is_by_prefix => judged(&replayed.trace.clone().with_cut(true))?.is_ok(),
+                Some(_) => judged(&replayed.trace)?.is_ok(),
+                None => replayed.has_fault(),
             };
             Ok::<_, VerifyError>(is_wrong.then_some(replayed.choices))
         };
@@ -213,8 +224,40 @@ impl Task<'_> {
     }
 
     /// The nodes at which something still has to happen at the end of a run.
-    fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
+    pub(crate) fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
         replayed.next.iter().filter(|choice| self.is_due(choice)).map(Choice::loc).collect()
+    }
+
+    /// Whether a run is complete, if some nodes stop that may do so.
+    pub(crate) fn may_end(&self, replayed: &Replayed) -> bool {
+        self.bounds.stops.allow(&self.waiting(replayed))
+    }
+
+    /// The run with the choices `shown`, if the definition finds an open obligation of a claim
+    /// after the choices `judged`, which continue them. Some nodes stop after `stop_at` choices.
+    pub(crate) fn confirm_open(
+        &self,
+        claim: Claim,
+        network: Network,
+        shown: &[Choice<Message>],
+        judged: &[Choice<Message>],
+        stop_at: usize,
+        stopped: &[Loc],
+    ) -> Outcome<Option<Found>> {
+        let setup = self.setup(network);
+        let longer = self.run(&setup.try_replay(judged, &[])?.trace)?;
+        let Ok(violation) = self.judge(claim, &longer) else { return Ok(None) };
+        let replayed = setup.try_replay(shown, &[])?;
+        Ok(Some(Found {
+            network,
+            trace: with_stops(&replayed.trace, stopped, replayed.step_of(stop_at)).with_cut(true),
+            choices: replayed.choices,
+            journal: replayed.journal,
+            length: Length::Any,
+            end: End::Any,
+            stopped: stopped.to_vec(),
+            claim: Some((claim, violation)),
+        }))
     }
 
     /// Replays a run through the state graph. A search does not say which of several equal messages
@@ -238,19 +281,32 @@ impl Task<'_> {
         again: &[Choice<Message>],
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
-        let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
         let lossy = self.bounds.lossy();
-        let setup = self.setup(lossy);
-        let twice = [choices, again].concat();
+        let twice = [&breach.choices, again].concat();
         let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
-        if merges && !self.is_real(breach, &setup.try_replay(&twice, &[])?, again) {
+        if merges && !self.is_real(breach, &self.setup(lossy).try_replay(&twice, &[])?, again) {
             return Ok(Err(Refuted::Merged));
         }
+        self.replay_lasso(claim, breach, again, lossy)
+    }
+
+    /// Like [`Self::confirm_lasso`], for a run that is possible on `network`.
+    pub(crate) fn replay_lasso(
+        &self,
+        claim: Claim,
+        breach: &Breach<Message>,
+        again: &[Choice<Message>],
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
+        let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
+        let setup = self.setup(network);
+        let twice = [choices, again].concat();
         let mut copies = Vec::new();
         let mut first_reason = None;
         for _ in 0..VARIANTS_MAX {
-            let Replayed { trace, journal, waits, first_steps, choices: made, .. } =
-                setup.replay_with(choices, &copies)?;
+            let replayed = setup.replay_with(choices, &copies)?;
+            let cycle = replayed.step_of(choices.len() - repeated);
+            let Replayed { trace, journal, waits, choices: made, .. } = replayed;
             let longer = setup.replay_with(&twice, &copies)?;
             let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
             let is_timed = network.delays == Delays::Timed && *repeated > 0;
@@ -266,16 +322,14 @@ impl Task<'_> {
             };
             match judged {
                 Ok(violation) => {
-                    let starved = match self.starved(breach, &longer.choices)? {
+                    let starved = match self.starved(breach, &longer.choices, network)? {
                         Ok(starved) => starved,
                         Err(reason) => return Ok(Err(Refuted::Judged(reason))),
                     };
-                    let could_keep = *could_keep;
-                    let cycle = first_steps.get(choices.len() - repeated).copied();
-                    let cycle = cycle.unwrap_or_else(|| steps(&trace));
+                    let could_keep = Some(*could_keep);
                     let first = cycle + stopped.len() as u64;
                     return Ok(Ok(Found {
-                        network: lossy,
+                        network,
                         choices: made,
                         trace: with_stops(&trace, stopped, cycle),
                         journal,
@@ -303,6 +357,7 @@ impl Task<'_> {
         &self,
         breach: &Breach<Message>,
         twice: &[Choice<Message>],
+        network: Network,
     ) -> Outcome<Result<Option<MessageId>, Refused>> {
         let hir = self.reference.hir();
         if breach.repeated == 0 || !hir.messages.iter().any(|message| message.is_fair()) {
@@ -311,7 +366,7 @@ impl Task<'_> {
         let (once, again) = twice.split_at(breach.choices.len());
         let (stem, cycle) = once.split_at(once.len() - breach.repeated);
         let lasso = Lasso { stem, cycles: [cycle, again], stopped: &breach.stopped };
-        let (system, _) = self.setup(self.bounds.lossy()).system(None)?;
+        let (system, _) = self.setup(network).system(None)?;
         let starved = lasso.starved(&system);
         let fair =
             || starved.iter().filter_map(|it| fairness::of(it, &self.reference, &self.plain));
@@ -375,7 +430,7 @@ fn steps(trace: &Trace) -> u64 {
 
 /// The run in which `nodes` crash just before the step with the number `before`. Nothing happens at
 /// these nodes afterwards.
-fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
+pub(crate) fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
     let count = nodes.len() as u64;
     let mut records = trace.records().to_vec();
     let mut incidents = trace.incidents().to_vec();

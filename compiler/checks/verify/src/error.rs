@@ -52,6 +52,9 @@ pub enum Conflict {
          timed delays do not cover every time"
     )]
     TimedUpgrade,
+    /// Mixed runs and generated Rust.
+    #[error("mixed runs use the interpreter: leave out `--engine native`")]
+    MixedNative,
     /// Liars and an upgrade.
     #[error("`byzantine` in the configuration cannot be combined with `--from`")]
     UpgradeWithLiars,

@@ -10,10 +10,11 @@ use evc_runtime::Fault;
 use evc_search::{Coverage, Lies, Limit};
 
 use crate::confirmation::Confirmed;
-use crate::counterexample::{Found, MERGED};
+use crate::counterexample::{Found, MERGED, Stall};
 use crate::evidence::Evidence;
 use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
+use crate::mixing::{RunCounts, SingleRun};
 use crate::monitor::Application;
 use crate::observations::Occurring;
 use crate::round::Reason;
@@ -176,6 +177,14 @@ pub struct Findings {
     pub found: Option<Found>,
     /// Whether `found` is a random run that contradicts a claim verified by a search.
     pub is_contradicted: bool,
+    /// The coverage of the mixed runs, if there were any.
+    pub mixed: Option<RunCounts>,
+    /// The seed of the mixed run from which `found` was made, if it was.
+    pub seed: Option<u64>,
+    /// A suspected stall, if a claim without a verdict has one and nothing is violated.
+    pub stall: Option<Stall>,
+    /// The mixed run, if the settings ask for a single one.
+    pub single_run: Option<SingleRun>,
     /// The limit that made a search incomplete, if any.
     pub(crate) limit: FirstLimit,
     /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
@@ -273,6 +282,29 @@ impl Findings {
         }
     }
 
+    /// Adds the results of mixed runs: their coverage, a counterexample with its seed, and a stall.
+    /// They never make a claim hold, and the counterexample of another search takes precedence.
+    pub(crate) fn record_mixed(
+        &mut self,
+        counts: RunCounts,
+        found: Option<(u64, Found)>,
+        stall: Option<Stall>,
+    ) {
+        self.mixed = Some(counts);
+        if let Some((seed, found)) = found.filter(|_| self.found.is_none()) {
+            if let Some((claim, _)) = &found.claim {
+                let status = std::mem::replace(self.status(*claim), Status::Violated);
+                self.is_contradicted = status < Status::Covered && !status.is_sampled();
+            }
+            self.found = Some(found);
+            self.seed = Some(seed);
+        }
+        self.stall = stall.filter(|stall| {
+            let (claim, _) = stall.found.claim.as_ref().expect("a stall has a claim");
+            self.found.is_none() && *self.status(*claim) >= Status::Covered
+        });
+    }
+
     /// The verdict on a claim that rounds judge.
     pub(crate) fn status(&mut self, claim: Claim) -> &mut Status {
         let judgement = self.claims.iter_mut().find(|judgement| judgement.claim == claim);
@@ -288,6 +320,7 @@ impl Findings {
     /// Takes back all verdicts, because what the searches have observed cannot be trusted.
     pub(crate) fn withdraw(&mut self, reason: &str) {
         self.found.take_if(|found| found.claim.is_some());
+        self.stall = None;
         self.claims
             .iter_mut()
             .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));

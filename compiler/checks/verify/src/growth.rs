@@ -7,17 +7,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::{Discriminant, discriminant};
-use std::ops::ControlFlow;
 
 use evc_interp::{Message, Messages};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Process, Schema, Value};
-use evc_search::{Choice, Coverage, Limit, Network, Progress, State, System};
+use evc_search::{Choice, Network, State, System};
 use evc_spec::Forgotten;
 
 use crate::error::Outcome;
 use crate::process::DifferentialProcess;
-use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::system::Setup;
 use crate::task::Task;
@@ -42,11 +40,6 @@ const LIES: usize = 4;
 
 /// The maximum number of things that are reported.
 const REPORTED_MAX: usize = 4;
-
-/// The number of states, or of bytes, at which a search counts as large. Then the long runs cost
-/// little in comparison.
-const LARGE_STATES: u64 = 200_000;
-const LARGE_BYTES: u64 = 128 << 20;
 
 /// A part of a state that can grow.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -320,52 +313,5 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
             };
             format!("`{name}` at `{node}`{place} grows, {reached}: {bound}")
         }
-    }
-}
-
-/// A meter that looks for growth, once, when a search has become large.
-pub(crate) struct Probing<'a> {
-    pub(crate) meter: &'a mut dyn Meter,
-    pub(crate) task: &'a Task<'a>,
-    /// The parts that grow, once they are known.
-    pub(crate) growth: &'a mut Option<Outcome<Vec<String>>>,
-}
-
-impl Meter for Probing<'_> {
-    fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
-        let is_large = progress.states >= LARGE_STATES || progress.memory_bytes >= LARGE_BYTES;
-        if self.growth.is_none() && (is_large || self.meter.is_slow()) {
-            let growth = self.growth.insert(find(self.task, self.meter));
-            growth.iter().flatten().for_each(|sentence| self.meter.grows(sentence));
-        }
-        self.meter.watch(progress)
-    }
-
-    fn round(&mut self, round: &Round) {
-        self.meter.round(round);
-    }
-
-    fn poll(&mut self) -> ControlFlow<()> {
-        self.meter.poll()
-    }
-
-    fn reason(&self, limit: Limit) -> Limit {
-        self.meter.reason(limit)
-    }
-
-    fn end(&mut self, coverage: &Coverage) {
-        self.meter.end(coverage);
-    }
-
-    fn is_slow(&self) -> bool {
-        self.meter.is_slow()
-    }
-
-    fn may_linger(&mut self) -> bool {
-        self.meter.may_linger()
-    }
-
-    fn grows(&mut self, sentence: &str) {
-        self.meter.grows(sentence);
     }
 }

@@ -13,12 +13,14 @@
 //! | module | looks for |
 //! |---|---|
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
-//! | `safety` | a step that faults, or violates a claim whatever follows (see `local`, `reanalysis`) |
+//! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
 //! | `liveness` | a complete run that violates a claim |
 //! | `convergence` | a complete run that ends in a wrong state, or is in one infinitely often |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
 //! | `forgetting` | a fault or a violation, in states that it compares by their views |
 //! | `random_runs` | a violation that the searches have missed |
+//!
+//! Long random runs, which are `mixed`, take turns with a large search or replace it.
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
 //! begin with another version. `growth` finds out why a search does not end. `observed_fault`
@@ -89,10 +91,13 @@ mod local;
 mod lockstep;
 mod lowerings;
 mod memory;
+mod mixed;
+mod mixing;
 mod monitor;
 mod observations;
 mod observed_fault;
 mod plan;
+mod probing;
 mod process;
 mod random_runs;
 mod reach;
@@ -116,12 +121,13 @@ mod upgrade;
 pub use bounds::{Bounds, ReductionKind, Thresholds};
 pub use built::{Exercised, confirm_built};
 pub use confirmation::Confirmed;
-pub use counterexample::{End, Found, Length};
+pub use counterexample::{End, Found, Length, Stall};
 pub use error::{Conflict, Outcome, VerifyError};
 pub use evc_liars::{Gap, Lying};
 pub use fairness::is_due;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
 pub use lockstep::{Difference, Miscompilation};
+pub use mixing::{Mixing, RunCounts, Share, SingleRun};
 pub use plan::verify;
 pub use process::{DifferentialProcess, EnginePair, Unhandled};
 pub use reach::{NoGoal, never};

@@ -92,13 +92,8 @@ impl Observations {
         for (liar, messages) in &mut self.to_liars {
             messages.extend(sends.iter().filter(|send| send.to == *liar).map(|it| it.msg.clone()));
         }
-        let outputs = sends.iter().filter(|send| self.external.contains(&send.to)).map(|send| {
-            let msg = Msg {
-                authentic: self.schema.authentic(&send.msg),
-                ..told(&send.msg, &self.schema)
-            };
-            Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
-        });
+        let outputs = sends.iter().filter(|send| self.external.contains(&send.to));
+        let outputs = outputs.map(|send| output(send, &self.schema));
         let seen = Seen { loc, values, outputs: outputs.collect() };
         if let Some(all) = self.seen.as_mut().filter(|all| !all.contains(&seen)) {
             all.insert(seen.clone());
@@ -155,4 +150,10 @@ impl Occurring {
 /// A message as the definition of the language represents it.
 pub(crate) fn told(msg: &Message, schema: &Messages) -> Msg {
     Msg { header: schema.header(msg).clone(), body: schema.body(msg), authentic: false }
+}
+
+/// A message to an external location, as the definition of the language represents it.
+pub(crate) fn output(send: &Send<Message>, schema: &Messages) -> Output {
+    let msg = Msg { authentic: schema.authentic(&send.msg), ..told(&send.msg, schema) };
+    Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
 }

@@ -12,14 +12,15 @@ use evc_reference::{Claim, Reference};
 use evc_search::{Coverage, Delays, Limit, Strategy};
 
 use crate::confirmation::{affordable_work, confirm};
-use crate::error::{Outcome, VerifyError};
+use crate::error::{Conflict, Outcome, VerifyError};
 use crate::evidence::Evidence;
 use crate::findings::{Conclusion, Ending, Findings, Searched, Status};
-use crate::growth::{self, Probing};
 use crate::honest::HonestRuns;
 use crate::instances::Instances;
+use crate::mixed::Portfolio;
 use crate::monitor::Application;
 use crate::observations::Occurring;
+use crate::probing::{LARGE_STATES, Probing};
 use crate::refinement::Refinement;
 use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
@@ -27,7 +28,7 @@ use crate::scope::Scope;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task};
 use crate::unreached::Unreached;
-use crate::{causal, convergence, forgetting, hypotheses, liveness, random_runs};
+use crate::{causal, convergence, forgetting, growth, hypotheses, liveness, mixed, random_runs};
 
 /// The number of states of a trial with liars. The trial finds most values that occur. It also
 /// finds shortest counterexamples, which a search in transactions does not.
@@ -57,6 +58,9 @@ pub fn verify(
     claims: &[Claim],
 ) -> Outcome<Findings> {
     assert!(scope.is_case(), "a search has one set of liars");
+    if scope.bounds.mixing.is_alone() && engines.generated.is_some() {
+        return Err(Conflict::MixedNative.into());
+    }
     let deployment = &scope.deployment;
     let upgrade = scope.upgrade.as_ref();
     let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
@@ -69,18 +73,12 @@ pub fn verify(
         let liars = has_lies.then(|| liars(&whole, deployment, &system, &judged));
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
-        while let Some(round) = plan.rounds.pop_front() {
-            if !plan.needs(&round) {
-                continue;
-            }
-            meter.round(&round);
-            if let Some(ending) = plan.take(&round, &mut *meter)? {
-                plan.follow(round, ending, &mut *meter)?;
-            }
+        if scope.bounds.mixing.is_alone() {
+            plan.findings = mixed::alone(&mut plan.whole, plan.liars.take(), &judged, &mut *meter)?;
+            plan.confirm()?;
+        } else {
+            plan.search(&mut *meter)?;
         }
-        plan.confirm()?;
-        plan.list_unreached()?;
-        plan.explain_limit(&mut *meter)?;
         if let Some(reason) = upgrade.and_then(|upgrade| upgrade.doubted()) {
             plan.findings.withdraw(&reason);
         }
@@ -130,6 +128,8 @@ struct Plan<'a> {
     occurring: Occurring,
     /// The parts that grow, if a search was large.
     growth: Option<Outcome<Vec<String>>>,
+    /// The mixed runs that accompany large searches, if any do.
+    portfolio: Option<Portfolio>,
     /// The claims that may apply to a run, although no search knows such a run.
     applications: BTreeMap<Claim, Application>,
     kept: Kept,
@@ -164,6 +164,7 @@ impl<'a> Plan<'a> {
             rounds: VecDeque::new(),
             findings: Findings::default(),
             instances,
+            portfolio: Portfolio::accompanies(&whole).then(|| Portfolio::new(claims, LARGE_STATES)),
             whole,
             instantiated: None,
             liars,
@@ -176,6 +177,34 @@ impl<'a> Plan<'a> {
         };
         plan.begin(Reason::First)?;
         Ok(plan)
+    }
+
+    /// Takes all rounds, and completes the findings.
+    fn search(&mut self, meter: &mut dyn Meter) -> Outcome {
+        while let Some(round) = self.rounds.pop_front() {
+            if !self.needs(&round) {
+                continue;
+            }
+            meter.round(&round);
+            if let Some(ending) = self.take(&round, meter)? {
+                self.follow(round, ending, meter)?;
+            }
+        }
+        if let Some(portfolio) = &mut self.portfolio {
+            let is_full = matches!(self.findings.limit.get(), Some((Limit::Memory(_), _)));
+            if is_full && self.findings.found.is_none() && self.whole.supervisor.has_deadline() {
+                portfolio.use_up(&self.whole, meter)?;
+            }
+            portfolio.report(&mut self.findings)?;
+        }
+        self.confirm()?;
+        self.list_unreached()?;
+        self.explain_limit(meter)
+    }
+
+    /// Whether mixed runs have made further searches pointless.
+    fn is_overtaken(&self) -> bool {
+        self.portfolio.as_ref().is_some_and(Portfolio::is_decisive)
     }
 
     fn task(&self) -> &Task<'a> {
@@ -232,7 +261,7 @@ impl<'a> Plan<'a> {
         let findings = &self.findings;
         match round.question {
             Question::Values => true,
-            _ if findings.found.is_some() => false,
+            _ if findings.found.is_some() || self.is_overtaken() => false,
             Question::Refinement | Question::Causal | Question::Forgetting => true,
             Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
             Question::Liveness | Question::Convergence => !round.claims.is_empty(),
@@ -247,7 +276,9 @@ impl<'a> Plan<'a> {
     fn take(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         let Kept { refinement, safety, liveness, .. } = &mut self.kept;
-        let meter = &mut Probing { meter: plain, task, growth: &mut self.growth };
+        let is_first_look = matches!(round.question, Question::Safety | Question::Refinement);
+        let portfolio = self.portfolio.as_mut().filter(|_| is_first_look).zip(Some(&self.whole));
+        let meter = &mut Probing { meter: plain, task, growth: &mut self.growth, portfolio };
         Ok(Some(match round.question {
             Question::Refinement | Question::Convergence if task.forgets() => {
                 Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
@@ -391,8 +422,9 @@ impl<'a> Plan<'a> {
 
     /// Begins again if liars or instances have new values. Otherwise completes the findings.
     fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let is_settled = self.is_overtaken() && self.findings.found.is_none();
         let has_new_instances =
-            self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
+            !is_settled && self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
         if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
             return self.begin(Reason::NewValues);
         }
@@ -456,8 +488,10 @@ impl<'a> Plan<'a> {
     /// at a violation, or cannot be trusted.
     fn list_unreached(&mut self) -> Outcome {
         let findings = &mut self.findings;
-        if findings.found.is_none() && !matches!(findings.confirmation, Some(Err(_))) {
-            let is_complete = findings.limit.is_none();
+        let is_complete = findings.limit.is_none();
+        // Mixed runs get much further than a search that was cut, and do not record what they see.
+        let is_known = is_complete || findings.mixed.is_none();
+        if is_known && findings.found.is_none() && !matches!(findings.confirmation, Some(Err(_))) {
             findings.unreached = Unreached::new(&self.whole, &self.occurring, is_complete)?;
         }
         Ok(())
@@ -498,6 +532,7 @@ impl<'a> Plan<'a> {
     fn is_over(&self) -> bool {
         self.findings.found.is_some()
             || self.findings.limit.is_some()
+            || self.is_overtaken()
             || self.whole.supervisor.is_over()
     }
 }

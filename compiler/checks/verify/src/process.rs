@@ -315,6 +315,14 @@ impl DifferentialProcess {
         Self { classifier: classifier.cloned(), ..self }
     }
 
+    /// The same process, which computes each step anew.
+    pub(crate) fn without_cache(mut self) -> Self {
+        if let Some(Interpreted::Memoized(memoized)) = &self.machine {
+            self.machine = Some(Interpreted::Machine(memoized.machine().into()));
+        }
+        self
+    }
+
     /// The interpreted process, if there is one.
     pub(crate) fn machine(&self) -> Option<&Interpreted> {
         self.machine.as_ref()

@@ -28,7 +28,7 @@ pub struct Replayed {
     /// The choices of the environment.
     pub choices: Vec<Choice<Message>>,
     /// For each of them, the number of its first step in the trace.
-    pub(crate) first_steps: Vec<u64>,
+    first_steps: Vec<u64>,
     /// The choices that are possible at the end.
     pub(crate) next: Vec<Choice<Message>>,
     /// Whether a message waits for time to pass at the end.
@@ -45,6 +45,19 @@ struct CopyChoice {
 }
 
 impl Replayed {
+    /// Whether a step faults.
+    pub(crate) fn has_fault(&self) -> bool {
+        let mut records = self.trace.records().iter();
+        records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
+    }
+
+    /// The number of the first step of the choice with an index, or of all steps if there is no
+    /// such choice.
+    pub(crate) fn step_of(&self, choice: usize) -> u64 {
+        let steps = self.trace.records().len() + self.trace.incidents().len();
+        self.first_steps.get(choice).copied().unwrap_or(steps as u64)
+    }
+
     /// The next way to choose among equal messages, if this was not the last one.
     pub(crate) fn next_copies(&self) -> Option<Vec<usize>> {
         let last = self.copies.iter().rposition(|copies| copies.chosen + 1 < copies.count)?;

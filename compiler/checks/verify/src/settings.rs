@@ -13,6 +13,7 @@ use evc_search::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy}
 
 use crate::bounds::{Bounds, ReductionKind, Thresholds};
 use crate::error::{Conflict, Outcome};
+use crate::mixing::Mixing;
 use crate::scope::Scope;
 
 /// The number of bodies that liars try for each header.
@@ -68,6 +69,8 @@ pub struct Settings {
     pub without: BTreeSet<ReductionKind>,
     /// The order of the search with the seed of its random choices; `None` for breadth first.
     pub route: Option<(Strategy, u64)>,
+    /// The mixed runs.
+    pub mixing: Mixing,
     /// The number of random runs against which verdicts are checked.
     pub runs: Option<u32>,
 }
@@ -141,6 +144,7 @@ impl Settings {
             threads,
             reductions: &BTreeSet::from(ReductionKind::ALL) - &settings.without,
             route: settings.route,
+            mixing: settings.mixing,
             runs: settings.runs.unwrap_or(RUNS),
         };
         Ok(Scope { deployment, bounds, liars, upgrade: None })

@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 
 use evc_search::{Coverage, Limit, Progress};
 
+use crate::mixing::RunCounts;
 use crate::round::Round;
 
 /// Supervises all searches for a verdict.
@@ -16,6 +17,11 @@ pub trait Supervisor: Sync {
 
     /// Whether there is no time left for anything optional.
     fn is_over(&self) -> bool;
+
+    /// Whether the searches end at a time limit.
+    fn has_deadline(&self) -> bool {
+        false
+    }
 
     /// Receives a description of the claim that a run seems to violate, before the run is judged,
     /// and `None` afterwards.
@@ -35,6 +41,9 @@ pub trait Meter {
 
     /// Receives the progress of the search, and decides whether it continues.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()>;
+
+    /// Receives the progress of mixed runs.
+    fn runs(&mut self, _counts: &RunCounts) {}
 
     /// Whether analyses that only shorten the search may continue.
     fn poll(&mut self) -> ControlFlow<()>;

@@ -72,6 +72,25 @@ impl Setup<'_> {
         ledger: Option<&Arc<Ledger>>,
         classifier: Option<&Arc<FaultClassifier>>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        self.prepared_system(generated, &|loc, node| match ledger {
+            Some(ledger) => node.recorded(loc, ledger).reporting(classifier),
+            None => node,
+        })
+    }
+
+    /// Like [`Self::system`], with processes that remember nothing, for runs that rarely repeat a
+    /// state.
+    pub(crate) fn walked_system(
+        &self,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        Self { memory: None, ..*self }.prepared_system(None, &|_, node| node.without_cache())
+    }
+
+    fn prepared_system(
+        &self,
+        generated: Option<&(&Remote, Arc<EnginePair>)>,
+        prepare: &dyn Fn(Loc, DifferentialProcess) -> DifferentialProcess,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(deployment, program.schema())?;
@@ -84,10 +103,7 @@ impl Setup<'_> {
             (None, Some(memory)) => memory.nodes(program, create)?,
             (None, None) => create()?,
         };
-        let prepared = |loc, node: DifferentialProcess| match ledger {
-            Some(ledger) => node.within(&followed).recorded(loc, ledger).reporting(classifier),
-            None => node.within(&followed),
-        };
+        let prepared = |loc, node: DifferentialProcess| prepare(loc, node.within(&followed));
         let model = Model {
             nodes: nodes
                 .into_iter()

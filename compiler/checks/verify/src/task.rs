@@ -74,7 +74,7 @@ pub(crate) struct Task<'a> {
 }
 
 /// A specification that was lowered with observations.
-struct Lowered {
+pub(crate) struct Lowered {
     system: Arc<evc_ir::System>,
     observed: Vec<Observed>,
 }
@@ -135,7 +135,7 @@ impl<'a> Task<'a> {
     }
 
     /// The specification with observations of some classes, or why they cannot be observed.
-    fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
+    pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
         let mut observed = observed.to_vec();
         if self.observes_whole_values {
             observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
@@ -180,11 +180,8 @@ impl<'a> Task<'a> {
     }
 
     /// The processes of a specification with observations on a network.
-    fn observable(
-        &self,
-        Lowered { system, observed }: &Lowered,
-        network: Network,
-    ) -> Outcome<Observable> {
+    fn observable(&self, lowered: &Lowered, network: Network) -> Outcome<Observable> {
+        let Lowered { system, observed } = lowered;
         let (program, ledger) = match &self.memory {
             Some(memory) => memory.program(system, || self.compile(system))?,
             None => self.compile(system)?,
@@ -209,9 +206,7 @@ impl<'a> Task<'a> {
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
-        let analysis = &self.deployment.analysis;
-        let shadow = |upgrade| Shadow::new(upgrade, analysis, observed, system, program.clone());
-        let shadow = self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)));
+        let shadow = self.shadow(lowered, &program);
         let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
@@ -221,6 +216,26 @@ impl<'a> Task<'a> {
         self.recordings.add(Recording { ledger: Arc::clone(&ledger), subjects });
         let pair = generated.map(|(_, pair)| pair);
         Ok(Observable { system, observations, ledger, pair, filter })
+    }
+
+    /// The same processes for walks, in a program of their own. They record nothing.
+    pub(crate) fn walked(
+        &self,
+        lowered: &Lowered,
+        network: Network,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        let program = self.deployment.program(&lowered.system)?;
+        let shadow = self.shadow(lowered, &program);
+        let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
+        Setup { program: &program, upgrade, ..self.setup(network) }.walked_system()
+    }
+
+    /// The program that makes the observations of the nodes, if they are upgraded.
+    fn shadow(&self, lowered: &Lowered, program: &Program) -> Option<Arc<Shadow>> {
+        let Lowered { system, observed } = lowered;
+        let analysis = &self.deployment.analysis;
+        let shadow = |upgrade| Shadow::new(upgrade, analysis, observed, system, program.clone());
+        self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)))
     }
 
     /// The program of a system, with an empty ledger for its steps.

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use evc_api::discovery::{self, Pair};
-use evc_api::parts::Origin;
-use evc_api::sim::{self, Report};
-use evc_api::{ChartFormat, Disk, Host};
+use evc_api::parts::{MixedTally, Origin};
+use evc_api::sim::{self, MixedReport, Report};
+use evc_api::{ChartFormat, Deployment, Disk, Host};
 
 use crate::deployment::{configure, load};
 use crate::failure::{Outcome, answered, write, write_with};
@@ -45,8 +45,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         print(&if arguments.json { report.json() } else { report.text(&terminal::style()) })?;
         return answered(report.answer());
     }
-    if let Some(runs) = arguments.runs {
-        let share = arguments.part.map_or(0..runs, |part| part.share(runs));
+    let share = arguments.runs.map(|runs| arguments.part.map_or(0..runs, |part| part.share(runs)));
+    if let Some(mixed) = arguments.mixed() {
+        let Some(share) = share else {
+            return show(&sim::mixed_run(deployment, settings, mixed, host)?, arguments);
+        };
+        let report = sim::mixed_runs(deployment, settings, mixed, share, host)?;
+        return show_mixed(&report, deployment, arguments);
+    }
+    if let Some(share) = share {
         let report = sim::survey(deployment, settings, share, host);
         host.runs.clear();
         let report = report?;
@@ -64,6 +71,22 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         false => evc_api::simulate(deployment, settings, host),
     };
     show(&report?, arguments)
+}
+
+/// Writes the files of the run that mixed runs have found, and prints their results.
+fn show_mixed(report: &MixedReport, deployment: &Deployment, arguments: &Arguments) -> Outcome {
+    if let Some((path, trace)) = arguments.trace.as_ref().zip(report.search.trace()) {
+        write(path, &trace.to_json_lines())?;
+    }
+    if let Some((path, chart)) = arguments.chart.as_ref().zip(report.search.chart()) {
+        write(path, &ChartFormat::of(path)?.draw(&chart))?;
+    }
+    print(&report.text(&terminal::style()))?;
+    if let Some(part) = arguments.part {
+        let origin = Origin { deployment, arguments: terminal::arguments(), network: None };
+        print(&part.line(origin, &MixedTally::of(&report.search, report.answer())))?;
+    }
+    answered(report.answer())
 }
 
 /// Writes the files of a run, and prints the run.

@@ -1,7 +1,7 @@
 //! `evc verify`
 
 use evc_api::discovery::{self, Pair};
-use evc_api::parts::Origin;
+use evc_api::parts::{MixedTally, Origin};
 use evc_api::verify::{self, Case, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Disk, Trace};
 
@@ -54,7 +54,10 @@ fn search(deployment: &Deployment, arguments: &Arguments, host: &Local) -> Outco
     print(&if arguments.json { report.json() } else { report.conclusion(&terminal::style()) })?;
     if let Some(part) = arguments.part {
         let origin = Origin { deployment, arguments: terminal::arguments(), network: None };
-        print(&part.line(origin, &Tally::of(&report, arguments.seed())))?;
+        print(&match report.last().scope.bounds.mixing.is_alone() {
+            true => part.line(origin, &MixedTally::of(&report, report.answer())),
+            false => part.line(origin, &Tally::of(&report, arguments.seed())),
+        })?;
     }
     Ok(report.answer())
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use evc_search::{Coverage, Limit, Progress};
-use evc_verify::{Bounds, Round, Supervisor};
+use evc_verify::{Bounds, Round, RunCounts, Supervisor};
 
 use super::limits::{Limits, now};
 use crate::interruption;
@@ -49,6 +49,10 @@ impl Supervisor for Watch {
 
     fn is_over(&self) -> bool {
         self.limits.reached().is_some()
+    }
+
+    fn has_deadline(&self) -> bool {
+        self.limits.seconds_left().is_some()
     }
 
     fn suspect(&self, what: Option<String>) {
@@ -141,13 +145,19 @@ impl Meter {
         now().duration_since(self.began).as_secs_f64()
     }
 
-    /// Prints the current progress.
-    fn print(&self, progress: &Progress) {
+    /// Prints a line of progress.
+    fn show(&self, line: &str) {
         let (start, end) = match self.form {
             Form::OneLine => ("\r\x1b[K", ""),
             Form::Lines => ("", "\n"),
             Form::Nothing => return,
         };
+        // If standard error is closed, progress is not shown; the search continues.
+        let _ = write!(std::io::stderr(), "{start}{line}{end}");
+    }
+
+    /// Prints the current progress.
+    fn print(&self, progress: &Progress) {
         let Progress { states, waiting, depth, memory_bytes, .. } = progress;
         let rate = *states as f64 / self.seconds().max(0.001);
         let mib = memory_bytes >> 20;
@@ -157,12 +167,9 @@ impl Meter {
             _ => format!(", at most {:.0} h more", left / 3600.0),
         });
         let left = left.unwrap_or_default();
-        // If standard error is closed, progress is not shown; the search continues.
-        let _ = write!(
-            std::io::stderr(),
-            "{start}{states} states, {waiting} waiting, depth {depth}, {rate:.0} states/s, \
-             {mib} MiB{left}{end}"
-        );
+        self.show(&format!(
+            "{states} states, {waiting} waiting, depth {depth}, {rate:.0} states/s, {mib} MiB{left}"
+        ));
     }
 }
 
@@ -190,6 +197,13 @@ impl evc_verify::Meter for Meter {
         self.poll()
     }
 
+    fn runs(&mut self, RunCounts { runs, steps, .. }: &RunCounts) {
+        if self.is_due() {
+            self.show(&format!("{runs} mixed runs, {steps} steps"));
+            self.told = Some(now());
+        }
+    }
+
     fn poll(&mut self) -> ControlFlow<()> {
         self.ended = self.ended.or_else(|| self.limits.reached());
         self.ended.map_or(ControlFlow::Continue(()), |_| ControlFlow::Break(()))
@@ -207,7 +221,8 @@ impl evc_verify::Meter for Meter {
         if matches!(self.form, Form::OneLine) {
             let seconds = self.seconds();
             let rate = coverage.states as f64 / seconds.max(0.001);
-            let _ = writeln!(std::io::stderr(), "\r\x1b[K{seconds:.1} s, {rate:.0} states/s");
+            let rate = (coverage.states > 0).then(|| format!(", {rate:.0} states/s"));
+            self.show(&format!("{seconds:.1} s{}\n", rate.unwrap_or_default()));
         }
         self.began = now();
         // The next search may need less memory.

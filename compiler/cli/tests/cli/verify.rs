@@ -9,6 +9,7 @@ mod growth;
 mod halted;
 mod liars;
 mod limits;
+mod mixed;
 mod outputs;
 #[cfg(unix)]
 mod parts;

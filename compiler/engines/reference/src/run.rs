@@ -86,7 +86,7 @@ pub(crate) struct Happened {
 }
 
 /// An output.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Output {
     /// The external location that it is sent to.
     pub to: Loc,

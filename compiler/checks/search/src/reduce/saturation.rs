@@ -3,8 +3,8 @@
 //! If timers repeat messages, most states differ only in which of these are in flight. A state
 //! *covers* another if both have the same processes, budgets, outputs and stage, and it has all
 //! messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
-//! everywhere!", 2001). A step is *quiet* if it does not fault, raises no alarm, and changes neither
-//! the marks of its state nor the stage. There are two rules for quiet steps:
+//! everywhere!", 2001). A step is *quiet* if it does not fault, raises no alarm, and changes
+//! neither the marks of its state nor the stage. There are two rules for quiet steps:
 //!
 //! 1. A step to a state that its source covers is left out.
 //! 2. A step to another state that covers its source is the only one that is taken.
@@ -17,7 +17,8 @@
 //!
 //! - A delivery, a loss, a duplicate and a cut need their message and a budget, which `t` has.
 //! - A boot and an action depend only on a process. An upgrade and a filter are parts of processes.
-//! - A crash, a halt and a merged process remove messages by their kind, whatever else is in flight.
+//! - A crash, a halt and a merged process remove messages by their kind, whatever else is in
+//!   flight.
 //! - A limit on copies, and the budget of a client, keep a greater count at least as great.
 //!
 //! Take a run from a visited state with its marks. Rule 2 leads from there to a state that covers
@@ -30,15 +31,15 @@
 //! So the search finds a fault, an alarm or a refusal if there is one. It also computes the same
 //! process steps, in the same stages, as a search without the rules, and its paths are runs. Thus
 //! nothing changes that is gathered from steps: whether claims apply, which values, messages and
-//! handlers occur, and which steps the definition confirms. Only distances change, so a shortest run
-//! to a violation needs another search.
+//! handlers occur, and which steps the definition confirms. Only distances change, so a shortest
+//! run to a violation needs another search.
 //!
 //! # Where it is off
 //!
 //! - FIFO links, timed delays and complete runs: there, a further message can prevent something.
 //! - A limit of depth, beyond which rule 2 could move a violation.
-//! - Partial-order reduction and transactions. Steps of theirs and of rule 2 could form a cycle that
-//!   postpones a choice for ever.
+//! - Partial-order reduction and transactions. Steps of theirs and of rule 2 could form a cycle
+//!   that postpones a choice for ever.
 //! - Liars. They learn values from searches that end early, so the order of states matters to them.
 //! - Messages that pile up. Rule 2 could add them for ever, and so never reach a violation.
 

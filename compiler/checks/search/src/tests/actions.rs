@@ -292,3 +292,12 @@ fn counterexamples_with_actions_can_be_taken() {
     assert_eq!(choices.len(), 2);
     assert!(state.processes().any(|(_, own)| own.count == own.most));
 }
+
+#[test]
+fn a_walk_has_the_actions_of_its_system() {
+    super::walks::agree(&Tick::Heard(1), |network| {
+        let mut model = tickers(2, 6, network);
+        model.nodes[1].1.iter_mut().for_each(|ticker| ticker.stuck_at = 4);
+        model
+    });
+}

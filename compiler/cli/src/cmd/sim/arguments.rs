@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::ValueEnum;
 use evc_api::ChartFormat;
 use evc_api::parts::Part;
-use evc_api::sim::{self, Attack, Delay, Keep, RunSettings, Schedule, Settings, Window};
+use evc_api::sim::{self, Attack, Delay, Keep, Mixed, RunSettings, Schedule, Settings, Window};
 use evc_runtime::rng::Probability;
 
 use crate::failure::{Outcome, environment};
@@ -21,6 +21,8 @@ pub enum Order {
     Random,
     /// The oldest; needs no seed.
     Fifo,
+    /// Any, with a few disturbances in each run that bring out deep mistakes.
+    Mixed,
 }
 
 /// An engine that runs the processes.
@@ -65,6 +67,10 @@ pub struct Arguments {
     /// Which message is delivered next
     #[arg(long, value_enum, default_value = "timed")]
     pub schedule: Order,
+    /// With the mixed schedule, suspect a stall if a request stays open for this many steps without
+    /// failures; 0 looks for no stalls [default: 10000]
+    #[arg(long, value_name = "STEPS")]
+    pub calm: Option<u32>,
     /// How long messages take, in virtual milliseconds: a random time from LEAST to MOST [default:
     /// 1..20, unless there is a network file]
     #[arg(long, value_name = "LEAST..MOST", value_parser = delay)]
@@ -169,6 +175,15 @@ impl Arguments {
                 "`--chart-from` {from} is greater than `--chart-to` {to}"
             )));
         }
+        let is_mixed = self.schedule == Order::Mixed;
+        if self.calm.is_some() && !is_mixed {
+            return Err(environment("`--calm` belongs to the mixed schedule")
+                .help("add `--schedule mixed`"));
+        }
+        if is_mixed && (self.interactive || self.attack.is_some()) {
+            return Err(environment("the mixed schedule chooses each step itself")
+                .help("leave out `--schedule`"));
+        }
         if self.interactive && self.file == "-" {
             return Err(environment(
                 "standard input is used for the commands: name the file of the specification",
@@ -187,7 +202,7 @@ impl Arguments {
                 duration_ms: self.duration,
                 schedule: match self.schedule {
                     Order::Timed => Schedule::Timed,
-                    Order::Random => Schedule::Random,
+                    Order::Random | Order::Mixed => Schedule::Random,
                     Order::Fifo => Schedule::Fifo,
                 },
                 delay: self.delay,
@@ -218,6 +233,12 @@ impl Arguments {
         }
     }
 
+    /// The mixed schedule, if the options ask for it.
+    pub fn mixed(&self) -> Option<Mixed> {
+        let mixed = self.calm.map_or_else(Mixed::default, |calm_steps| Mixed { calm_steps });
+        (self.schedule == Order::Mixed).then_some(mixed)
+    }
+
     /// The attack that the options ask for, if any.
     pub fn attack(&self) -> Option<Attack> {
         self.attack.as_ref().map(|claim| Attack {
@@ -230,7 +251,11 @@ impl Arguments {
 
     /// Whether the command only prints the text of one simulation.
     pub fn is_one_call(&self) -> bool {
-        !(self.wants_records() || self.interactive || self.runs.is_some() || self.attack.is_some())
+        let is_other = self.runs.is_some()
+            || self.attack.is_some()
+            || self.mixed().is_some()
+            || self.calm.is_some();
+        !(self.wants_records() || self.interactive || is_other)
     }
 
     /// Whether the user asks for the steps of the run, in a file or as JSON.

@@ -7,8 +7,8 @@ use clap::ValueEnum;
 use evc_api::Failures;
 use evc_api::parts::Part;
 use evc_api::verify::{
-    self, Byzantine, Delays, Keeping, Limits, Question, ReductionKind, SearchSettings, Settings,
-    Strategy, Upgrade,
+    self, Byzantine, Delays, Keeping, Limits, Mixing, Question, ReductionKind, SearchSettings,
+    Settings, Share, Strategy, Upgrade,
 };
 use evc_search::Network;
 
@@ -101,10 +101,14 @@ pub struct Arguments {
     /// Do not report steps that fault; such a step has no effect
     #[arg(long)]
     allow_faults: bool,
-    /// The order in which states are visited. `breadth` finds shortest counterexamples; the others
-    /// are for systems too large for it
-    #[arg(long, value_name = "ORDER", default_value = "breadth")]
+    /// The order in which states are visited. `breadth` finds shortest counterexamples; those after
+    /// it are for systems too large for it
+    #[arg(long, value_name = "ORDER", default_value = "auto")]
     search: Search,
+    /// Suspect a stall if a request of a mixed run stays open for this many steps without failures;
+    /// 0 looks for no stalls
+    #[arg(long, value_name = "STEPS", default_value_t = Mixing::CALM_STEPS)]
+    calm: u32,
     /// The seed of a random search
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -124,7 +128,7 @@ pub struct Arguments {
     #[arg(long, value_name = "REASON")]
     without: Vec<Shortcut>,
     /// After the search, let the definition of the language judge each claim on N random runs
-    /// [default: 50]
+    /// [default: 50]. With `--search mixed`, make N runs [default: 10000, or until `--time`]
     #[arg(long, value_name = "N")]
     runs: Option<u32>,
     /// The engine that steps the processes
@@ -194,6 +198,8 @@ enum Timing {
 /// The order in which states are visited.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
 enum Search {
+    /// `breadth`, which takes turns with `mixed` once it is large
+    Auto,
     /// Nearest state first
     Breadth,
     /// Depth first, with backtracking
@@ -202,6 +208,8 @@ enum Search {
     Random,
     /// Random runs, each followed by a short depth-first search
     Swarm,
+    /// Long random runs with a few disturbances each, in constant memory; never says `verified`
+    Mixed,
 }
 
 /// A reduction of the search.
@@ -243,9 +251,9 @@ enum Promises {
 impl Arguments {
     /// Checks that the parts of a search differ.
     pub fn check_part(&self) -> Outcome {
-        if self.part.is_some() && matches!(self.search, Search::Breadth) {
+        if self.part.is_some() && matches!(self.search, Search::Auto | Search::Breadth) {
             return Err(environment("a breadth-first search has no parts")
-                .help("add `--search swarm` or `--search random`"));
+                .help("add `--search mixed`, `--search swarm` or `--search random`"));
         }
         Ok(())
     }
@@ -301,10 +309,23 @@ impl Arguments {
                 false => self.without.iter().map(|shortcut| shortcut.reduction()).collect(),
             },
             route: match self.search {
-                Search::Breadth => None,
+                Search::Auto | Search::Breadth | Search::Mixed => None,
                 Search::Depth => Some((Strategy::Depth, self.seed())),
                 Search::Random => Some((Strategy::Random, self.seed())),
                 Search::Swarm => Some((Strategy::Swarm, self.seed())),
+            },
+            mixing: Mixing {
+                share: match self.search {
+                    Search::Auto => Share::Part,
+                    Search::Mixed => Share::All,
+                    Search::Breadth | Search::Depth | Search::Random | Search::Swarm => {
+                        Share::Nothing
+                    }
+                },
+                seed: self.seed(),
+                runs: self.runs.map(u64::from),
+                calm_steps: self.calm,
+                ..Mixing::default()
             },
             runs: self.runs,
         }

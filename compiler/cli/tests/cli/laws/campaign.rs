@@ -8,14 +8,24 @@ pub fn now() -> Instant {
     Instant::now()
 }
 
+fn number(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok().map(|text| text.parse().expect("it is set to a number"))
+}
+
+/// The length of a campaign: `EVC_SECONDS`, or else a minute.
+pub fn seconds() -> u64 {
+    number("EVC_SECONDS").unwrap_or(60)
+}
+
+/// The first seed of a campaign: `EVC_SEED`, or else `otherwise`.
+pub fn first_seed(otherwise: u64) -> u64 {
+    number("EVC_SEED").unwrap_or(otherwise)
+}
+
 /// The seeds from `EVC_SEED` on, or else from `first`, until `EVC_SECONDS` have passed.
 pub fn seeds(first: u64) -> impl Iterator<Item = u64> {
-    let number = |name, otherwise| {
-        let text = std::env::var(name).ok();
-        text.map_or(otherwise, |text| text.parse().expect("it is set to a number"))
-    };
-    let time = Duration::from_secs(number("EVC_SECONDS", 60));
-    let first = number("EVC_SEED", first);
+    let time = Duration::from_secs(seconds());
+    let first = first_seed(first);
     println!("seeds from {first} on, for {} s", time.as_secs());
     let began = now();
     (first..).take_while(move |_| now().duration_since(began) < time)

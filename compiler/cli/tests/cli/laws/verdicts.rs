@@ -26,6 +26,7 @@ use crate::solver::has_solver;
 mod case;
 mod fairness;
 mod laws;
+mod mixed;
 mod options;
 mod oracle;
 mod reductions;
@@ -50,6 +51,7 @@ const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses
 const RELATIONS: Comparison = Comparison { generate: protocol, compare: relations::check };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
+const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
 const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
 const FAIRNESS: Comparison =
@@ -194,6 +196,18 @@ fn residuals_decide_single_runs_as_the_definition_does() {
 }
 
 #[test]
+fn mixed_runs_notice_what_the_definition_finds_on_them() {
+    let tally = compare(0..PROTOCOLS / 2, "monitors", MONITORS);
+    assert_eq!(tally.differences, 0, "see above");
+    for monitor in ["joins", "residuals"] {
+        for verdict in ["held", "violated"] {
+            let count = tally.verdicts.get(&format!("{monitor}: {verdict}"));
+            assert!(count.is_some_and(|count| *count >= 3), "{tally:?}");
+        }
+    }
+}
+
+#[test]
 fn verdicts_on_formulas_over_many_types_are_true() {
     let tally = compare(0..2 * PROTOCOLS, "truths", TRUTHS);
     assert_eq!(tally.differences, 0, "see above");
@@ -266,6 +280,12 @@ fn reductions_for_long() {
 #[ignore = "it takes as long as one wants"]
 fn residuals_for_long() {
     compare_for_long("residuals-for-long", RESIDUALS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn monitors_for_long() {
+    compare_for_long("monitors-for-long", MONITORS);
 }
 
 #[test]

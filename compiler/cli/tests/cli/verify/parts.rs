@@ -210,13 +210,13 @@ fn only_the_whole_reports_of_one_search_are_joined() {
         For more information, try '--help'.
         status 2
         error: a breadth-first search has no parts
-          help: add `--search swarm` or `--search random`
+          help: add `--search mixed`, `--search swarm` or `--search random`
         status 2
         error: the search cannot run in parts: the following required arguments were not provided: --runs <N>
           help: write `-- sim --runs 10000` or `-- verify --search swarm --time 600`
         status 2
         error: a breadth-first search has no parts
-          help: add `--search swarm` or `--search random`
+          help: add `--search mixed`, `--search swarm` or `--search random`
         status 2
         error: systemd runs no parts of a search
           help: add `--for kubernetes` or `--for slurm`

@@ -45,7 +45,7 @@ pub struct Law {
 /// The law that few claims fall under.
 pub const LIAR: Law = Law { name: "a liar", instance: liar };
 
-pub const LAWS: [Law; 14] = [
+pub const LAWS: [Law; 15] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
     Law { name: "more clients", instance: more_clients },
@@ -55,6 +55,7 @@ pub const LAWS: [Law; 14] = [
     Law { name: "other names", instance: other_names },
     Law { name: "aliases", instance: aliases },
     Law { name: "another search", instance: another_search },
+    Law { name: "mixed runs", instance: mixed_runs },
     Law { name: "a limit", instance: limit },
     Law { name: "a goal", instance: goal },
     Law { name: "an upgrade without change", instance: upgrade_without_change },
@@ -217,6 +218,17 @@ fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
         _ => first.with("--runs", "20"),
     };
     same(first, second)
+}
+
+/// Mixed runs stay within the scope, so they violate no claim that a search verifies.
+fn mixed_runs(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // With liars, they have other values than the search.
+    let first = match rng.below(4) {
+        0 => Input { old: Some(input.protocol.specification.clone()), ..input.plain() },
+        _ => input.honest(),
+    };
+    let mixed = first.with("--search", "mixed").with("--runs", "12");
+    same(first, mixed.with("--calm", pick(&["0", "40", "200"], rng)))
 }
 
 fn limit(input: &Input, rng: &mut Rng) -> Option<Instance> {

@@ -1,0 +1,171 @@
+//! The mixed schedule: the runs of `evc verify --search mixed`, with consecutive seeds.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::Arc;
+
+use evc_chart::Palette;
+use evc_config::{Byzantine, Limits};
+use evc_search::Limit;
+use evc_sim::{Claims, Run};
+use evc_verify::{Conclusion, Mixing, Share, SingleRun};
+
+use super::report::{Order, Report};
+use super::settings::{Engine, Settings};
+use crate::answer::Answer;
+use crate::deployment::Deployment;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::style::Style;
+use crate::verify::{self, Question};
+
+/// The settings of the mixed schedule.
+#[derive(Clone, Copy, Debug)]
+pub struct Mixed {
+    /// The number of steps without failures for which a run waits until its requests are served.
+    pub calm_steps: u32,
+}
+
+impl Default for Mixed {
+    fn default() -> Self {
+        Self { calm_steps: Mixing::CALM_STEPS }
+    }
+}
+
+/// The results of many mixed runs.
+pub struct MixedReport {
+    /// The coverage and the verdicts, with the first violation or stall.
+    pub search: verify::Report,
+}
+
+/// Makes the mixed run with the seed of the settings, and judges the claims on it.
+///
+/// # Errors
+/// If a setting is wrong, or belongs to another schedule.
+pub fn mixed_run(
+    deployment: &Deployment,
+    settings: &Settings,
+    mixed: Mixed,
+    host: &dyn Host,
+) -> Result<Report> {
+    let search = search(settings, mixed, Share::Single, 0..1)?;
+    let case = verify::verify(deployment, &search, host)?.into_first();
+    let SingleRun { trace, journal } = case.findings.single_run.expect("it was asked for");
+    let run = Run::recorded(trace, Some(journal));
+    let claims = Claims::of(&case.scope.deployment, &settings.check, false)?;
+    Ok(Report {
+        verdicts: claims.map(|claims| claims.judge(&run)).transpose()?,
+        deployment: Arc::new(case.scope.deployment),
+        run,
+        order: Order::Mixed { seed: settings.run.seed },
+        window: settings.window,
+        explained: None,
+    })
+}
+
+/// Makes a mixed run for each of some numbers, with the seed of the settings plus that number. The
+/// first violation, fault or stall ends the runs.
+///
+/// # Errors
+/// As [`mixed_run`].
+pub fn mixed_runs(
+    deployment: &Deployment,
+    settings: &Settings,
+    mixed: Mixed,
+    runs: Range<u64>,
+    host: &dyn Host,
+) -> Result<MixedReport> {
+    let search = search(settings, mixed, Share::All, runs)?;
+    Ok(MixedReport { search: verify::verify(deployment, &search, host)? })
+}
+
+/// The verification that makes the runs.
+fn search(
+    settings: &Settings,
+    Mixed { calm_steps }: Mixed,
+    share: Share,
+    runs: Range<u64>,
+) -> Result<verify::Settings> {
+    check(settings)?;
+    let run = &settings.run;
+    let usual = evc_sim::Settings::default();
+    let bound = |own: u64, usual| (own != usual).then(|| u32::try_from(own).unwrap_or(u32::MAX));
+    let search = evc_verify::Settings {
+        failures: settings.failures.clone(),
+        byzantine: run.byzantine.as_deref().map(Byzantine::from),
+        limits: Limits {
+            lies: bound(run.lies, usual.lies),
+            depth: bound(run.steps, usual.steps),
+            ..Limits::default()
+        },
+        mixing: Mixing {
+            share,
+            seed: run.seed.wrapping_add(runs.start),
+            seed_gap: 1,
+            runs: Some(runs.end - runs.start),
+            calm_steps,
+        },
+        ..evc_verify::Settings::default()
+    };
+    let question = Question::Claims(settings.check.clone());
+    Ok(verify::Settings { search, question, ..verify::Settings::default() })
+}
+
+/// Checks that the settings have nothing that only other schedules obey.
+fn check(Settings { run, network, replay, engine, no_claims, .. }: &Settings) -> Result {
+    let usual = evc_sim::Settings::default();
+    let draws = "it draws its own delays and failures: allow `drop`, `dup`, `stops` or `crashes` \
+                 in `[environment]`";
+    let others = [
+        (run.delay.is_some(), "--delay", draws),
+        (run.drop_rate != usual.drop_rate, "--drop-rate", draws),
+        (run.dup_rate != usual.dup_rate, "--dup-rate", draws),
+        (!run.crash_at.is_empty(), "--crash-at", draws),
+        (network.is_some(), "--network", draws),
+        (run.duration_ms.is_some(), "--duration", "it has no clock: use `--steps`"),
+        (!run.twins.is_empty(), "--twins", "use `--byzantine`"),
+        (!replay.is_empty(), "--replay", "leave out `--schedule`"),
+        (*engine != Engine::Interp, "--engine", "use `--trace`, and replay that with the engine"),
+        (*no_claims, "--no-claims", "its runs depend on the properties: leave the option out"),
+    ];
+    match others.into_iter().find(|(is_set, ..)| *is_set) {
+        Some((_, option, help)) => {
+            let reason = format!("the mixed schedule cannot be combined with `{option}`");
+            Err(Error::environment(reason).help(help))
+        }
+        None => Ok(()),
+    }
+}
+
+impl MixedReport {
+    /// [`Answer::No`] if a run violates a claim or faults, and [`Answer::Unknown`] if a stall is
+    /// suspected or the runs were stopped.
+    pub fn answer(&self) -> Answer {
+        let is_through = |case: &verify::Case| {
+            matches!(case.findings.conclusion(), Conclusion::Cut(Limit::Runs(_), _))
+                && case.findings.stall.is_none()
+        };
+        match self.search.answer() {
+            Answer::Unknown if self.search.cases().iter().all(is_through) => Answer::Yes,
+            answer => answer,
+        }
+    }
+
+    /// The coverage, the verdicts and the run that was found, for each set of liars.
+    pub fn text(&self, style: &Style) -> String {
+        let text = |case: &verify::Case| match self.answer() {
+            Answer::Yes => {
+                let result = case.mixed_result() + "\n";
+                case.body(style) + &Palette::led(style.palette.good, &result)
+            }
+            Answer::No | Answer::Unknown => case.text(style),
+        };
+        self.search.cases().iter().map(text).collect()
+    }
+}
+
+impl fmt::Display for MixedReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

@@ -1,0 +1,37 @@
+//! Mixed runs: long random runs for mistakes that are too deep for an exhaustive search.
+//!
+//! A deep mistake needs a few unlikely delays, and otherwise a system that makes progress. Uniform
+//! choices rarely have such delays, and many disturbances at once prevent progress. No kind of
+//! disturbance finds all mistakes either. So each run draws a `policy` with few of them, as in
+//! swarm testing (A. Groce et al., 2012). Runs store no states, so they show violations, but never
+//! that a claim holds.
+//!
+//! | module | has |
+//! |---|---|
+//! | `policy` | the disturbances of one run, as the slowness of each message |
+//! | `turbulence` | the first part of a run, which follows the policy |
+//! | `calm` | the second part of some runs: without failures, so that requests can be served |
+//! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
+//! | `subject` | the processes and the claims, and which of them have monitors |
+//! | `lead` | a run that seems to violate something, shortened and confirmed by the definition |
+//! | `block` | some runs on one thread, which share the caches of their monitors |
+//! | `series` | blocks on all threads, and their sum |
+//! | `portfolio` | the share of mixed runs in an exhaustive search |
+//!
+//! A run depends only on the scope, the claims and its seed. A block begins with new caches, so
+//! memory stays constant, and no result depends on the number of threads.
+
+mod block;
+mod calm;
+mod lead;
+mod monitors;
+mod policy;
+mod portfolio;
+mod residual_monitor;
+mod runner;
+mod series;
+mod subject;
+mod turbulence;
+
+pub(crate) use portfolio::Portfolio;
+pub(crate) use series::alone;

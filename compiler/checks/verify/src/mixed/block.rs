@@ -1,0 +1,123 @@
+//! Blocks: consecutive runs on one thread, which share the caches of their monitors.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use evc_reference::{Claim, Verdict};
+
+use super::lead::Finding;
+use super::policy::Headers;
+use super::runner::Alarm;
+use super::subject::{Ended, Rig, Subject, network};
+use crate::error::Outcome;
+use crate::mixing::{Mixing, RunCounts};
+use crate::task::Task;
+
+/// The work that the definition may do in a block before any step, and for each step, in
+/// expressions that it evaluates. It then takes about as long as the steps themselves.
+const FIRST_WORK: u64 = 1_000_000;
+const WORK_FOR_STEP: u64 = 80;
+
+/// The work of replaying one step in the simulator.
+const REPLAY_WORK: u64 = 600;
+
+/// The results of some runs.
+#[derive(Default)]
+pub(super) struct Block {
+    pub(super) counts: RunCounts,
+    /// The claims that were judged on some run; for the others, the reason if it is known.
+    pub(super) judged: BTreeMap<Claim, Result<(), String>>,
+    /// The finding that has ended the block, with the seed of its run.
+    pub(super) finding: Option<(u64, Finding)>,
+    /// The work of the definition so far.
+    work: u64,
+}
+
+impl Block {
+    /// Makes the runs with some numbers, until one has a finding or `is_wanted` is false.
+    pub(super) fn new(
+        task: &Task<'_>,
+        subject: &Subject,
+        headers: &Headers,
+        mixing: &Mixing,
+        numbers: Range<u64>,
+        is_wanted: &dyn Fn() -> bool,
+    ) -> Outcome<Self> {
+        let mut block = Self::default();
+        let mut rig = Rig::new(task, subject, mixing.calm_steps)?;
+        for number in numbers.take_while(|_| is_wanted()) {
+            let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
+            let mut run = rig.run(seed, headers, None);
+            let mut finding = None;
+            while let Some(alarm) = run.alarm {
+                finding = rig.follow(&run)?;
+                match alarm.claim() {
+                    _ if finding.is_some() || !is_wanted() => break,
+                    Some(claim) => rig.monitors.give_up(claim),
+                    // Only a class that claims observe has faulted.
+                    None if rig.observes() => rig = Rig::new(task, &subject.unmonitored(), 0)?,
+                    None => panic!("the simulator replays each fault of a walk"),
+                }
+                run = rig.run(seed, headers, None);
+            }
+            block.count(&rig, subject, &run);
+            if finding.is_none() {
+                finding = block.judge(&mut rig, subject, run)?;
+            }
+            block.finding = finding.map(|finding| (seed, finding));
+            if block.finding.is_some() {
+                break;
+            }
+        }
+        rig.check()?;
+        Ok(block)
+    }
+
+    /// Records that a claim was judged, or why it was not.
+    pub(super) fn note(&mut self, claim: Claim, judged: Result<(), String>) {
+        if judged.is_ok() || !self.judged.contains_key(&claim) {
+            self.judged.insert(claim, judged);
+        }
+    }
+
+    fn count(&mut self, rig: &Rig<'_>, subject: &Subject, run: &Ended) {
+        let calm = run.calm_from.is_some();
+        self.counts +=
+            RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
+        for claim in subject.claims.iter().filter(|claim| rig.monitors.decide(**claim)) {
+            if calm || !rig.monitors.is_liveness(*claim) {
+                self.note(*claim, Ok(()));
+            }
+        }
+    }
+
+    /// Lets the definition judge the claims that no monitor decides, if there is time for that.
+    fn judge(
+        &mut self,
+        rig: &mut Rig<'_>,
+        subject: &Subject,
+        run: Ended,
+    ) -> Outcome<Option<Finding>> {
+        let task = rig.task;
+        let undecided = subject.claims.iter().filter(|claim| !rig.monitors.decide(**claim));
+        let claims: Vec<Claim> = undecided.copied().collect();
+        if claims.is_empty() || self.work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps {
+            return Ok(None);
+        }
+        let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
+        let prefix = task.run(&replayed.trace)?.with_cut(true);
+        let judgement = task.reference.judge_measured(&prefix, &claims);
+        self.work += judgement.work + REPLAY_WORK * run.choices.len() as u64;
+        self.counts.judged += 1;
+        let mut violated = None;
+        for (claim, verdict) in claims.into_iter().zip(judgement.verdicts) {
+            match verdict {
+                Verdict::Held(_) | Verdict::Vacuous(_) => self.note(claim, Ok(())),
+                Verdict::NotEvaluated(reason) => self.note(claim, Err(reason.to_string())),
+                Verdict::Violated(_) => violated = violated.or(Some(claim)),
+            }
+        }
+        let Some(claim) = violated else { return Ok(None) };
+        rig.follow(&Ended { alarm: Some(Alarm::Violation(claim)), ..run })
+    }
+}

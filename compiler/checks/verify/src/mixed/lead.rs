@@ -1,0 +1,140 @@
+//! Leads: runs at which a monitor has raised an alarm.
+//!
+//! The monitors shorten a lead, which is fast. Then the simulator replays it, and the definition of
+//! the language decides whether it is a counterexample.
+
+use std::convert::Infallible;
+use std::mem::discriminant;
+
+use evc_interp::Message;
+use evc_reference::Claim;
+use evc_search::{Breach, Choice};
+
+use super::calm::Latency;
+use super::runner::Alarm;
+use super::subject::{Ended, Rig, network};
+use crate::counterexample::{End, Found, Length, Stall, Suspect};
+use crate::error::Outcome;
+
+/// The number of calm steps of a stall that are shown.
+const SHOWN_STEPS: usize = 12;
+
+/// The number of calm steps of a stall that the definition judges.
+const JUDGED_STEPS: usize = 500;
+
+/// What a lead turns out to be.
+pub(super) enum Finding {
+    Violation(Box<Found>),
+    Stall(Box<Stall>),
+}
+
+impl Rig<'_> {
+    /// The finding of a run with an alarm; `None` if the definition refutes it.
+    pub(super) fn follow(&mut self, lead: &Ended) -> Outcome<Option<Finding>> {
+        // The monitors may accept a shorter run for which the definition has another verdict.
+        let shorter = self.shortened(lead);
+        match shorter.map(|shorter| self.confirm(&shorter)).transpose()?.flatten() {
+            Some(finding) => Ok(Some(finding)),
+            None => self.confirm(lead),
+        }
+    }
+
+    /// A run with an alarm of the same kind, without the choices and stops that it does not need.
+    fn shortened(&mut self, lead: &Ended) -> Option<Ended> {
+        let alarm = lead.alarm.expect("a lead has an alarm");
+        let is_alike = |run: &Ended| {
+            let kind = |alarm: Alarm| (discriminant(&alarm), alarm.claim());
+            run.alarm.map(kind) == Some(kind(alarm))
+        };
+        let calm = match alarm {
+            Alarm::Fault | Alarm::Violation(_) => None,
+            Alarm::End(_) | Alarm::Cycle { .. } => Some(Latency::Equal),
+            Alarm::Stall { .. } => Some(Latency::Random),
+        };
+        let first_part = |run: &Ended| match run.calm_from.filter(|_| calm.is_some()) {
+            Some(length) => run.choices[..length].to_vec(),
+            None => run.choices.clone(),
+        };
+        let mut rerun = |choices: &[Choice<Message>], stopped: &[_]| {
+            let is_over = self.task.supervisor.is_over();
+            (!is_over).then(|| self.rerun(lead.seed, choices, stopped, calm)).filter(is_alike)
+        };
+        // A run that ends needs no calm part to end again.
+        let mut best = rerun(&first_part(lead), &lead.stopped).or_else(|| {
+            matches!(alarm, Alarm::End(_)).then(|| rerun(&lead.choices, &lead.stopped))?
+        })?;
+        let Ok(_) = evc_search::shorten::<_, Infallible>(first_part(&best), |choices| {
+            let Some(run) = rerun(choices, &lead.stopped) else { return Ok(None) };
+            best = run;
+            Ok(Some(first_part(&best)))
+        });
+        for node in &lead.stopped {
+            let others: Vec<_> = best.stopped.iter().copied().filter(|it| it != node).collect();
+            best = rerun(&first_part(&best), &others).unwrap_or(best);
+        }
+        Some(best)
+    }
+
+    fn confirm(&self, run: &Ended) -> Outcome<Option<Finding>> {
+        let task = self.task;
+        let network = network(task);
+        let alarm = run.alarm.expect("a lead has an alarm");
+        let found = match alarm {
+            Alarm::Fault | Alarm::Violation(_) | Alarm::End(_) => {
+                // After a fault in an observed class, the program without it may take other steps.
+                let replayed = task.setup(network).try_replay(&run.choices, &[])?;
+                let is_end = matches!(alarm, Alarm::End(_));
+                let is_real = match alarm {
+                    Alarm::Fault => replayed.has_fault(),
+                    _ => !is_end || task.may_end(&replayed),
+                };
+                let end = if is_end { End::Over } else { End::Any };
+                let choices = &replayed.choices;
+                let suspect =
+                    Suspect { network, claim: alarm.claim(), end, choices, is_shortest: false };
+                if is_real { task.confirm(&suspect)?.ok() } else { None }
+            }
+            Alarm::Cycle { claim, steps } => self.confirm_cycle(run, claim, steps)?,
+            Alarm::Stall { claim, since } => {
+                let calm_from = run.calm_from.expect("a stall has a calm part");
+                let from = since.max(calm_from);
+                let until = |steps: usize| &run.choices[..run.choices.len().min(from + steps)];
+                let found = task.confirm_open(
+                    claim,
+                    network,
+                    until(SHOWN_STEPS),
+                    until(JUDGED_STEPS),
+                    calm_from,
+                    &run.stopped,
+                )?;
+                let steps = (run.choices.len() - from) as u64;
+                let stall = |found| Stall { found, seed: run.seed, steps };
+                return Ok(found.map(|found| Finding::Stall(stall(found).into())));
+            }
+        };
+        Ok(found.map(|found| Finding::Violation(found.into())))
+    }
+
+    fn confirm_cycle(&self, run: &Ended, claim: Claim, steps: usize) -> Outcome<Option<Found>> {
+        let network = network(self.task);
+        let cycle = &run.choices[run.choices.len() - steps..];
+        let twice = [&run.choices, cycle].concat();
+        if self.task.setup(network).try_replay(&twice, &[])?.choices.len() < twice.len() {
+            return Ok(None);
+        }
+        let breach = Breach {
+            choices: run.choices.clone(),
+            is_complete: true,
+            repeated: steps,
+            could_keep: true,
+            stopped: run.stopped.clone(),
+        };
+        let mut found = self.task.replay_lasso(claim, &breach, cycle, network)?.ok();
+        // One run shows neither what other steps could do, nor that no run is shorter.
+        if let Some(Found { end: End::Repeated { could_keep, .. }, length, .. }) = &mut found {
+            *could_keep = None;
+            *length = Length::Any;
+        }
+        Ok(found)
+    }
+}

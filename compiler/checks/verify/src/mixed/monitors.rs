@@ -1,0 +1,262 @@
+//! The monitors of all claims along single runs.
+//!
+//! A monitor only raises suspicions, which the definition of the language confirms or refutes. A
+//! monitor that cannot go on leaves the run, and one that is refuted is given up. The definition
+//! then judges its claim, on a sample of the runs.
+
+use std::collections::BTreeSet;
+
+use evc_claims::{
+    Automaton, Effect, Formula, Joins, Linearizable, Observed, Reading, Refused, Seen, Statement,
+};
+use evc_interp::{Message, Messages};
+use evc_reference::datum::Universe;
+use evc_reference::{Claim, Reference};
+use evc_runtime::{Header, Loc, Schema, Send};
+
+use super::residual_monitor::ResidualMonitor;
+use crate::observations::output;
+
+/// The monitor of one claim.
+pub(super) struct Monitor {
+    claim: Claim,
+    automaton: Kind,
+    /// Whether it follows the current run.
+    follows: bool,
+    /// Whether the definition has refuted it, so that it follows no further run.
+    is_given_up: bool,
+    /// The headers of the outputs that the claim observes.
+    headers: BTreeSet<Header>,
+    /// Its part of the current step.
+    seen: Seen,
+}
+
+enum Kind {
+    /// The rules of the violation, and the last step of each node in the current run.
+    Rules(Box<Joins>, Vec<Option<Seen>>),
+    Residuals(Box<ResidualMonitor>),
+    /// The automaton of the histories of calls, and its current state.
+    Calls(Box<Linearizable>, u32),
+}
+
+impl Monitor {
+    /// The monitor of a claim, or why there is none. `universe` has the values before any step.
+    pub(super) fn new(
+        reference: &Reference,
+        universe: Universe,
+        claim: Claim,
+    ) -> Result<Self, Refused> {
+        let automaton = if Linearizable::is(reference, claim) {
+            Kind::Calls(Linearizable::new(reference, claim)?.into(), 0)
+        } else {
+            let automaton = Automaton::new(reference, universe, claim, Statement::Violation, &[])?;
+            match Joins::new(&automaton) {
+                Some(joins) => Kind::Rules(joins.into(), Vec::new()),
+                None => Kind::Residuals(ResidualMonitor::new(automaton).into()),
+            }
+        };
+        let seen = Seen { loc: Loc::new(""), values: Vec::new(), outputs: Vec::new() };
+        let headers = reference.observed_headers(claim);
+        let mut monitor =
+            Self { claim, automaton, follows: true, is_given_up: false, headers, seen };
+        monitor.seen.values = vec![Vec::new(); monitor.observed().len()];
+        Ok(monitor)
+    }
+
+    /// The classes that the claim observes.
+    pub(super) fn observed(&self) -> &[Observed] {
+        match &self.automaton {
+            Kind::Rules(joins, _) => &joins.observed,
+            Kind::Residuals(residuals) => residuals.observed(),
+            Kind::Calls(calls, _) => &calls.observed,
+        }
+    }
+
+    /// The residuals of the claim, if it has some and is still followed.
+    fn residuals(&self) -> Option<&ResidualMonitor> {
+        let Kind::Residuals(residuals) = &self.automaton else { return None };
+        self.follows.then_some(residuals)
+    }
+
+    /// Whether it detects each prefix of a run that violates the claim.
+    fn is_exact(&self) -> bool {
+        self.follows
+            && match &self.automaton {
+                Kind::Rules(joins, _) => joins.samples.is_empty(),
+                Kind::Residuals(it) => !it.is_sampled() && it.form().reading != Reading::Incomplete,
+                Kind::Calls(..) => true,
+            }
+    }
+
+    fn begin(&mut self, nodes: usize) -> Result<Effect, Refused> {
+        match &mut self.automaton {
+            Kind::Rules(joins, last) => {
+                joins.begin();
+                *last = vec![None; nodes];
+                Ok(Effect::Nothing)
+            }
+            Kind::Residuals(residuals) => residuals.begin().map(effect),
+            Kind::Calls(_, state) => {
+                *state = 0;
+                Ok(Effect::Nothing)
+            }
+        }
+    }
+
+    fn see(&mut self, node: usize, step: usize) -> Result<Effect, Refused> {
+        let Self { automaton, seen, .. } = self;
+        match automaton {
+            Kind::Residuals(residuals) => residuals.see(seen, step).map(effect),
+            _ if seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) => {
+                Ok(Effect::Nothing)
+            }
+            Kind::Rules(joins, last) => {
+                // Most steps leave most values of a state as they are.
+                let effect = joins.see(seen, last[node].as_ref())?;
+                std::mem::swap(last[node].get_or_insert_with(|| seen.clone()), seen);
+                Ok(effect)
+            }
+            Kind::Calls(calls, state) => {
+                let Some(after) = calls.after(*state, seen)? else { return Ok(Effect::Violation) };
+                *state = after;
+                Ok(Effect::Nothing)
+            }
+        }
+    }
+}
+
+fn effect(is_violated: bool) -> Effect {
+    if is_violated { Effect::Violation } else { Effect::Nothing }
+}
+
+/// The effects of a step on all claims.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Effects {
+    /// The first claim that the run seems to violate.
+    pub(super) violated: Option<Claim>,
+    /// Whether the rules of some claim have a new fact.
+    pub(super) has_facts: bool,
+}
+
+/// Gives each monitor its part of each step.
+pub(super) struct Monitors {
+    all: Vec<Monitor>,
+    /// For each observed class, the index of its monitor and its index there.
+    classes: Vec<(usize, usize)>,
+    schema: Messages,
+    /// The number of declared messages. Messages with greater numbers are observations.
+    declared: usize,
+    /// The locations at which messages are outputs.
+    external: Vec<Loc>,
+}
+
+impl Monitors {
+    /// Monitors for a program that observes their classes, in order.
+    pub(super) fn new(
+        all: Vec<Monitor>,
+        schema: Messages,
+        declared: usize,
+        external: Vec<Loc>,
+    ) -> Self {
+        let classes = all.iter().enumerate().flat_map(|(index, monitor)| {
+            (0..monitor.observed().len()).map(move |class| (index, class))
+        });
+        Self { classes: classes.collect(), all, schema, declared, external }
+    }
+
+    /// Whether there are none.
+    pub(super) fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
+    /// Whether a message is an observation.
+    pub(super) fn is_observation(&self, msg: &Message) -> bool {
+        msg.index.is_some_and(|index| index as usize >= self.declared)
+    }
+
+    /// Whether a monitor detects each prefix of a run that violates a claim.
+    pub(super) fn decide(&self, claim: Claim) -> bool {
+        self.all.iter().any(|monitor| monitor.claim == claim && monitor.is_exact())
+    }
+
+    /// Whether a monitor follows a claim that only complete runs violate.
+    pub(super) fn is_liveness(&self, claim: Claim) -> bool {
+        self.followed().any(|(other, residuals)| other == claim && residuals.form().is_liveness)
+    }
+
+    /// Whether some claim can have an open obligation.
+    pub(super) fn may_stay_open(&self) -> bool {
+        self.followed().any(|(_, residuals)| residuals.form().may_stay_open)
+    }
+
+    /// The step since which the oldest obligation is open, and its claim.
+    pub(super) fn oldest_open(&self) -> Option<(usize, Claim)> {
+        let open = self.followed().filter(|(_, residuals)| residuals.form().may_stay_open);
+        open.filter_map(|(claim, residuals)| Some((residuals.open_since()?, claim))).min()
+    }
+
+    /// The residuals of a claim.
+    pub(super) fn formulas(&self, claim: Claim) -> Vec<Formula> {
+        let own = self.followed().filter(|(other, _)| *other == claim);
+        own.flat_map(|(_, residuals)| residuals.formulas()).collect()
+    }
+
+    /// Stops following a claim.
+    pub(super) fn give_up(&mut self, claim: Claim) {
+        self.all.iter_mut().for_each(|monitor| monitor.is_given_up |= monitor.claim == claim);
+    }
+
+    /// Begins a run of some nodes.
+    pub(super) fn begin(&mut self, nodes: usize) -> Effects {
+        self.all.iter_mut().for_each(|monitor| monitor.follows = !monitor.is_given_up);
+        self.each(|monitor| monitor.begin(nodes))
+    }
+
+    /// Follows the step with a number at a node, and removes the observations from its messages.
+    pub(super) fn see(
+        &mut self,
+        node: usize,
+        loc: Loc,
+        step: usize,
+        sends: &mut Vec<Send<Message>>,
+    ) -> Effects {
+        for Monitor { seen, .. } in &mut self.all {
+            seen.loc = loc;
+            seen.values.iter_mut().for_each(Vec::clear);
+            seen.outputs.clear();
+        }
+        let declared = self.declared;
+        let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(declared);
+        for send in sends.extract_if(.., |send| class(send).is_some()) {
+            let (index, class) = self.classes[class(&send).expect("it is an observation")];
+            self.all[index].seen.values[class].push(send.msg.body);
+        }
+        for send in sends.iter().filter(|send| self.external.contains(&send.to)) {
+            let header = self.schema.header(&send.msg);
+            for monitor in self.all.iter_mut().filter(|monitor| monitor.headers.contains(header)) {
+                monitor.seen.outputs.push(output(send, &self.schema));
+            }
+        }
+        self.each(|monitor| monitor.see(node, step))
+    }
+
+    fn followed(&self) -> impl Iterator<Item = (Claim, &ResidualMonitor)> {
+        self.all.iter().filter_map(|monitor| Some((monitor.claim, monitor.residuals()?)))
+    }
+
+    fn each(&mut self, mut act: impl FnMut(&mut Monitor) -> Result<Effect, Refused>) -> Effects {
+        let mut effects = Effects::default();
+        for monitor in self.all.iter_mut().filter(|monitor| monitor.follows) {
+            match act(monitor) {
+                Ok(Effect::Nothing) => {}
+                Ok(Effect::Facts) => effects.has_facts = true,
+                Ok(Effect::Violation) => {
+                    effects.violated = effects.violated.or(Some(monitor.claim))
+                }
+                // The definition judges the claim on this run, and has its own reason if it cannot.
+                Err(_) => monitor.follows = false,
+            }
+        }
+        effects
+    }
+}

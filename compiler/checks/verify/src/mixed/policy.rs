@@ -1,0 +1,297 @@
+//! Policies: the disturbances of one run.
+//!
+//! A policy gives each message a *slowness* n. The run then chooses that message with a weight of
+//! 2^-n. The ranges on this page were tuned on mistakes in Paxos, Raft and two-thirds consensus;
+//! the benchmark `mixed` measures them.
+
+use std::collections::BTreeSet;
+
+use evc_interp::Message;
+use evc_runtime::rng::Rng;
+
+/// The usual number of steps of a run. One run in [`LONG_GAP`] is four times as long.
+const LENGTH: u32 = 400;
+const LONG_GAP: u64 = 16;
+
+/// The number of steps of a run with jitter. Many mistakes need requests that arrive close
+/// together, which they do only at the beginning of a run.
+const SHORT_LENGTH: u32 = 140;
+
+/// The slowness of a message that crosses a partition.
+const CUT: u32 = 16;
+
+/// The slowness of an observed header. A node that learns a result usually stops to compete for it.
+const UNHEARD: u32 = 20;
+
+/// The number of a header; the boot message has one too.
+pub(super) type HeaderId = u32;
+
+/// The header of a message; `None` stands for the boot message.
+pub(super) fn header(msg: Option<&Message>) -> HeaderId {
+    msg.and_then(|msg| msg.index).map_or(0, |index| index.wrapping_add(1))
+}
+
+/// The headers that some runs have had.
+#[derive(Default)]
+pub(super) struct Headers {
+    /// Those of messages between nodes.
+    pub(super) linked: BTreeSet<HeaderId>,
+    /// Those of messages between nodes that have given a claim a new value to compare.
+    pub(super) observed: BTreeSet<HeaderId>,
+}
+
+/// The properties of a message or an action that a policy looks at.
+#[derive(Clone, Copy)]
+pub(super) struct Traits {
+    pub(super) header: HeaderId,
+    /// The index of the sender, if that is another node.
+    pub(super) from: Option<usize>,
+    pub(super) to: usize,
+    /// The number of the message in this run. Equal messages on a link have the same number.
+    pub(super) number: usize,
+    /// Whether it is a timer, an action or a message from outside.
+    pub(super) is_spontaneous: bool,
+    /// Whether it is a message from outside.
+    pub(super) is_request: bool,
+}
+
+/// The slowness of a message for some time.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Pace {
+    pub(super) slowness: u32,
+    /// Whether a hold applies to the message.
+    pub(super) is_held: bool,
+    /// The step at which the slowness may change.
+    pub(super) until: u32,
+}
+
+/// The property by which a hold selects messages.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Selector {
+    Header,
+    Receiver,
+    Sender,
+    Link,
+    HeaderAndReceiver,
+    HeaderAndSender,
+    Message,
+    /// Each node is on one of two sides, and messages between the sides are held.
+    Partition,
+}
+
+/// A disturbance that changes in phases. In each phase, it holds the messages with some values of
+/// its selector.
+#[derive(Clone, Copy)]
+struct Hold {
+    selector: Selector,
+    /// The share of the values that are held, in 64ths.
+    share: u64,
+    /// The number of steps of a phase.
+    phase: u32,
+}
+
+/// A disturbance that makes single messages a little slower, and leaves timers as they are.
+#[derive(Clone, Copy)]
+struct Jitter {
+    /// The share of the messages, in 64ths.
+    share: u64,
+    slowness: u32,
+}
+
+/// The kinds of policy.
+#[derive(Clone, Copy)]
+enum Family {
+    SlowHeaders,
+    Partition,
+    Holds,
+    Uniform,
+    Jitter,
+}
+
+impl Family {
+    /// A random family. Runs with jitter are short, so there are more of them. They lose nothing,
+    /// so they would rarely stall.
+    fn draw(rng: &mut Rng, is_calm: bool) -> Self {
+        match rng.below(if is_calm { 9 } else { 19 }) {
+            0..3 => Self::SlowHeaders,
+            3..5 => Self::Partition,
+            5..7 => Self::Holds,
+            7..9 => Self::Uniform,
+            _ => Self::Jitter,
+        }
+    }
+}
+
+/// The random choices that are made once for a run.
+pub(super) struct Policy {
+    /// The number of steps.
+    pub(super) length: u32,
+    /// Whether timers and actions are as fast as messages, and repeated messages as new ones.
+    pub(super) is_uniform: bool,
+    /// Whether only one of the equal messages on a link stays in flight.
+    pub(super) merges: bool,
+    /// The slowness of a message that has been delivered on its link before, such as a heartbeat.
+    pub(super) repetition: u32,
+    /// The share of the held messages that are lost, in 64ths.
+    pub(super) loss: u64,
+    /// The share of the messages that are duplicated, in 64ths.
+    pub(super) duplication: u64,
+    /// The mean numbers of steps between two crashes, and between two lies.
+    pub(super) crash_gap: u64,
+    pub(super) lie_gap: u64,
+    /// The least slowness of timers, actions and messages from outside.
+    spontaneity: u32,
+    /// The further slowness of messages from outside. If it is great, each request finds the system
+    /// at rest.
+    patience: u32,
+    /// Headers with their slowness.
+    slow: Vec<(HeaderId, u32)>,
+    /// Whether messages with these headers count as held. A protocol usually stalls because it
+    /// never repeats some kind of message.
+    loses_slow: bool,
+    holds: Vec<Hold>,
+    jitter: Option<Jitter>,
+    /// The seed of the choices that are made for each header, value and phase.
+    salt: u64,
+}
+
+impl Policy {
+    /// A random policy. `is_calm` says whether a calm part follows.
+    pub(super) fn draw(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
+        let mut policy = Self {
+            length: if rng.below(LONG_GAP) == 0 { 4 * LENGTH } else { LENGTH },
+            is_uniform: false,
+            merges: rng.below(8) > 0,
+            repetition: if rng.below(4) > 0 { rng.within(4, 12) as u32 } else { 0 },
+            loss: any(&[0, 32, 56, 64], rng),
+            duplication: any(&[0, 0, 1, 6], rng),
+            crash_gap: any(&[8, 32, 128, 512], rng),
+            lie_gap: any(&[2, 8, 32], rng),
+            spontaneity: any(&[0, 0, 1, 1, 2, 3], rng),
+            patience: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
+            slow: Vec::new(),
+            loses_slow: is_calm,
+            holds: Vec::new(),
+            jitter: None,
+            salt: rng.next_u64(),
+        };
+        match Family::draw(rng, is_calm) {
+            Family::SlowHeaders if !headers.linked.is_empty() => {
+                policy.slow = slow_headers(headers, is_calm, rng);
+            }
+            Family::Partition => {
+                let phase = 1 << rng.within(4, 7);
+                policy.holds = vec![Hold { selector: Selector::Partition, share: 32, phase }];
+            }
+            Family::Holds => {
+                policy.holds = (0..rng.within(1, 2)).map(|_| Hold::draw(rng)).collect()
+            }
+            Family::Uniform | Family::SlowHeaders => policy.is_uniform = true,
+            Family::Jitter => {
+                let share = any(&[8, 16, 32], rng);
+                policy.jitter = Some(Jitter { share, slowness: rng.within(0, 6) as u32 });
+                policy.length = SHORT_LENGTH;
+                policy.is_uniform = true;
+            }
+        }
+        policy
+    }
+
+    /// The pace of a message from a step on.
+    pub(super) fn pace(&self, traits: Traits, step: u32) -> Pace {
+        let mut pace = Pace { slowness: 0, is_held: false, until: u32::MAX };
+        for hold in &self.holds {
+            let Some(own) = hold.pace(self.salt, traits, step) else { continue };
+            pace.slowness += own.slowness;
+            pace.is_held |= own.is_held;
+            pace.until = pace.until.min(own.until);
+        }
+        pace.slowness += if traits.is_request { self.patience } else { 0 };
+        if traits.is_spontaneous && !self.is_uniform {
+            pace.slowness += self.spontaneity + (mix(self.salt, traits.header.into()) % 3) as u32;
+        }
+        for (_, slowness) in self.slow.iter().filter(|(header, _)| *header == traits.header) {
+            pace.slowness += if traits.is_spontaneous { 0 } else { *slowness };
+            pace.is_held |= self.loses_slow;
+        }
+        if let Some(Jitter { share, slowness }) = self.jitter.filter(|_| !traits.is_spontaneous) {
+            let coin = mix(mix(self.salt, traits.number as u64), step.into());
+            pace.slowness += if coin % 64 < share { slowness } else { 0 };
+        }
+        pace
+    }
+}
+
+/// One or two slow headers. A run that looks for conflicts usually also has an observed one that
+/// hardly ever arrives.
+fn slow_headers(
+    Headers { linked, observed }: &Headers,
+    is_calm: bool,
+    rng: &mut Rng,
+) -> Vec<(HeaderId, u32)> {
+    let linked = Vec::from_iter(linked.iter().copied());
+    let mut slow: Vec<_> =
+        (0..rng.within(1, 2)).map(|_| (any(&linked, rng), rng.within(5, 9) as u32)).collect();
+    if !is_calm && !observed.is_empty() && rng.below(4) > 0 {
+        slow.push((any(&Vec::from_iter(observed.iter().copied()), rng), UNHEARD));
+    }
+    slow
+}
+
+impl Hold {
+    fn draw(rng: &mut Rng) -> Self {
+        let selectors = [
+            Selector::Header,
+            Selector::Receiver,
+            Selector::Sender,
+            Selector::Link,
+            Selector::HeaderAndReceiver,
+            Selector::HeaderAndSender,
+            Selector::Message,
+            Selector::Partition,
+        ];
+        let selector = any(&selectors, rng);
+        Self { selector, share: any(&[8, 16, 32], rng), phase: 1 << rng.within(4, 9) }
+    }
+
+    /// The pace of a message in the phase of a step; `None` if the hold never applies to it.
+    fn pace(self, salt: u64, traits: Traits, step: u32) -> Option<Pace> {
+        let header = u64::from(traits.header);
+        let to = traits.to as u64;
+        let from = traits.from.map(|from| from as u64);
+        let value = match self.selector {
+            Selector::Header => header,
+            Selector::Receiver => to,
+            Selector::Sender => from?,
+            Selector::Link => mix(from?, to),
+            Selector::HeaderAndReceiver => mix(header, to),
+            Selector::HeaderAndSender => mix(header, from?),
+            Selector::Message => traits.number as u64,
+            Selector::Partition => 0,
+        };
+        let base = mix(mix(salt, self.selector as u64), value);
+        // The phases of different values begin at different steps.
+        let time = step + base as u32 % self.phase;
+        let coin = mix(base, (time / self.phase).into());
+        let slowness = match self.selector {
+            Selector::Partition if mix(coin, from?) % 2 != mix(coin, to) % 2 => CUT,
+            Selector::Partition => 0,
+            _ if coin % 64 < self.share => 4 + ((coin >> 8) % 13) as u32,
+            _ => 0,
+        };
+        Some(Pace { slowness, is_held: slowness > 0, until: step + self.phase - time % self.phase })
+    }
+}
+
+/// A random element of a list that has some.
+pub(super) fn any<T: Copy>(all: &[T], rng: &mut Rng) -> T {
+    all[rng.below(all.len() as u64) as usize]
+}
+
+/// A hash of two numbers that is the same on every machine: the finaliser of SplitMix64.
+fn mix(first: u64, second: u64) -> u64 {
+    let bits = first.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(second);
+    let bits = (bits ^ bits >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
+    bits ^ bits >> 31
+}

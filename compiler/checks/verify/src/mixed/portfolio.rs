@@ -1,0 +1,104 @@
+//! The portfolio: a breadth-first search that has become large takes turns with mixed runs.
+//!
+//! The turns come at fixed numbers of states, and have fixed numbers of steps. So the result
+//! depends neither on the speed of the machine nor on its threads. A step takes about as long as a
+//! state.
+
+use std::ops::ControlFlow;
+
+use evc_reference::Claim;
+
+use super::series::Series;
+use crate::error::{Outcome, VerifyError};
+use crate::findings::Findings;
+use crate::mixing::Share;
+use crate::supervisor::Meter;
+use crate::task::Task;
+
+/// The number of states for each step of mixed runs, while the search may end.
+const STATES_FOR_STEP: u64 = 16;
+
+/// The number of steps for each state, if something grows in long runs. The search then probably
+/// never ends, and only a violation can come of it.
+const STEPS_FOR_STATE: u64 = 8;
+
+/// The most steps that such a search gets without a time limit. After them, it fills the memory at
+/// its full speed, and ends.
+const STEPS_MAX: u64 = 20_000_000;
+
+/// The factor by which the search goes on after mixed runs have found a violation. It may still
+/// find a shortest one.
+const GRACE: u64 = 2;
+
+/// The mixed runs that accompany the searches of a verification.
+pub(crate) struct Portfolio {
+    claims: Vec<Claim>,
+    series: Option<Series>,
+    /// The number of states at which the next turn comes.
+    milestone: u64,
+    /// The error that has ended the runs.
+    error: Option<VerifyError>,
+}
+
+impl Portfolio {
+    /// The portfolio whose first turn comes at a number of states.
+    pub(crate) fn new(claims: &[Claim], milestone: u64) -> Self {
+        Self { claims: claims.to_vec(), series: None, milestone, error: None }
+    }
+
+    /// Whether mixed runs accompany the searches of a task.
+    pub(crate) fn accompanies(task: &Task<'_>) -> bool {
+        let bounds = &task.bounds;
+        bounds.mixing.share == Share::Part && bounds.route.is_none() && bounds.depth_max.is_none()
+    }
+
+    /// Whether the runs have a result that makes further rounds pointless.
+    pub(crate) fn is_decisive(&self) -> bool {
+        self.error.is_some() || self.series.as_ref().is_some_and(Series::has_found)
+    }
+
+    /// Takes the turns that are due at a number of states, and says whether the search goes on.
+    pub(crate) fn turn(
+        &mut self,
+        task: &Task<'_>,
+        states: u64,
+        grows: bool,
+        meter: &mut dyn Meter,
+    ) -> ControlFlow<()> {
+        while states >= self.milestone {
+            if self.is_decisive() {
+                return ControlFlow::Break(());
+            }
+            let mut steps = self.milestone / STATES_FOR_STEP;
+            if grows && task.bounds.states_max.is_none() {
+                let most = if task.supervisor.has_deadline() { u64::MAX } else { STEPS_MAX };
+                steps += (self.milestone * STEPS_FOR_STATE).min(most);
+            }
+            self.error = self.go_on(task, steps, meter).err();
+            self.milestone = match self.is_decisive() {
+                true => self.milestone * GRACE,
+                false => self.milestone + self.milestone / 4,
+            };
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Spends the rest of the time on runs.
+    pub(crate) fn use_up(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Outcome {
+        self.go_on(task, u64::MAX, meter)
+    }
+
+    /// Adds the results of the runs to those of the searches.
+    pub(crate) fn report(&mut self, findings: &mut Findings) -> Outcome {
+        self.series.take().into_iter().for_each(|series| series.report(findings));
+        self.error.take().map_or(Ok(()), Err)
+    }
+
+    fn go_on(&mut self, task: &Task<'_>, steps: u64, meter: &mut dyn Meter) -> Outcome {
+        let series = match &mut self.series {
+            Some(series) => series,
+            None => self.series.insert(Series::new(task, &self.claims)?),
+        };
+        series.go_on(task, steps, meter)
+    }
+}

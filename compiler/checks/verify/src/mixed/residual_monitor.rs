@@ -1,0 +1,165 @@
+//! The monitor of one claim along single runs: the residuals to which the run so far leads.
+//!
+//! The monitor of an exhaustive search tries each step after each residual in advance. Long runs
+//! have too many values for that, so this one computes only what its runs need, and remembers it.
+
+use evc_claims::{Automaton, Form, Formula, Letter, Observed, Refused, Samples, Seen, Truth};
+use foldhash::fast::FixedState;
+use indexmap::IndexMap;
+
+/// The maximum number of residuals after one run.
+const RESIDUALS_MAX: usize = 5_000;
+
+/// A residual of the current run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Residual {
+    formula: Formula,
+    /// The step since which the run would violate the claim if it ended, by this residual or those
+    /// that have led to it.
+    open_since: Option<usize>,
+}
+
+/// The verdicts on a residual.
+#[derive(Clone, Copy)]
+struct Outlook {
+    is_violated: bool,
+    is_open: bool,
+}
+
+/// Follows the residuals of a claim.
+pub(super) struct ResidualMonitor {
+    automaton: Automaton,
+    initial: Vec<Formula>,
+    /// The residuals of the current run, sorted.
+    residuals: Vec<Residual>,
+    /// A number that changes whenever the residuals do.
+    version: u64,
+    /// Each letter, with the last version that it is known not to change.
+    letters: IndexMap<Letter, u64, FixedState>,
+    /// The index of the letter of each step.
+    of_steps: IndexMap<Seen, Option<usize>, FixedState>,
+    outlooks: IndexMap<Formula, Outlook, FixedState>,
+    /// The types of which only some values were tried.
+    samples: Samples,
+}
+
+impl ResidualMonitor {
+    pub(super) fn new(mut automaton: Automaton) -> Self {
+        Self {
+            initial: automaton.initial(),
+            automaton,
+            residuals: Vec::new(),
+            version: 0,
+            letters: IndexMap::default(),
+            of_steps: IndexMap::default(),
+            outlooks: IndexMap::default(),
+            samples: Samples::new(),
+        }
+    }
+
+    /// The classes that the claim observes.
+    pub(super) fn observed(&self) -> &[Observed] {
+        &self.automaton.observed
+    }
+
+    /// The form of a violation.
+    pub(super) fn form(&self) -> Form {
+        self.automaton.form
+    }
+
+    /// Whether a verdict has depended on which values occur.
+    pub(super) fn is_sampled(&self) -> bool {
+        !self.samples.is_empty()
+    }
+
+    /// The step since which the oldest obligation is open.
+    pub(super) fn open_since(&self) -> Option<usize> {
+        self.residuals.iter().filter_map(|residual| residual.open_since).min()
+    }
+
+    /// The residuals of the current run.
+    pub(super) fn formulas(&self) -> impl Iterator<Item = Formula> {
+        self.residuals.iter().map(|residual| residual.formula)
+    }
+
+    /// Begins a run. Returns whether the run without steps violates the claim.
+    pub(super) fn begin(&mut self) -> Result<bool, Refused> {
+        self.version += 1;
+        self.residuals.clear();
+        let mut is_any_violated = false;
+        for formula in self.initial.clone() {
+            let Outlook { is_violated, is_open } = self.outlook(formula)?;
+            self.residuals.push(Residual { formula, open_since: is_open.then_some(0) });
+            is_any_violated |= is_violated;
+        }
+        Ok(is_any_violated)
+    }
+
+    /// The index of the letter of a step; `None` if the step makes no difference.
+    fn letter(&mut self, seen: &Seen) -> Result<Option<usize>, Refused> {
+        if let Some(index) = self.of_steps.get(seen) {
+            return Ok(*index);
+        }
+        let index = self.automaton.letter(seen)?.map(|letter| {
+            let entry = self.letters.entry(letter);
+            let index = entry.index();
+            entry.or_insert(0);
+            index
+        });
+        self.of_steps.insert(seen.clone(), index);
+        Ok(index)
+    }
+
+    /// Replaces the residuals by those after the step with a number. Returns whether the run now
+    /// violates the claim, whatever follows.
+    pub(super) fn see(&mut self, seen: &Seen, step: usize) -> Result<bool, Refused> {
+        let Some(index) = self.letter(seen)? else { return Ok(false) };
+        let (&letter, &unchanged) = self.letters.get_index(index).expect("letters stay");
+        if unchanged == self.version {
+            return Ok(false);
+        }
+        let mut next = Vec::with_capacity(self.residuals.len() + 4);
+        for at in 0..self.residuals.len() {
+            let residual = self.residuals[at];
+            let after = self.automaton.after(residual.formula, letter);
+            for &formula in after.iter() {
+                if formula == residual.formula {
+                    next.push(residual);
+                    continue;
+                }
+                let Outlook { is_violated, is_open } = self.outlook(formula)?;
+                if is_violated {
+                    return Ok(true);
+                }
+                let open_since = is_open.then(|| residual.open_since.unwrap_or(step));
+                next.push(Residual { formula, open_since });
+            }
+        }
+        next.sort_unstable();
+        next.dedup_by_key(|residual| residual.formula);
+        if next.len() > RESIDUALS_MAX {
+            return Err(Refused::new("one run has too many values to compare them all"));
+        }
+        if next == self.residuals {
+            self.letters[index] = self.version;
+        } else {
+            self.residuals = next;
+            self.version += 1;
+        }
+        Ok(false)
+    }
+
+    fn outlook(&mut self, formula: Formula) -> Result<Outlook, Refused> {
+        if let Some(outlook) = self.outlooks.get(&formula) {
+            return Ok(*outlook);
+        }
+        let is_true = |truth| match truth {
+            Truth::Unknown(reason) => Err(reason),
+            truth => Ok(truth == Truth::True),
+        };
+        let is_violated = is_true(self.automaton.is_true_now(formula, &mut self.samples))?;
+        let is_open = self.form().may_stay_open
+            && is_true(self.automaton.is_true_at_end(formula, &mut self.samples))?;
+        Ok(*self.outlooks.entry(formula).or_insert(Outlook { is_violated, is_open }))
+    }
+}

@@ -1,0 +1,126 @@
+//! Runners: a walk with its choices, which monitors judge step by step.
+
+use evc_interp::Message;
+use evc_reference::Claim;
+use evc_runtime::{Effects, Loc, Process};
+use evc_search::{Choice, Faults, Pending, Stride, System, Walk};
+
+use super::monitors::Monitors;
+use super::policy::Pace;
+use crate::process::DifferentialProcess;
+
+/// The reason for which a run ends as a suspect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Alarm {
+    /// The last step faults.
+    Fault,
+    /// The run violates a claim, whatever follows.
+    Violation(Claim),
+    /// The run is complete, and an obligation of a claim is open.
+    End(Claim),
+    /// The last `steps` steps can repeat for ever, while an obligation of a claim is open.
+    Cycle { claim: Claim, steps: usize },
+    /// An obligation of a claim has been open since the step `since`, long after the last failure.
+    Stall { claim: Claim, since: usize },
+}
+
+impl Alarm {
+    /// The claim, unless it is a fault.
+    pub(super) fn claim(self) -> Option<Claim> {
+        match self {
+            Self::Fault => None,
+            Self::Violation(claim)
+            | Self::End(claim)
+            | Self::Cycle { claim, .. }
+            | Self::Stall { claim, .. } => Some(claim),
+        }
+    }
+}
+
+/// What the parts of a run know about some pending work.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Tag {
+    /// The number of the message in this run, once it has one.
+    pub(super) number: Option<usize>,
+    pub(super) pace: Pace,
+    /// The step before which it is not chosen, because it would have had no effect.
+    pub(super) rests_until: u32,
+    /// The virtual time at which it is done, once the run is calm.
+    pub(super) due_ms: Option<u64>,
+}
+
+/// Pending work with its tag.
+pub(super) type Job = Pending<Message, Tag>;
+
+/// A run so far.
+pub(super) struct Runner<'a> {
+    pub(super) walk: Walk<'a, DifferentialProcess, Tag>,
+    pub(super) monitors: &'a mut Monitors,
+    pub(super) choices: Vec<Choice<Message>>,
+    /// The indices of the nodes that have stopped for good.
+    pub(super) stopped: Vec<usize>,
+    /// Whether the last step has given a claim a new value to compare.
+    pub(super) has_facts: bool,
+    locs: Vec<Loc>,
+    faults: Faults,
+}
+
+impl<'a> Runner<'a> {
+    /// The run without steps.
+    pub(super) fn new(
+        system: &'a System<DifferentialProcess>,
+        monitors: &'a mut Monitors,
+        faults: Faults,
+    ) -> Self {
+        let walk = Walk::new(system);
+        let locs = walk.locs().collect();
+        let choices = Vec::new();
+        Self { walk, monitors, choices, stopped: Vec::new(), has_facts: false, locs, faults }
+    }
+
+    /// Begins the run for the monitors.
+    pub(super) fn begin(&mut self) -> Result<(), Alarm> {
+        self.monitors.begin(self.locs.len()).violated.map(Alarm::Violation).map_or(Ok(()), Err)
+    }
+
+    /// The locations of the nodes, by index.
+    pub(super) fn locs(&self) -> &[Loc] {
+        &self.locs
+    }
+
+    /// Takes a stride that is possible.
+    pub(super) fn make(&mut self, stride: Stride) -> Result<(), Alarm> {
+        let Self { walk, monitors, choices, locs, .. } = self;
+        choices.push(walk.choice(stride));
+        let mut effects = None;
+        let done = walk.make(stride, &mut |node, sends| {
+            effects = Some(monitors.see(node, locs[node], choices.len(), sends));
+        });
+        self.has_facts = effects.is_some_and(|effects| effects.has_facts);
+        match effects.and_then(|effects| effects.violated) {
+            Some(claim) => Err(Alarm::Violation(claim)),
+            None if done.is_err() && self.faults == Faults::Violations => Err(Alarm::Fault),
+            None => Ok(()),
+        }
+    }
+
+    /// Takes those of some choices that are possible.
+    pub(super) fn replay(&mut self, choices: &[Choice<Message>]) -> Result<(), Alarm> {
+        for choice in choices {
+            if let Some(stride) = self.walk.stride(choice) {
+                self.make(stride)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a node would change, send something or fault if it handled a message now.
+    pub(super) fn reacts(&self, node: usize, msg: &Message) -> bool {
+        let before = self.walk.process(node).expect("only processes get messages");
+        let mut after = before.clone();
+        let mut fx = Effects::new();
+        after.step(msg.clone(), &mut fx).is_err()
+            || fx.sends().iter().any(|send| !self.monitors.is_observation(&send.msg))
+            || after != *before
+    }
+}

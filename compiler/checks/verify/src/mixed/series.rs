@@ -1,0 +1,230 @@
+//! Series of mixed runs: blocks on all threads, added up in their order.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+
+use evc_liars::Liars;
+use evc_reference::Claim;
+use evc_runtime::stack;
+use evc_runtime::value::Msg;
+use evc_search::{Choice, Coverage, Limit};
+
+use super::block::Block;
+use super::lead::Finding;
+use super::policy::Headers;
+use super::subject::{Rig, Subject, network};
+use crate::counterexample::{Found, Stall, with_stops};
+use crate::error::Outcome;
+use crate::findings::{Findings, Status};
+use crate::mixing::{Mixing, Share, SingleRun};
+use crate::observations::told;
+use crate::supervisor::Meter;
+use crate::task::Task;
+
+/// The number of runs that find out which headers and values there are. Their seeds are fixed, so
+/// that the later runs do not depend on each other.
+const PILOT_RUNS: u64 = 24;
+
+/// How often liars get the values of pilot runs.
+const PILOTS_FOR_LIARS: usize = 2;
+
+/// The numbers of runs of the first block, and of the largest. Each block has twice as many runs as
+/// the one before: a short series still uses several threads, and a long one has warm caches.
+const FIRST_BLOCK: u64 = 32;
+const LARGEST_BLOCK: u64 = 512;
+
+/// Why a claim is not evaluated that only complete runs violate.
+const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
+
+/// Why a claim is not evaluated if a limit comes early.
+const NO_RUN: &str = "no mixed run was made";
+
+/// Why a convergence is not evaluated.
+const CONVERGENCE: &str = "mixed runs check no convergence";
+
+/// The mixed runs of a verification so far.
+pub(super) struct Series {
+    subject: Subject,
+    headers: Headers,
+    /// The messages of the pilot runs, if there are liars.
+    heard: BTreeSet<Msg>,
+    mixing: Mixing,
+    /// The number of the next run.
+    next: u64,
+    /// The sum of all blocks, without their findings.
+    sum: Block,
+    /// The counterexample, with the seed of its run.
+    found: Option<(u64, Found)>,
+    stall: Option<Stall>,
+}
+
+impl Series {
+    /// Makes the pilot runs.
+    pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
+        let subject = Subject::new(task, claims)?;
+        let mut rig = Rig::new(task, &subject, 0)?;
+        let schema = task.plain.schema();
+        let mut headers = Headers::default();
+        let mut heard = BTreeSet::new();
+        for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
+            let run = rig.run(!seed, &Headers::default(), Some(&mut headers));
+            for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
+                if let Choice::Deliver(flight) = choice {
+                    heard.insert(told(&flight.msg, &schema));
+                }
+            }
+        }
+        let mixing = task.bounds.mixing;
+        let sum = Block::default();
+        Ok(Self { subject, headers, heard, mixing, next: 0, sum, found: None, stall: None })
+    }
+
+    /// Whether a run violates something.
+    pub(super) fn has_found(&self) -> bool {
+        self.found.is_some()
+    }
+
+    /// Makes runs until there are `steps` steps in all, or the series is over.
+    pub(super) fn go_on(&mut self, task: &Task<'_>, steps: u64, meter: &mut dyn Meter) -> Outcome {
+        let is_due = |series: &Self| {
+            let is_over = series.has_found() || series.stall.is_some() && series.mixing.is_alone();
+            !is_over && series.sum.counts.steps < steps
+        };
+        while is_due(self) && meter.poll().is_continue() {
+            let wave = self.wave(task.bounds.threads);
+            if wave.is_empty() {
+                break;
+            }
+            // With fewer threads, the blocks after the last one that is due would not exist.
+            for (numbers, block) in wave.iter().zip(self.blocks(task, &wave)) {
+                let mut block = block?;
+                let finding = block.finding.take();
+                self.next = numbers.end;
+                self.sum.counts += block.counts;
+                block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
+                let has_finding = finding.is_some();
+                finding.into_iter().for_each(|(seed, finding)| self.keep(seed, finding));
+                if has_finding || !is_due(self) {
+                    break;
+                }
+            }
+            meter.runs(&self.sum.counts);
+        }
+        Ok(())
+    }
+
+    fn keep(&mut self, seed: u64, finding: Finding) {
+        match finding {
+            Finding::Violation(found) => self.found = Some((seed, *found)),
+            Finding::Stall(stall) => {
+                self.stall = Some(*stall);
+                // One suspicion is enough.
+                self.mixing.calm_steps = 0;
+            }
+        }
+    }
+
+    /// The numbers of the runs of the next blocks, one for each thread.
+    fn wave(&self, threads: usize) -> Vec<Range<u64>> {
+        let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
+        let block = |first: u64| {
+            (first < end).then(|| first..end.min(first + first.clamp(FIRST_BLOCK, LARGEST_BLOCK)))
+        };
+        std::iter::successors(block(self.next), |last| block(last.end)).take(threads).collect()
+    }
+
+    /// Makes some blocks at once. Those after the first with a finding may end early.
+    fn blocks(&self, task: &Task<'_>, wave: &[Range<u64>]) -> Vec<Outcome<Block>> {
+        let Self { subject, headers, mixing, .. } = self;
+        let first_finding = AtomicUsize::new(usize::MAX);
+        let make = |index: usize| {
+            let is_wanted =
+                || index < first_finding.load(Ordering::Relaxed) && !task.supervisor.is_over();
+            let block = Block::new(task, subject, headers, mixing, wave[index].clone(), &is_wanted);
+            if !matches!(block, Ok(Block { finding: None, .. })) {
+                first_finding.fetch_min(index, Ordering::Relaxed);
+            }
+            block
+        };
+        thread::scope(|scope| {
+            // As many threads start as the system allows. The next wave has the other blocks.
+            let spawn = |index| {
+                let work = move || stack::ample(move || make(index));
+                thread::Builder::new().spawn_scoped(scope, work).ok()
+            };
+            let others: Vec<_> = (1..wave.len()).map_while(spawn).collect();
+            let own = make(0);
+            let join = |other: thread::ScopedJoinHandle<'_, _>| {
+                other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+            };
+            [own].into_iter().chain(others.into_iter().map(join)).collect()
+        })
+    }
+
+    /// Adds the results to the findings of other searches.
+    pub(super) fn report(self, findings: &mut Findings) {
+        findings.record_mixed(self.sum.counts, self.found, self.stall);
+    }
+
+    /// The first run, as the simulator replays it.
+    fn single(&self, task: &Task<'_>) -> Outcome<SingleRun> {
+        let mut rig = Rig::new(task, &self.subject, self.mixing.calm_steps)?;
+        let run = rig.run(self.mixing.seed, &self.headers, None);
+        rig.check()?;
+        let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
+        let is_complete = run.calm_from.is_some() && task.may_end(&replayed);
+        let is_cut = !is_complete && !task.waiting(&replayed).is_empty();
+        let calm_step = replayed.step_of(run.calm_from.unwrap_or(usize::MAX));
+        let trace = with_stops(&replayed.trace, &run.stopped, calm_step).with_cut(is_cut);
+        Ok(SingleRun { trace, journal: replayed.journal })
+    }
+}
+
+/// The findings of mixed runs without another search. The task gets the lies of the liars.
+pub(crate) fn alone(
+    task: &mut Task<'_>,
+    mut liars: Option<Liars<'_>>,
+    claims: &[Claim],
+    meter: &mut dyn Meter,
+) -> Outcome<Findings> {
+    task.bounds.lies = liars.as_ref().map(Liars::lies);
+    let mut series = Series::new(task, claims)?;
+    for _ in 0..PILOTS_FOR_LIARS {
+        let Some(liars) = &mut liars else { break };
+        liars.hear(&series.heard)?;
+        liars.try_more();
+        task.bounds.lies = Some(liars.lies());
+        series = Series::new(task, claims)?;
+    }
+    let mut findings = Findings::new(claims);
+    if series.mixing.share == Share::Single {
+        findings.single_run = Some(series.single(task)?);
+    } else {
+        let usual = (!task.supervisor.has_deadline()).then_some(Mixing::RUNS);
+        series.mixing.runs = series.mixing.runs.or(usual);
+        series.go_on(task, u64::MAX, meter)?;
+    }
+    for claim in claims {
+        *findings.status(*claim) = match series.sum.judged.get(claim) {
+            Some(Ok(())) => Status::Covered,
+            Some(Err(reason)) => Status::NotEvaluated(reason.clone()),
+            None if task.reference.is_convergence(*claim) => {
+                Status::NotEvaluated(CONVERGENCE.into())
+            }
+            None if series.sum.counts.runs == 0 => Status::NotEvaluated(NO_RUN.into()),
+            None if series.has_found() => Status::Unasked,
+            None => Status::NotEvaluated(INCOMPLETE_RUNS.into()),
+        };
+    }
+    let runs = series.sum.counts.runs;
+    let is_cut = meter.poll().is_break() && series.mixing.runs != Some(runs);
+    let limit = if is_cut { meter.reason(Limit::Stopped) } else { Limit::Runs(runs) };
+    meter.end(&Coverage::default());
+    findings.limit.hit(Some(limit), Coverage::default());
+    findings.lying = liars.map(|liars| liars.lying());
+    findings.lies.clone_from(&task.bounds.lies);
+    series.report(&mut findings);
+    Ok(findings)
+}

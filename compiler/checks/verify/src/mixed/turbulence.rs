@@ -1,0 +1,315 @@
+//! The turbulent part of a run: random choices, weighted by a policy.
+
+use std::hash::BuildHasher;
+
+use evc_runtime::rng::Rng;
+use evc_search::{Stops, Stride, Work};
+use foldhash::quality::FixedState;
+use indexmap::IndexMap;
+
+use super::policy::{Headers, Policy, Traits, header};
+use super::runner::{Alarm, Job, Runner};
+
+/// The greatest slowness that makes a difference. The sum of all weights fits into 64 bits.
+const SLOWEST: u32 = 44;
+
+/// The number of steps without a new message after which all known messages get slower by one.
+/// Timers and heartbeats would otherwise fill the run while the interesting messages are held.
+const FADING_STEPS: u32 = 4;
+
+/// The number of such steps after which the run ends.
+const IDLE_STEPS_MAX: u32 = 96;
+
+/// The number of steps for which a request is put off if it would have no effect, for example
+/// because its node is not the leader.
+const REST_STEPS: u32 = 12;
+
+/// One in this many requests and lies arrives although it has no effect: claims may observe it.
+const VAIN_GAP: u64 = 32;
+
+/// The number of lies that are tried at one step.
+const LIES_TRIED: usize = 8;
+
+/// How a run ends.
+#[derive(Clone, Copy)]
+pub(super) enum Sequel<'a> {
+    /// The messages in flight arrive, but not the answers to them.
+    Release,
+    /// Nothing follows, and boots and losses count as steps too: the user has limited the length.
+    Nothing,
+    /// A calm part follows, so only the budgets of the network lose messages, and these nodes may
+    /// stop.
+    Calm(&'a Stops),
+}
+
+/// The scheduler of the turbulent part of one run.
+pub(super) struct Turbulence<'a, 'r> {
+    runner: &'a mut Runner<'r>,
+    rng: &'a mut Rng,
+    policy: &'a Policy,
+    sequel: Sequel<'a>,
+    /// The headers so far, if they are wanted.
+    headers: Option<&'a mut Headers>,
+    /// For each message of the run, by its hash, whether it has been delivered. The order of the
+    /// entries numbers the messages, so the run does not depend on the values of hashes.
+    messages: IndexMap<u64, bool, FixedState>,
+    /// The number of the current step.
+    step: u32,
+    /// The number of steps since a message was delivered for the first time.
+    idle_steps: u32,
+    /// For each job, the sum of the weights up to its own.
+    sums: Vec<u64>,
+}
+
+impl<'a, 'r> Turbulence<'a, 'r> {
+    pub(super) fn new(
+        runner: &'a mut Runner<'r>,
+        rng: &'a mut Rng,
+        policy: &'a Policy,
+        sequel: Sequel<'a>,
+        headers: Option<&'a mut Headers>,
+    ) -> Self {
+        let messages = IndexMap::default();
+        let sums = Vec::new();
+        Self { runner, rng, policy, sequel, headers, messages, step: 0, idle_steps: 0, sums }
+    }
+
+    /// Takes at most `length` steps, and then ends the run as its sequel says.
+    pub(super) fn run(mut self, length: u32) -> Result<(), Alarm> {
+        let is_limited = matches!(self.sequel, Sequel::Nothing);
+        if !self.policy.is_uniform && !is_limited {
+            self.boot()?;
+        }
+        while self.step < length && self.idle_steps <= IDLE_STEPS_MAX {
+            self.stop(length);
+            let total = self.weigh()?;
+            if is_limited && self.runner.choices.len() >= length as usize {
+                break;
+            }
+            let stride = match self.failure(total == 0) {
+                Some(stride) => stride,
+                None if total == 0 && self.wake() => continue,
+                None if total == 0 => break,
+                None => match self.choose(total) {
+                    Some(stride) => stride,
+                    None => continue,
+                },
+            };
+            self.make(stride)?;
+            self.step += 1;
+        }
+        match self.sequel {
+            Sequel::Release => self.release(),
+            Sequel::Nothing | Sequel::Calm(_) => Ok(()),
+        }
+    }
+
+    fn jobs(&self) -> &[Job] {
+        self.runner.walk.pending()
+    }
+
+    /// Boots all nodes.
+    fn boot(&mut self) -> Result<(), Alarm> {
+        while let Some(index) = self.jobs().iter().position(|job| job.work == Work::Boot) {
+            self.runner.make(Stride::Take(index))?;
+        }
+        Ok(())
+    }
+
+    /// Lets a node stop for good, about twice in a run of that length if so many may.
+    fn stop(&mut self, length: u32) {
+        let Sequel::Calm(stops) = self.sequel else { return };
+        if self.runner.stopped.len() >= stops.count as usize || self.rng.below(length.into()) >= 2 {
+            return;
+        }
+        let Runner { stopped, .. } = &*self.runner;
+        let may_stop =
+            |node: &usize| stops.includes(self.runner.locs()[*node]) && !stopped.contains(node);
+        let nodes: Vec<usize> = (0..self.runner.locs().len()).filter(may_stop).collect();
+        self.runner.stopped.extend(nodes.get(self.rng.below(nodes.len() as u64) as usize));
+    }
+
+    /// Computes the weights of all jobs, and returns their sum. New messages may get lost here.
+    fn weigh(&mut self) -> Result<u64, Alarm> {
+        self.sums.clear();
+        let mut total = 0;
+        while let Some(job) = self.jobs().get(self.sums.len()) {
+            let index = self.sums.len();
+            let is_ready = self.runner.walk.is_ready(job) && !self.runner.stopped.contains(&job.to);
+            if is_ready && job.tag.pace.until <= self.step && self.renew(index) {
+                self.discard(index)?;
+                if self.runner.walk.system().network().waits() {
+                    // Other messages may have become ready.
+                    self.sums.clear();
+                    total = 0;
+                }
+                continue;
+            }
+            if is_ready {
+                total += self.weight(&self.jobs()[index]);
+            }
+            self.sums.push(total);
+        }
+        Ok(total)
+    }
+
+    #[inline]
+    fn weight(&self, job: &Job) -> u64 {
+        if job.tag.rests_until > self.step {
+            return 0;
+        }
+        let mut slowness = job.tag.pace.slowness;
+        if !self.policy.is_uniform && job.tag.number.is_some_and(|number| self.messages[number]) {
+            slowness += self.idle_steps / FADING_STEPS;
+            slowness += if is_spontaneous(job) { 0 } else { self.policy.repetition };
+        }
+        1 << (SLOWEST - slowness.min(SLOWEST))
+    }
+
+    /// Gives a job its pace from this step on. Returns whether it is a new message that gets lost.
+    fn renew(&mut self, index: usize) -> bool {
+        let job = &self.runner.walk.pending()[index];
+        let is_new = job.tag.number.is_none();
+        let number = job.tag.number.unwrap_or_else(|| {
+            // Each message from outside is a message of its own.
+            let outside = job.from.is_none().then_some(self.messages.len());
+            let hash = FixedState::default().hash_one((job.from, job.to, job.msg(), outside));
+            let entry = self.messages.entry(hash);
+            let number = entry.index();
+            entry.or_insert(false);
+            number
+        });
+        let traits = Traits {
+            header: header(job.msg()),
+            from: job.from.filter(|_| job.is_between_nodes()),
+            to: job.to,
+            number,
+            is_spontaneous: is_spontaneous(job),
+            is_request: job.from.is_none(),
+        };
+        let pace = self.policy.pace(traits, self.step);
+        let is_copy = || {
+            let mut others = self.runner.walk.pending().iter();
+            self.policy.merges && others.any(|other| other.tag.number == Some(number))
+        };
+        let is_lost = is_new
+            && job.flight().is_some()
+            && self.may_discard(index)
+            && (is_copy()
+                || pace.is_held && traits.from.is_some() && self.rng.below(64) < self.policy.loss);
+        let tag = self.runner.walk.tag(index);
+        tag.number = Some(number);
+        tag.pace = pace;
+        is_lost
+    }
+
+    /// Whether a message that is never delivered counts as lost: no other message waits for it, and
+    /// the run need not be complete.
+    fn may_forget(&self) -> bool {
+        !matches!(self.sequel, Sequel::Calm(_)) && !self.runner.walk.system().network().waits()
+    }
+
+    fn may_discard(&self, index: usize) -> bool {
+        self.may_forget() || self.runner.walk.allows(Stride::Lose(index))
+    }
+
+    fn discard(&mut self, index: usize) -> Result<(), Alarm> {
+        if self.may_forget() {
+            self.runner.walk.forget(index);
+            return Ok(());
+        }
+        self.runner.make(Stride::Lose(index))
+    }
+
+    /// A crash or a lie, if one is due. If nothing else can happen, one usually is.
+    fn failure(&mut self, is_last: bool) -> Option<Stride> {
+        let network = self.runner.walk.system().network();
+        let is_due = |rng: &mut Rng, gap: u64| rng.below(gap) == 0 || is_last && rng.below(4) > 0;
+        if network.crash > 0 && is_due(self.rng, self.policy.crash_gap) {
+            let crashes = |node: &usize| {
+                self.runner.walk.allows(Stride::Crash(*node)) && !self.runner.stopped.contains(node)
+            };
+            let nodes: Vec<usize> = (0..self.runner.locs().len()).filter(crashes).collect();
+            if let Some(node) = nodes.get(self.rng.below(nodes.len() as u64) as usize) {
+                return Some(Stride::Crash(*node));
+            }
+        }
+        let lies = self.runner.walk.system().lies().all();
+        if lies.is_empty() || !is_due(self.rng, self.policy.lie_gap) {
+            return None;
+        }
+        (0..LIES_TRIED).find_map(|_| {
+            let index = self.rng.below(lies.len() as u64) as usize;
+            let (lie, _) = &lies[index];
+            let node = self.runner.walk.node(lie.to).expect("lies go to nodes");
+            let is_told = self.runner.walk.allows(Stride::Lie(index))
+                && !self.runner.stopped.contains(&node)
+                && (is_last || self.rng.below(VAIN_GAP) == 0 || self.runner.reacts(node, &lie.msg));
+            is_told.then_some(Stride::Lie(index))
+        })
+    }
+
+    /// Lets the requests that were put off be chosen again. Returns whether there are any.
+    fn wake(&mut self) -> bool {
+        let mut has_rested = false;
+        for index in 0..self.jobs().len() {
+            has_rested |= std::mem::take(&mut self.runner.walk.tag(index).rests_until) > self.step;
+        }
+        has_rested
+    }
+
+    /// Chooses a job by its weight. Returns `None` if it is a request that is put off.
+    fn choose(&mut self, total: u64) -> Option<Stride> {
+        let drawn = self.rng.below(total);
+        let index = self.sums.partition_point(|sum| *sum <= drawn);
+        let job = &self.runner.walk.pending()[index];
+        if let Some(msg) = job.msg().filter(|_| job.from.is_none())
+            && self.rng.below(VAIN_GAP) > 0
+            && !self.runner.reacts(job.to, msg)
+        {
+            self.runner.walk.tag(index).rests_until = self.step + REST_STEPS;
+            return None;
+        }
+        let duplicates = self.runner.walk.allows(Stride::Duplicate(index))
+            && self.rng.below(64) < self.policy.duplication;
+        Some(if duplicates { Stride::Duplicate(index) } else { Stride::Take(index) })
+    }
+
+    fn make(&mut self, stride: Stride) -> Result<(), Alarm> {
+        let mut linked = None;
+        if let Stride::Take(index) | Stride::Duplicate(index) = stride {
+            let job = &self.runner.walk.pending()[index];
+            let number = job.tag.number.expect("a job that has a weight has a number");
+            let is_known = std::mem::replace(&mut self.messages[number], true);
+            let fades = is_known && !self.policy.is_uniform;
+            self.idle_steps = if fades { self.idle_steps + 1 } else { 0 };
+            linked = job.is_between_nodes().then(|| header(job.msg()));
+        }
+        self.runner.make(stride)?;
+        if let Some((headers, header)) = self.headers.as_mut().zip(linked) {
+            headers.linked.insert(header);
+            headers.observed.extend(self.runner.has_facts.then_some(header));
+        }
+        Ok(())
+    }
+
+    /// Delivers the messages in flight, but not the answers to them. A message that was held may be
+    /// the one that a claim observes.
+    fn release(&mut self) -> Result<(), Alarm> {
+        for index in 0..self.jobs().len() {
+            let is_released = !is_spontaneous(&self.jobs()[index]);
+            self.runner.walk.tag(index).due_ms = is_released.then_some(0);
+        }
+        let is_next =
+            |runner: &Runner<'_>, job: &Job| job.tag.due_ms.is_some() && runner.walk.is_ready(job);
+        while let Some(index) = self.jobs().iter().position(|job| is_next(self.runner, job)) {
+            self.runner.make(Stride::Take(index))?;
+        }
+        Ok(())
+    }
+}
+
+/// Whether a job is a timer, an action or a message from outside.
+fn is_spontaneous(job: &Job) -> bool {
+    job.from.is_none() || job.delay_ms > 0 || matches!(job.work, Work::Action(_) | Work::Offer(_))
+}

@@ -1,0 +1,85 @@
+//! The settings and the results of mixed runs.
+
+use evc_deployment::history::Journal;
+use evc_runtime::trace::Trace;
+
+/// The share of mixed runs in a verification.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Share {
+    /// They take turns with a breadth-first search, once that is large.
+    #[default]
+    Part,
+    /// There are none.
+    Nothing,
+    /// There is no other search.
+    All,
+    /// There is one run, and the findings have its trace instead of verdicts.
+    Single,
+}
+
+/// The settings of mixed runs.
+#[derive(Clone, Copy, Debug)]
+pub struct Mixing {
+    /// Their share in the verification.
+    pub share: Share,
+    /// The seed of the first run.
+    pub seed: u64,
+    /// The difference between the seeds of consecutive runs.
+    pub seed_gap: u64,
+    /// The number of runs, if there is no other search. By default, they go on until the time
+    /// limit; without one, there are [`Self::RUNS`].
+    pub runs: Option<u64>,
+    /// The number of steps without failures for which a run waits until its requests are served.
+    pub calm_steps: u32,
+}
+
+impl Mixing {
+    /// The default number of runs.
+    pub const RUNS: u64 = 10_000;
+
+    /// The default number of steps without failures.
+    pub const CALM_STEPS: u32 = 10_000;
+
+    /// Whether there is no other search.
+    pub fn is_alone(&self) -> bool {
+        matches!(self.share, Share::All | Share::Single)
+    }
+}
+
+impl Default for Mixing {
+    /// With this gap, searches with the seeds 0 to 9,999 have no run in common.
+    fn default() -> Self {
+        let calm_steps = Self::CALM_STEPS;
+        Self { share: Share::Part, seed: 0, seed_gap: 10_000, runs: None, calm_steps }
+    }
+}
+
+/// How much mixed runs have covered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RunCounts {
+    /// The number of runs.
+    pub runs: u64,
+    /// The number of their steps.
+    pub steps: u64,
+    /// The number of runs that went on without failures.
+    pub calm: u64,
+    /// The number of runs on which the definition has judged the claims that no monitor decides.
+    pub judged: u64,
+}
+
+impl std::ops::AddAssign for RunCounts {
+    fn add_assign(&mut self, Self { runs, steps, calm, judged }: Self) {
+        self.runs += runs;
+        self.steps += steps;
+        self.calm += calm;
+        self.judged += judged;
+    }
+}
+
+/// A whole mixed run, as the simulator has replayed it.
+pub struct SingleRun {
+    /// The run.
+    pub trace: Trace,
+    /// The states of the processes during the run.
+    pub journal: Journal,
+}

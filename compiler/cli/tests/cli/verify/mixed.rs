@@ -1,0 +1,92 @@
+//! Mixed runs beside a search, on several threads, in parts, and with their traces. Their verdicts
+//! are in `tests/verdicts/mixed-runs`.
+
+use std::fs;
+
+use crate::command::{Ended, end_of, evc, folder, root};
+
+/// Runs a command line in the folder of the case.
+fn run(line: &str, more: &[&str]) -> Ended {
+    let words: Vec<&str> = line.split(' ').collect();
+    end_of(evc(&words).args(more).current_dir(root().join("tests/verdicts/mixed-runs")), b"")
+}
+
+/// The seed that an output names.
+fn seed(out: &str) -> &str {
+    let (_, rest) = out.split_once("--seed ").expect("it names a seed");
+    rest.split_once('`').expect("the seed is quoted").0
+}
+
+/// The lines of an output that explain its run.
+fn explanation(out: &str) -> Vec<&str> {
+    let lines = out.lines().skip_while(|line| !line.starts_with("This run "));
+    lines.take_while(|line| !line.starts_with("A mixed run")).collect()
+}
+
+#[test]
+fn a_search_without_end_gives_turns_to_mixed_runs() {
+    let deep = "verify lease.evml -c deep.toml --max-states 450000";
+    let alone = run(deep, &["--search", "breadth"]);
+    assert_eq!(alone.status, Some(3), "{}", alone.out);
+    assert!(!alone.out.contains("mixed run"), "{}", alone.out);
+
+    let [one, three] = ["1", "3"].map(|threads| run(deep, &["--threads", threads]));
+    assert_eq!(one.status, Some(1), "{}", one.out);
+    assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
+    assert_eq!(one.out, three.out);
+
+    let again = run(deep, &["--search", "mixed", "--runs", "1", "--seed", seed(&one.out)]);
+    assert!(!explanation(&one.out).is_empty());
+    assert_eq!(explanation(&again.out), explanation(&one.out));
+}
+
+#[test]
+fn threads_change_nothing() {
+    for line in [
+        "verify lease.evml -c lease.toml --search mixed --runs 100",
+        "verify relay.evml -c numbered.toml --search mixed --drop 1 --calm 200",
+    ] {
+        let [one, three] = ["1", "3"].map(|threads| run(line, &["--threads", threads]));
+        assert_eq!(one.status, Some(3), "{}", one.out);
+        assert_eq!(one.out, three.out);
+    }
+}
+
+#[test]
+fn the_simulator_replays_counterexamples_and_stalls() {
+    let trace = folder("mixed traces").join("run.jsonl").display().to_string();
+    for (system, options, status, verdict) in [
+        ("lease.evml -c careless.toml", "--runs 50", 1, "granted_once: violated"),
+        (
+            "relay.evml -c numbered.toml",
+            "--runs 50 --stops s --calm 200",
+            3,
+            "served: not evaluated",
+        ),
+    ] {
+        let found = run(&format!("sim {system} --schedule mixed {options}"), &["--trace", &trace]);
+        assert_eq!(found.status, Some(status), "{}{}", found.out, found.err);
+        let replayed = run(&format!("sim {system}"), &["--replay", &trace]);
+        assert!(replayed.out.contains(verdict), "{}{}", replayed.out, replayed.err);
+    }
+}
+
+#[test]
+fn parts_add_up() {
+    let file = folder("mixed parts").join("parts.out").display().to_string();
+    let join = |line: &str, parts: &[&str]| {
+        let outputs: String = parts.iter().map(|part| run(line, &["--part", part]).out).collect();
+        fs::write(&file, outputs).unwrap();
+        run("join", &[&file])
+    };
+    let simulation = "sim lease.evml -c lease.toml --schedule mixed --runs 9";
+    let joined = join(simulation, &["0/2", "1/2"]);
+    assert_eq!(joined.status, Some(0), "{}{}", joined.out, joined.err);
+    let coverage = joined.out.lines().nth(1).unwrap();
+    assert!(run(simulation, &[]).out.starts_with(&format!("lease: {coverage}\n")), "{coverage}");
+    assert_eq!(join(simulation, &["1/2"]).status, Some(3));
+
+    let search = |config: &str| format!("verify lease.evml -c {config} --search mixed --runs 9");
+    assert_eq!(join(&search("lease.toml"), &["0/2", "1/2"]).status, Some(3));
+    assert_eq!(join(&search("careless.toml"), &["0/2", "1/2"]).status, Some(1));
+}
