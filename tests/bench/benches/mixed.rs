@@ -1,0 +1,120 @@
+//! Mixed runs: their speed, and the processor time that `evc verify` needs for deep mistakes.
+//!
+//! `specs/mistakes/mistakes.txt` plants each mistake in a copy of the examples. Arguments select
+//! mistakes by name, and `EVC_SEEDS` is the number of searches for each.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+
+use evc_bench::{children_time, program};
+use serde_json::Value as Json;
+
+/// The usual number of searches for a mistake.
+const SEEDS: usize = 10;
+
+/// The number of runs with which the speed is measured.
+const RUNS: &str = "3000";
+
+/// A line of the table of mistakes.
+struct Mistake<'a> {
+    name: &'a str,
+    /// The seconds after which a search gives up.
+    seconds: &'a str,
+    /// The arguments of `evc verify`.
+    arguments: &'a str,
+    /// The right and the wrong text in the specification, unless it is wrong as it is.
+    change: Option<(&'a str, &'a str)>,
+}
+
+fn main() {
+    let names: Vec<String> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
+    let is_wanted = |name: &str| names.is_empty() || names.iter().any(|it| it == name);
+    let seeds = std::env::var("EVC_SEEDS").map_or(SEEDS, |it| it.parse().expect("it is a number"));
+    let folder = copies();
+    if is_wanted("speed") {
+        println!("| mixed runs with all claims | steps a second |\n|---|---:|");
+        speed("Paxos", &folder, "examples/paxos/paxos.evml -c examples/paxos/lossy.toml");
+        speed("Raft", &folder, "examples/raft-server/raft-server.evml -c raft-five.toml");
+    }
+    println!("\n| mistake | found | median | slowest |\n|---|---:|---:|---:|");
+    let table = fs::read_to_string(folder.join("mistakes.txt")).expect("it was copied");
+    let lines = table.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+    for mistake in lines.map(Mistake::read).filter(|mistake| is_wanted(mistake.name)) {
+        mistake.measure(&folder, seeds);
+    }
+}
+
+/// A folder with the configurations, the examples, and in `released` those of an earlier version.
+fn copies() -> PathBuf {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("mixed");
+    fs::create_dir_all(folder.join("released")).expect("the folder can be made");
+    let mut copy = Command::new("cp");
+    copy.arg("-R").args(["examples", "tests/bench/specs/mistakes/."].map(|it| root.join(it)));
+    let mut unpack = Command::new("tar");
+    unpack.arg("-xzf").arg(root.join("compiler/cli/tests/released/examples-0fb90244.tar.gz"));
+    for command in [copy.arg(&folder), unpack.arg("-C").arg(folder.join("released"))] {
+        assert!(command.status().is_ok_and(|status| status.success()), "{command:?}");
+    }
+    folder
+}
+
+/// The last search of `evc verify` on one thread, with its processor time.
+fn verify(folder: &Path, arguments: &str, more: &[&str]) -> (Json, Duration) {
+    let mut command = Command::new(program());
+    command.current_dir(folder).args(["verify", "--json", "--threads", "1"]);
+    let before = children_time();
+    let output = command.args(arguments.split_whitespace()).args(more).output();
+    let time = children_time() - before;
+    let output = output.expect("evc starts");
+    let report: Option<Json> = serde_json::from_slice(&output.stdout).ok();
+    let search = report.and_then(|report| report.get("searches")?.as_array()?.last().cloned());
+    (search.unwrap_or_else(|| panic!("{command:?} has no search: {output:?}")), time)
+}
+
+fn speed(name: &str, folder: &Path, arguments: &str) {
+    let (search, time) = verify(folder, arguments, &["--search", "mixed", "--runs", RUNS]);
+    let steps = search.pointer("/mixed/steps").and_then(Json::as_f64).expect("it counts steps");
+    println!("| {name} | {:.0} |", steps / time.as_secs_f64());
+}
+
+impl<'a> Mistake<'a> {
+    fn read(line: &'a str) -> Self {
+        match line.split(" ¦ ").map(str::trim).collect::<Vec<_>>()[..] {
+            [name, seconds, arguments] => Self { name, seconds, arguments, change: None },
+            [name, seconds, arguments, right, wrong] => {
+                Self { name, seconds, arguments, change: Some((right, wrong)) }
+            }
+            _ => panic!("expected three or five columns: {line}"),
+        }
+    }
+
+    /// Plants the mistake, searches for it with some seeds, and prints a row of the table.
+    fn measure(&self, folder: &Path, seeds: usize) {
+        let file = folder.join(self.arguments.split(' ').next().expect("it names a file"));
+        let text = fs::read_to_string(&file).expect("the example is there");
+        if let Some((right, wrong)) = self.change {
+            assert_eq!(text.matches(right).count(), 1, "{}: `{right}`", self.name);
+            fs::write(&file, text.replace(right, wrong)).expect("it is a copy");
+        }
+        let mut times: Vec<Duration> = (0..seeds).filter_map(|it| self.find(folder, it)).collect();
+        fs::write(&file, text).expect("it is a copy");
+        times.sort();
+        let seconds = |rank: usize| match times.get(rank) {
+            Some(time) => format!("{:.1} s", time.as_secs_f64()),
+            None => "not found".to_owned(),
+        };
+        let found = format!("{} of {seeds}", times.len());
+        println!("| `{}` | {found} | {} | {} |", self.name, seconds(seeds / 2), seconds(seeds - 1));
+    }
+
+    /// The time until a search reports a violation or a stall, if it does.
+    fn find(&self, folder: &Path, seed: usize) -> Option<Duration> {
+        let limits = ["--time", self.seconds, "--seed", &seed.to_string()];
+        let (search, time) = verify(folder, self.arguments, &limits);
+        let has_run = |path| search.pointer(path).is_some_and(Json::is_object);
+        (has_run("/run") || has_run("/mixed/stall")).then_some(time)
+    }
+}
