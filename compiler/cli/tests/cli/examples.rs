@@ -2,6 +2,7 @@
 
 mod byzantine_paxos;
 mod failures;
+mod full;
 mod jobs;
 mod kv;
 mod pbft;
