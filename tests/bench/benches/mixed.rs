@@ -61,7 +61,8 @@ fn copies() -> PathBuf {
     folder
 }
 
-/// The last search of `evc verify` on one thread, with its processor time.
+/// The last search of `evc verify` on one thread, with its processor time. It is `null` if evc had
+/// to end it by force.
 fn verify(folder: &Path, arguments: &str, more: &[&str]) -> (Json, Duration) {
     let mut command = Command::new(program());
     command.current_dir(folder).args(["verify", "--json", "--threads", "1"]);
@@ -70,8 +71,9 @@ fn verify(folder: &Path, arguments: &str, more: &[&str]) -> (Json, Duration) {
     let time = children_time() - before;
     let output = output.expect("evc starts");
     let report: Option<Json> = serde_json::from_slice(&output.stdout).ok();
-    let search = report.and_then(|report| report.get("searches")?.as_array()?.last().cloned());
-    (search.unwrap_or_else(|| panic!("{command:?} has no search: {output:?}")), time)
+    let report = report.unwrap_or_else(|| panic!("{command:?} has no report: {output:?}"));
+    let searches = report.get("searches").and_then(Json::as_array).expect("a report lists them");
+    (searches.last().cloned().unwrap_or(Json::Null), time)
 }
 
 fn speed(name: &str, folder: &Path, arguments: &str) {
