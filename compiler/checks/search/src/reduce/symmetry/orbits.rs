@@ -154,7 +154,7 @@ impl Orbits {
     }
 }
 
-/// For each mark, the marks of which it is the source.
+/// For each mark, the marks that have it as their source.
 fn inverse(sources: &[usize]) -> Vec<Vec<usize>> {
     let mut targets = vec![Vec::new(); sources.len()];
     sources.iter().enumerate().for_each(|(mark, source)| targets[*source].push(mark));
