@@ -10,7 +10,7 @@
 //! value of some type, and liars also use the digests of the other values that they can make of
 //! this type.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{System, Ty, TypeKind};
 use evc_runtime::record::Fields;
@@ -269,14 +269,20 @@ impl Domain {
             true => Listing::some(self.atoms.clone(), Gap::Type),
             false => Listing::all(self.atoms.clone()),
         };
+        let mut known: BTreeSet<Value> = self.atoms.iter().cloned().collect();
+        let mut done: Vec<&Self> = Vec::new();
         for atom in self.atoms.iter().filter(|_| !making.is_digested) {
             let Value::Digest(digest) = atom else { continue };
             let Some(domain) = making.common.digested(digest) else { continue };
+            if done.iter().any(|other| std::ptr::eq(*other, domain)) {
+                continue;
+            }
+            done.push(domain);
             let others = domain.made(Making { is_digested: true, signed: &[], ..making });
             values = values.and_then(|mut values| {
                 others.and_then(|others| {
                     let digests = others.iter().filter_map(Value::digest).map(Value::Digest);
-                    digests.for_each(|digest| add_once(&mut values, &digest));
+                    values.extend(digests.filter(|digest| known.insert(digest.clone())));
                     Listing::all(values)
                 })
             });
