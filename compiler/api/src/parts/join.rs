@@ -99,7 +99,7 @@ pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
         }
         Results::Mixed(tally) => {
             text += &tally.text();
-            tally.suffices && missing.is_empty()
+            tally.suffices() && missing.is_empty()
         }
     };
     if !missing.is_empty() {

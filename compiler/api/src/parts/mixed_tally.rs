@@ -17,7 +17,7 @@ pub struct MixedTally {
     calm: u64,
     judged: u64,
     /// Whether the runs answer the question unless they find something, as those of `evc sim` do.
-    pub(crate) suffices: bool,
+    suffices: bool,
     /// The shortest run with a violation or a fault.
     pub worst: Option<Counterexample>,
     /// The beginning of the shortest run that seems to stall.
@@ -46,7 +46,14 @@ impl MixedTally {
                 stall: stall.as_ref().map(|stall| run(&stall.found.trace, stall.seed)),
             });
         }
+        // A part without runs leaves the answer to the others.
+        sum.suffices |= sum.mixed_runs == 0;
         sum
+    }
+
+    /// Whether there are runs, and they answer the question unless they find something.
+    pub(crate) fn suffices(&self) -> bool {
+        self.suffices && self.mixed_runs > 0
     }
 
     /// Adds the results of other runs.
@@ -71,7 +78,7 @@ impl MixedTally {
             (None, Some(Counterexample { seed, .. })) => {
                 format!("incomplete: a stall is suspected: --seed {seed}")
             }
-            (None, None) if self.suffices => "no mixed run has a violation".to_owned(),
+            (None, None) if self.suffices() => "no mixed run has a violation".to_owned(),
             (None, None) => "incomplete: no mixed run has a violation".to_owned(),
         };
         format!("{}\n{verdict}\n", mixed_coverage(RunCounts { runs, steps, calm, judged }))

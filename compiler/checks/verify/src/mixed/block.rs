@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Verdict};
 
 use super::lead::Finding;
@@ -21,12 +22,23 @@ const WORK_FOR_STEP: u64 = 80;
 /// The work of replaying one step in the simulator.
 const REPLAY_WORK: u64 = 600;
 
+/// The result of judging a claim on runs that do not violate it. Later variants take precedence.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Judged {
+    /// No run has decided it, for this reason.
+    Never(String),
+    /// Some run has decided it.
+    Sometimes,
+    /// It has this fault on some run.
+    Faulty(String),
+}
+
 /// The results of some runs.
 #[derive(Default)]
 pub(super) struct Block {
     pub(super) counts: RunCounts,
-    /// The claims that were judged on some run; for the others, the reason if it is known.
-    pub(super) judged: BTreeMap<Claim, Result<(), String>>,
+    /// What became of each claim that a monitor or the definition has tried.
+    pub(super) judged: BTreeMap<Claim, Judged>,
     /// The finding that has ended the block, with the seed of its run.
     pub(super) finding: Option<(u64, Finding)>,
     /// The work of the definition so far.
@@ -74,8 +86,8 @@ impl Block {
     }
 
     /// Records that a claim was judged, or why it was not.
-    pub(super) fn note(&mut self, claim: Claim, judged: Result<(), String>) {
-        if judged.is_ok() || !self.judged.contains_key(&claim) {
+    pub(super) fn note(&mut self, claim: Claim, judged: Judged) {
+        if self.judged.get(&claim).is_none_or(|known| *known < judged) {
             self.judged.insert(claim, judged);
         }
     }
@@ -86,7 +98,7 @@ impl Block {
             RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
         for claim in subject.claims.iter().filter(|claim| rig.monitors.decide(**claim)) {
             if calm || !rig.monitors.is_liveness(*claim) {
-                self.note(*claim, Ok(()));
+                self.note(*claim, Judged::Sometimes);
             }
         }
     }
@@ -112,8 +124,13 @@ impl Block {
         let mut violated = None;
         for (claim, verdict) in claims.into_iter().zip(judgement.verdicts) {
             match verdict {
-                Verdict::Held(_) | Verdict::Vacuous(_) => self.note(claim, Ok(())),
-                Verdict::NotEvaluated(reason) => self.note(claim, Err(reason.to_string())),
+                Verdict::Held(_) | Verdict::Vacuous(_) => self.note(claim, Judged::Sometimes),
+                Verdict::NotEvaluated(fault @ Obstacle::Fault(_)) => {
+                    self.note(claim, Judged::Faulty(fault.to_string()));
+                }
+                Verdict::NotEvaluated(reason) => {
+                    self.note(claim, Judged::Never(reason.to_string()))
+                }
                 Verdict::Violated(_) => violated = violated.or(Some(claim)),
             }
         }

@@ -11,7 +11,7 @@ use evc_runtime::stack;
 use evc_runtime::value::Msg;
 use evc_search::{Choice, Coverage, Limit};
 
-use super::block::Block;
+use super::block::{Block, Judged};
 use super::lead::Finding;
 use super::policy::Headers;
 use super::subject::{Rig, Subject, network};
@@ -208,8 +208,8 @@ pub(crate) fn alone(
     }
     for claim in claims {
         *findings.status(*claim) = match series.sum.judged.get(claim) {
-            Some(Ok(())) => Status::Covered,
-            Some(Err(reason)) => Status::NotEvaluated(reason.clone()),
+            Some(Judged::Sometimes) => Status::Covered,
+            Some(Judged::Never(why) | Judged::Faulty(why)) => Status::NotEvaluated(why.clone()),
             None if task.reference.is_convergence(*claim) => {
                 Status::NotEvaluated(CONVERGENCE.into())
             }

@@ -85,6 +85,9 @@ fn parts_add_up() {
     let coverage = joined.out.lines().nth(1).unwrap();
     assert!(run(simulation, &[]).out.starts_with(&format!("lease: {coverage}\n")), "{coverage}");
     assert_eq!(join(simulation, &["1/2"]).status, Some(3));
+    // The last part has no run.
+    let two_runs = "sim lease.evml -c lease.toml --schedule mixed --runs 2";
+    assert_eq!(join(two_runs, &["0/3", "1/3", "2/3"]).status, Some(0));
 
     let search = |config: &str| format!("verify lease.evml -c {config} --search mixed --runs 9");
     assert_eq!(join(&search("lease.toml"), &["0/2", "1/2"]).status, Some(3));
