@@ -47,6 +47,11 @@ pub trait Observer<P: Process> {
     fn has_enough(&self, _states: u64) -> bool {
         false
     }
+
+    /// The work that it has done so far, as the number of states that take about as long.
+    fn work(&self) -> u64 {
+        0
+    }
 }
 
 /// An observer that sees nothing.

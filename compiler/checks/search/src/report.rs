@@ -124,6 +124,15 @@ pub struct Progress {
     pub waiting: u64,
     /// The estimated memory in use, in bytes.
     pub memory_bytes: u64,
+    /// The [work](crate::Observer::work) of the observer.
+    pub observer_work: u64,
+}
+
+impl Progress {
+    /// The work so far, as a number of states. Unlike time, it is the same on each machine.
+    pub fn work(&self) -> u64 {
+        self.states + self.observer_work
+    }
 }
 
 /// A process is not deterministic: the same messages in the same order did not lead to the same

@@ -152,9 +152,8 @@ impl<'a> Search<'a> {
         let progress = Progress {
             states: known as u64,
             transitions: self.coverage.transitions,
-            depth: 0,
             waiting: (known - visited) as u64,
-            memory_bytes: 0,
+            ..Progress::default()
         };
         let limit = match progress.states > states_max {
             true => Some(Limit::States(states_max)),

@@ -215,9 +215,8 @@ impl Stepper<'_> {
         let progress = Progress {
             states: graph.moments.len() as u64,
             transitions: graph.coverage.transitions,
-            depth: 0,
             waiting: (graph.moments.len() - explored) as u64,
-            memory_bytes: 0,
+            ..Progress::default()
         };
         let is_deep = |max: &u32| graph.path(explored as u32).len() >= *max as usize;
         match progress.states > states_max {

@@ -25,6 +25,9 @@ mod claim;
 mod patience;
 mod residuals;
 
+/// The number of states that take about as long as a step between residuals.
+const STATES_FOR_STEP: u64 = 4;
+
 /// Judges claims during a search.
 #[derive(Clone)]
 pub(crate) struct ClaimMonitor {
@@ -296,5 +299,9 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
         let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
         let starts_again = self.wants_more && self.patience.is_over(states);
         is_over || self.observations.fault.is_some() || starts_again
+    }
+
+    fn work(&self) -> u64 {
+        self.claims.iter().map(|claim| claim.violation.steps).sum::<u64>() * STATES_FOR_STEP
     }
 }

@@ -12,8 +12,8 @@ use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::Task;
 
-/// The number of states, or of bytes, at which a search counts as large. Then the long runs cost
-/// little in comparison.
+/// The work in states, or the number of bytes, at which a search counts as large. Then the long runs
+/// cost little in comparison.
 pub(crate) const LARGE_STATES: u64 = 200_000;
 const LARGE_BYTES: u64 = 128 << 20;
 
@@ -29,14 +29,14 @@ pub(crate) struct Probing<'a> {
 
 impl Meter for Probing<'_> {
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
-        let is_large = progress.states >= LARGE_STATES || progress.memory_bytes >= LARGE_BYTES;
+        let is_large = progress.work() >= LARGE_STATES || progress.memory_bytes >= LARGE_BYTES;
         if self.growth.is_none() && (is_large || self.meter.is_slow()) {
             let growth = self.growth.insert(growth::find(self.task, self.meter));
             growth.iter().flatten().for_each(|sentence| self.meter.grows(sentence));
         }
         if let Some((portfolio, whole)) = &mut self.portfolio {
             let grows = matches!(self.growth, Some(Ok(parts)) if !parts.is_empty());
-            portfolio.turn(whole, progress.states, grows, self.meter)?;
+            portfolio.turn(whole, progress.work(), grows, self.meter)?;
         }
         self.meter.watch(progress)
     }

@@ -170,6 +170,7 @@ impl<P: Process> LivenessCheck<P> {
                     depth,
                     waiting: self.rows.len() - state,
                     memory_bytes: self.bytes(),
+                    ..Progress::default()
                 });
                 progress.map_break(|()| Limit::Stopped)?;
             }

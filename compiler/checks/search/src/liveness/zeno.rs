@@ -75,7 +75,8 @@ pub fn has_zeno_run<P: Process>(
         if state.is_multiple_of(PROGRESS_STATES) {
             let states = rows.len();
             let waiting = rows.len() - state;
-            let now = Progress { states, transitions, depth: 0, waiting, memory_bytes };
+            let now =
+                Progress { states, transitions, waiting, memory_bytes, ..Progress::default() };
             if progress(&now).is_break() {
                 return Err(Limit::Stopped);
             }

@@ -370,6 +370,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             depth,
             waiting: (self.level.len() - self.done) as u64 + next,
             memory_bytes: self.visited.bytes() + self.other_bytes(),
+            observer_work: self.watcher.work(),
         };
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }

@@ -474,6 +474,7 @@ impl<P: Process> Walker<'_, '_, P> {
                 depth: self.path.len() as u32,
                 waiting: self.open,
                 memory_bytes,
+                observer_work: self.watcher.work(),
             };
             (self.progress)(&progress).is_break().then_some(Limit::Stopped)
         } else {

@@ -138,8 +138,7 @@ impl Search<'_> {
         meter: &mut dyn Meter,
     ) -> Result<(), Refused> {
         let states = self.nodes.len() as u64;
-        let progress =
-            Progress { states, transitions: steps as u64, depth: 0, waiting: 0, memory_bytes: 0 };
+        let progress = Progress { states, transitions: steps as u64, ..Progress::default() };
         let limit = match states > states_max {
             true => Some(Limit::States(states_max)),
             false if !steps.is_multiple_of(PROGRESS_STATES) => None,

@@ -1,8 +1,8 @@
 //! The portfolio: a breadth-first search that has become large takes turns with mixed runs.
 //!
-//! The turns come at fixed numbers of states, and have fixed numbers of steps. So the result
-//! depends neither on the speed of the machine nor on its threads. A step takes about as long as a
-//! state.
+//! The turns come after fixed amounts of [work](evc_search::Progress::work), which is measured in
+//! states, and have fixed numbers of steps. So the result depends neither on the speed of the
+//! machine nor on its threads. A step takes about as long as a state.
 
 use std::ops::ControlFlow;
 
@@ -34,14 +34,14 @@ const GRACE: u64 = 2;
 pub(crate) struct Portfolio {
     claims: Vec<Claim>,
     series: Option<Series>,
-    /// The number of states at which the next turn comes.
+    /// The work after which the next turn comes.
     milestone: u64,
     /// The error that has ended the runs.
     error: Option<VerifyError>,
 }
 
 impl Portfolio {
-    /// The portfolio whose first turn comes at a number of states.
+    /// The portfolio whose first turn comes after some work.
     pub(crate) fn new(claims: &[Claim], milestone: u64) -> Self {
         Self { claims: claims.to_vec(), series: None, milestone, error: None }
     }
@@ -57,15 +57,15 @@ impl Portfolio {
         self.error.is_some() || self.series.as_ref().is_some_and(Series::has_found)
     }
 
-    /// Takes the turns that are due at a number of states, and says whether the search goes on.
+    /// Takes the turns that are due after some work, and says whether the search goes on.
     pub(crate) fn turn(
         &mut self,
         task: &Task<'_>,
-        states: u64,
+        work: u64,
         grows: bool,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        while states >= self.milestone {
+        while work >= self.milestone {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }

@@ -70,8 +70,9 @@ pub(crate) struct Residuals {
     first: usize,
     letters: Vec<(Letter, SightId)>,
     pub(crate) goal: Goal,
-    /// How many steps may still be computed.
-    work: u64,
+    /// How many steps were computed, and how many may be.
+    pub(super) steps: u64,
+    steps_max: u64,
     /// The number of residuals above which refining them is worthwhile.
     many: usize,
     /// The types of which only some values were tried.
@@ -80,7 +81,7 @@ pub(crate) struct Residuals {
 
 impl Residuals {
     /// The residuals before any event.
-    pub(crate) fn new(automaton: Automaton, goal: Goal, work: u64) -> Self {
+    pub(crate) fn new(automaton: Automaton, goal: Goal, steps_max: u64) -> Self {
         let mut residuals = Self {
             automaton,
             all: Vec::new(),
@@ -88,7 +89,8 @@ impl Residuals {
             first: 0,
             letters: Vec::new(),
             goal,
-            work,
+            steps: 0,
+            steps_max,
             many: MANY,
             samples: Samples::new(),
         };
@@ -162,8 +164,8 @@ impl Residuals {
         if self.all[number].now != Truth::False {
             return Ok(());
         }
-        self.work = self.work.saturating_sub(1);
-        if self.work == 0 || self.all.len() > RESIDUALS_MAX {
+        self.steps += 1;
+        if self.steps >= self.steps_max || self.all.len() > RESIDUALS_MAX {
             return Err(Refused::new(
                 "its classes produce too many different values to compare them all",
             ));
