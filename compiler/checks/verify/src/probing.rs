@@ -12,8 +12,8 @@ use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::Task;
 
-/// The work in states, or the number of bytes, at which a search counts as large. Then the long runs
-/// cost little in comparison.
+/// The work in states, or the number of bytes, at which a search counts as large. Then the long
+/// runs cost little in comparison.
 pub(crate) const LARGE_STATES: u64 = 200_000;
 const LARGE_BYTES: u64 = 128 << 20;
 
