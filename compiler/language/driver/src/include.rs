@@ -60,15 +60,19 @@ fn fields(texts: &Includes, program: &Program) -> Fields {
     Fields::of(found.into_values())
 }
 
-/// Formats the text of a file, which may use the fields of its includes.
+/// Formats the text of a file, which may use the fields of its includes, or of its specification if
+/// it is a proof.
 ///
 /// # Errors
-/// If it has errors, or if the meaning of a dot depends on an include that cannot be read.
+/// If it has errors, or if the meaning of a dot depends on a file that cannot be read.
 pub fn format(
     loader: &dyn Loader,
     sources: &SourceMap,
     file: FileId,
 ) -> Result<String, Vec<Diagnostic>> {
+    if let Some(stem) = sources.source(file).name.strip_suffix(".proof") {
+        return format_proof(loader, sources, file, &format!("{stem}.evml"));
+    }
     let (program, included) = parse(loader, &mut sources.clone(), file);
     let is_read = |name: &&ast::Name| matches!(included.texts.find(file, &name.text), Some(Ok(_)));
     if let Some(missing) = names(&program).find(|name| !is_read(name))
@@ -84,6 +88,29 @@ pub fn format(
         return Err(vec![error]);
     }
     format_including(&included.fields, file, &sources.source(file).text)
+}
+
+/// Formats the proof of the specification at a path.
+fn format_proof(
+    loader: &dyn Loader,
+    sources: &SourceMap,
+    file: FileId,
+    path: &str,
+) -> Result<String, Vec<Diagnostic>> {
+    let text = &sources.source(file).text;
+    let Ok(specification) = loader.load(path) else {
+        let Some(dot) = tight_cons(&evc_syntax::parse(file, text).0) else {
+            return evc_syntax::format(file, text);
+        };
+        let message = format!("this `.` may select a field of `{path}`, which cannot be read");
+        let error = Diagnostic::error(codes::INCLUDE_NOT_FOUND, dot, message)
+            .help("format the proof beside its specification");
+        return Err(vec![error]);
+    };
+    let mut sources = sources.clone();
+    let specification = sources.add(path, specification);
+    let (program, included) = parse(loader, &mut sources, specification);
+    format_including(&Fields::of(included.texts.programs().chain([&program])), file, text)
 }
 
 /// Reads all files that a program includes, directly or indirectly, each once.
