@@ -47,6 +47,8 @@ pub fn breach(
             Assumption::InternalToNodes => Some(!sends_internal_outside(deployment, found)),
             Assumption::DistinctLocations => Some(!deployment.values.iter().any(repeats_location)),
             // The search leaves such messages out, and the definition has confirmed the run.
+            Assumption::DistinctValues => Some(!deployment.values.iter().any(repeats_value)),
+            Assumption::OneProcess => Some(deployment.config.internal().count() == 1),
             Assumption::Internal(_) | Assumption::CompiledAsDefined => Some(true),
         };
         match is_met {
@@ -111,4 +113,10 @@ fn repeats_location(value: &Value) -> bool {
     let (Value::List(elements) | Value::Bag(elements)) = value else { return false };
     let mut seen = BTreeSet::new();
     elements.iter().any(|element| matches!(element, Value::Loc(loc) if !seen.insert(*loc)))
+}
+
+/// Whether a value is a list or bag that has some element twice.
+fn repeats_value(value: &Value) -> bool {
+    let (Value::List(elements) | Value::Bag(elements)) = value else { return false };
+    BTreeSet::from_iter(elements.iter()).len() < elements.len()
 }

@@ -24,7 +24,7 @@ pub fn chart(message: &str, change: &Change) -> String {
 
 /// The lines for some of the processes. Only the first process takes the step.
 fn table(message: &str, change: &Change, columns: &[usize]) -> String {
-    let Change { processes, body, before, after, .. } = change;
+    let Change { processes, body, before, after, sends, .. } = change;
     let mut rows = vec![Row { name: String::new(), values: processes.clone() }];
     rows.extend(before.iter().cloned());
     if columns.contains(&0) {
@@ -33,6 +33,8 @@ fn table(message: &str, change: &Change, columns: &[usize]) -> String {
         values.splice(..1, [format!("● {message}{body}")]);
         rows.push(Row { name: "receives".to_owned(), values });
         rows.extend(after.iter().cloned());
+        let sent = |text: &String| Row { name: "sends".to_owned(), values: vec![text.clone()] };
+        rows.extend(sends.iter().map(sent));
     }
     let cells = |row: &Row| -> Vec<String> {
         let values = columns.iter().filter_map(|column| row.values.get(*column));

@@ -125,6 +125,7 @@ fn answer(verdict: &Verdict) -> Answer {
         Verdict::Proved => Answer::Yes,
         Verdict::NotProved(_)
         | Verdict::Dependent(_)
+        | Verdict::NotEnsured(_)
         | Verdict::Vacuous
         | Verdict::NoStep
         | Verdict::NotEvaluated(_) => Answer::Unknown,
@@ -151,6 +152,11 @@ fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
         }
         Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
+        Verdict::NotEnsured(function) => format!(
+            "not proved: the solver cannot show it from the body of `{function}`\n  \
+             note: it also has to hold of the first argument of the result's type, or else of \
+             an empty value"
+        ),
         Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
         Verdict::NotEvaluated(refusal) => refused(refusal, sources),
     }
@@ -198,7 +204,8 @@ fn explanation(breach: &Breach) -> String {
         }
         Breach::Possible(unknown) => format!(
             "the run below may break what the proof assumes: {}\n  \
-             note: evc cannot evaluate that on a run; if the run meets the assumptions, please report a bug",
+             note: evc cannot evaluate that on a run; if the run meets the assumptions, \
+             please report a bug",
             described(unknown)
         ),
         Breach::Absent => {

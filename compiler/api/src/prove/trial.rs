@@ -80,6 +80,7 @@ impl<'s> Subject<'s> {
     fn index(self, analysis: &Analysis, reference: &Reference, claim: Claim) -> Option<usize> {
         let span = match claim {
             Claim::Property(id) => analysis.hir[id].span,
+            Claim::Refinement(at) => analysis.hir.refinements.get(at as usize)?.span,
             _ => reference.proposition(claim)?.span,
         };
         let proof =

@@ -30,6 +30,10 @@ pub enum Assumption {
     InternalToNodes,
     /// No parameter lists a location twice.
     DistinctLocations,
+    /// No parameter lists any other value twice.
+    DistinctValues,
+    /// There is one process. Only refinements assume it.
+    OneProcess,
     /// The automaton does what the classes define.
     CompiledAsDefined,
 }
@@ -43,6 +47,8 @@ impl fmt::Display for Assumption {
             Self::Internal(name) => write!(f, "that `{name}` is internal"),
             Self::InternalToNodes => f.write_str("that internal messages go only to nodes"),
             Self::DistinctLocations => f.write_str("that no parameter lists a location twice"),
+            Self::DistinctValues => f.write_str("that no parameter lists a value twice"),
+            Self::OneProcess => f.write_str("for `refines`, that there is one process"),
             Self::CompiledAsDefined => f.write_str("that the classes are compiled as defined"),
         }
     }

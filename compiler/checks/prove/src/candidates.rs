@@ -8,13 +8,14 @@ use std::slice::from_ref;
 use evc_hir::LocalId;
 use evc_ir::{Direction, MessageId, Ty};
 
-use crate::claim::{Atom, Claim, Formula};
+use crate::claim::{Atom, Claim, Formula, Section};
 use crate::instances::Key;
 use crate::moment::{Moment, Runs};
 use crate::script::Count;
 use crate::statement::{Statement, View, Vocabulary};
 use crate::term::{Term, Variable, names};
 use crate::theory::Theory;
+use crate::triggers::with_triggers;
 use crate::value::{Part, parts};
 
 /// The maximum number of combinations of views of one claim.
@@ -27,11 +28,16 @@ pub(crate) struct Candidate {
     pub(crate) start: Term,
     /// The matrix at any moment.
     pub(crate) before: Term,
+    /// The formula at any moment, with triggers by rule.
+    pub(crate) clauses: Term,
     /// The matrix after each step from that moment.
     pub(crate) after: Vec<Term>,
     /// For each step, a true formula that helps the solver to compare cardinalities.
     pub(crate) hints: Vec<Term>,
     pub(crate) origin: Origin,
+    pub(crate) section: Section,
+    /// Whether its claim has an existential quantifier, for which an event may be the witness.
+    pub(crate) needs_witness: bool,
     /// The views of the events of its claim, other than the past.
     pub(crate) views: BTreeMap<LocalId, View>,
     /// Whether it has to hold if a claim does. Otherwise it is a guess.
@@ -41,6 +47,12 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
+    /// Whether it only has a condition for each step, as a refinement does. Nothing follows from
+    /// it.
+    pub(crate) fn is_about_steps(&self) -> bool {
+        self.before.is(true)
+    }
+
     /// The formula at any moment, with some of its variables left free.
     pub(crate) fn open(&self, free: &[Variable]) -> Term {
         let bound = self.variables.iter().filter(|variable| !free.contains(variable));
@@ -57,10 +69,17 @@ pub(crate) enum Origin {
     View(usize),
     /// It is that claim without its assumptions, in any views.
     Stronger(usize),
+    /// It says that the predicate with this index holds of the values in some place. That predicate
+    /// has to be stable.
+    Place(usize),
+    /// It is no invariant, but the atom of the stable predicate with this index.
+    Stable(usize),
     /// It is about the state of one process.
     States,
     /// It says which locations receive a message, occur in one, or have a state.
     Locations,
+    /// It says that a message was sent before it was received.
+    Receipts,
     /// It says that a message is never sent, or never received. Only the search for vacuity has it.
     Silence,
 }
@@ -74,7 +93,7 @@ pub(crate) struct Generator<'g, 'a> {
 }
 
 impl Generator<'_, '_> {
-    fn add(
+    pub(crate) fn add(
         &mut self,
         origin: Origin,
         variables: &[Variable],
@@ -102,7 +121,14 @@ impl Generator<'_, '_> {
         let counted =
             (!counts.is_empty()).then(|| variables.iter().filter(is_counted).cloned().collect());
         let is_expected = matches!(origin, Origin::Claim(_));
+        let clauses = with_triggers(&mut self.theory.script, &Term::forall(variables, &before));
         let candidate = Candidate {
+            clauses,
+            needs_witness: false,
+            section: match origin {
+                Origin::Place(_) | Origin::Stable(_) => Section::Claims,
+                _ => Section::Plain,
+            },
             variables: variables.to_vec(),
             start,
             before,
@@ -114,6 +140,27 @@ impl Generator<'_, '_> {
             counted,
         };
         self.made.push(candidate);
+    }
+
+    /// Adds the atom of each stable predicate.
+    pub(crate) fn stable_atoms(&mut self) {
+        let vocabulary = self.vocabulary;
+        for (index, predicate) in vocabulary.translation.predicates.iter().enumerate() {
+            let variable = |id: &LocalId| {
+                let ty = vocabulary.ty(self.theory, *id);
+                self.theory.script.variable(&vocabulary.translation.hir[*id].name, ty)
+            };
+            let params: Vec<Variable> = predicate.params.iter().map(variable).collect();
+            self.add(Origin::Stable(index), &params, |theory, moment| {
+                Term::apply(vocabulary.predicate(theory, moment, index), names(&params))
+            });
+        }
+    }
+
+    /// Adds an action of a refinement, which has a condition for each step.
+    pub(crate) fn refinement(&mut self, index: usize, conditions: &[Term]) {
+        self.claim(index, &Claim::of_steps());
+        self.made.last_mut().expect("it has just been added").after = conditions.to_vec();
     }
 
     /// Adds a claim without its assumptions. It may help the claims that have fewer assumptions.
@@ -151,6 +198,8 @@ impl Generator<'_, '_> {
             let added = self.made.last_mut().expect("it has just been added");
             added.is_expected |= events.count() == 1;
             added.views.clone_from(views);
+            added.section = claim.section;
+            added.needs_witness = claim.body.needs_witness();
         }
     }
 
@@ -171,6 +220,10 @@ impl Generator<'_, '_> {
             }
         }
         views.first().copied().filter(|first| views.iter().all(|view| view == first))
+    }
+
+    fn has_past(&self, class: usize) -> bool {
+        !self.theory.timeless.contains(&class)
     }
 
     fn view_of(&self, class: usize) -> Option<View> {
@@ -206,7 +259,9 @@ impl Generator<'_, '_> {
             }
         }
         for (class, ty) in self.theory.classes().into_iter().enumerate() {
-            let Some(_) = self.runs.before.values[class] else { continue };
+            if self.runs.before.values[class].is_none() || !self.has_past(class) {
+                continue;
+            }
             let event = self.theory.script.variable("event", &Ty::Int);
             let earlier = self.theory.script.variable("earlier", ty);
             let numbers =
@@ -227,11 +282,18 @@ impl Generator<'_, '_> {
         }
     }
 
-    /// Adds, for each spawned machine and each flag of the root machine, that the flag is set where
-    /// the machine was spawned.
+    /// Adds, for each spawned machine, that there was an event where it was spawned, and that each
+    /// flag of the root machine is set there.
     pub(crate) fn spawns(&mut self) {
         let system = self.theory.script.system;
         let loc = self.theory.script.variable("loc", &Ty::Loc);
+        for id in self.runs.start.instances.keys() {
+            let key = Key::new(&mut self.theory.script, &system[*id]);
+            self.add(Origin::States, &key.after(&loc), |_, moment| {
+                let is_spawned = key.at(&moment.instances[id].spawned, &loc.name);
+                is_spawned.implies(&moment.has_begun(&loc.name))
+            });
+        }
         let flags = self
             .theory
             .machine
@@ -253,10 +315,14 @@ impl Generator<'_, '_> {
     /// Adds that a message which a claim observes was sent before it was received.
     pub(crate) fn receipts(&mut self) {
         for (class, ty) in self.theory.classes().into_iter().enumerate() {
-            let Some(View::InFlight(message)) = self.view_of(class) else { continue };
+            let Some(View::InFlight(message)) =
+                self.view_of(class).filter(|_| self.has_past(class))
+            else {
+                continue;
+            };
             let event = self.theory.script.variable("event", &Ty::Int);
             let body = self.theory.script.variable("body", ty);
-            self.add(Origin::Locations, &[event.clone(), body.clone()], |theory, moment| {
+            self.add(Origin::Receipts, &[event.clone(), body.clone()], |theory, moment| {
                 let is_received = moment.has_happened(&event.name).and(&theory.observes(
                     class,
                     &event.name,
@@ -283,7 +349,8 @@ impl Generator<'_, '_> {
             });
             let classes = self.vocabulary.translation.classes.iter();
             let mut bases = classes.map(|class| class.base().map(|base| MessageId(base.0)));
-            let Some(class) = bases.position(|base| base == Some(id)) else { continue };
+            let class = bases.position(|base| base == Some(id));
+            let Some(class) = class.filter(|class| self.has_past(*class)) else { continue };
             self.add(Origin::Silence, &variables, |_, moment| {
                 Term::apply(&moment.observed[class], names(&variables)).not()
             });

@@ -11,20 +11,24 @@ use evc_hir::Component;
 use evc_hir::normal::{Cases, NormalForm};
 use evc_hir::scope::{Scope, bind, reduced, resolved};
 use evc_hir::ty::{Con, Scheme, TyId, View};
-use evc_hir::{Builtin, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
+use evc_hir::{Builtin, DefId, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
 use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
+mod contract;
 mod formula;
 mod hosts;
 mod property;
 mod readings;
+mod stable;
 mod witness;
 
-pub(crate) use formula::{Atom, Claim, Formula};
+pub(crate) use contract::Postcondition;
+pub(crate) use formula::{Atom, Claim, Formula, Section};
 use formula::{join, locally_before};
 pub(crate) use hosts::Hosts;
 pub(crate) use readings::{InstanceAspect, Reading, Relation};
+pub(crate) use stable::{Predicate, Source};
 
 /// The maximum number of parts that a claim has when its definitions are replaced.
 const PARTS_MAX: u32 = 2000;
@@ -48,6 +52,8 @@ pub(crate) struct Class {
     pub(crate) before: bool,
     /// Whether a claim needs it to have a value.
     pub(crate) is_needed: bool,
+    /// Whether a claim speaks of its past values, and not only of its messages or its state.
+    pub(crate) has_past: bool,
 }
 
 impl Class {
@@ -73,11 +79,21 @@ pub(crate) struct Translation {
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
     /// The meanings of the parameters that stand for parts of the theory, by their names.
     pub(crate) readings: BTreeMap<SmolStr, Reading>,
+    /// The definitions of the words `stable` and `ensures`, if the proof has them.
+    stable: Option<DefId>,
+    ensures: Option<DefId>,
+    /// The stable predicates, each after those that it uses.
+    pub(crate) predicates: Vec<Predicate>,
+    /// Whether an assumption speaks of the moments of a run, so that it may be false of the causal
+    /// past of an event.
+    pub(crate) assumes_moments: bool,
     /// Whether the current claim is an invariant of a proof. It speaks of the theory itself, not of
     /// the runs that the theory approximates.
     pub(crate) is_lemma: bool,
     /// The universal variables of the current claim.
     universals: Vec<LocalId>,
+    /// The events for which the current claim needs a cause, each with the place that says so.
+    effects: Vec<(LocalId, Span)>,
     /// Whether the current part is inside an existential quantifier, or an assumption.
     is_nested: bool,
     parts: u32,
@@ -96,8 +112,13 @@ impl Translation {
             signatures: BTreeMap::new(),
             locations: BTreeMap::new(),
             readings: BTreeMap::new(),
+            stable: None,
+            ensures: None,
+            predicates: Vec::new(),
+            assumes_moments: false,
             is_lemma: false,
             universals: Vec::new(),
+            effects: Vec::new(),
             is_nested: false,
             parts: 0,
         }
@@ -116,7 +137,50 @@ impl Translation {
         self.parts = 0;
         let body = body(self)?;
         let variables = std::mem::take(&mut self.universals);
-        Ok(Claim { variables, body, excuse: Formula::Any(excuses), assumed })
+        self.check_effects(&self.events(&variables))?;
+        let excuse = Formula::Any(excuses);
+        let defined =
+            self.predicates.iter().filter(|it| matches!(it.source, Source::Definition(_)));
+        let section = match defined.count() {
+            _ if !self.is_lemma => Section::Claims,
+            0 => Section::Plain,
+            count => Section::Stable(count),
+        };
+        let mut claim =
+            Claim { variables, body, excuse, assumed, section, conclusions: Vec::new() };
+        if !self.is_lemma {
+            claim.conclusions = self.conclusions(&claim);
+        }
+        Ok(claim)
+    }
+
+    /// Checks that an earlier event may stand for a cause, given the universal events of a formula.
+    ///
+    /// Messages may be lost, so the causal past of an event is itself a run, in which each other
+    /// event is a cause of that one. If a claim about one event holds in all runs with "earlier",
+    /// it therefore holds with `before`.
+    fn check_effects(&mut self, universals: &[LocalId]) -> Built<()> {
+        for (effect, span) in std::mem::take(&mut self.effects) {
+            let reason = match universals == [effect] {
+                _ if self.is_lemma => "a lemma cannot conclude `before`: leave it out",
+                false => {
+                    "proofs support `x before e` in a conclusion only if `e` is the only event of \
+                     the premise"
+                }
+                true if self.assumes_moments => {
+                    "proofs support `before` in a conclusion only if no assumption uses the words \
+                     of proofs"
+                }
+                true => continue,
+            };
+            return refuse(span, reason);
+        }
+        Ok(())
+    }
+
+    /// The event variables among some variables.
+    fn events(&self, variables: &[LocalId]) -> Vec<LocalId> {
+        variables.iter().copied().filter(|id| self.locations.contains_key(id)).collect()
     }
 
     /// A formula without free variables that implies that a proposition is false. Its events are
@@ -124,6 +188,7 @@ impl Translation {
     pub(crate) fn negation(&mut self, expr: &Expr) -> Built {
         let mut nested = Self { is_nested: true, is_lemma: false, parts: 0, ..self.clone() };
         let formula = nested.proposition(expr, false, &Scope::new())?;
+        nested.check_effects(&[])?;
         *self = Self { is_nested: false, is_lemma: self.is_lemma, ..nested };
         Ok(formula)
     }
@@ -157,6 +222,7 @@ impl NormalForm for Translation {
                 let event = self.event(event, scope)?;
                 let value = self.function(&resolved(value, scope))?;
                 let class = self.class(&resolved(class, scope), false, truth)?;
+                self.classes[class].has_past = true;
                 Ok(Formula::Literal(
                     Atom::Observes { class, value, event, is_identical: false },
                     truth,
@@ -220,15 +286,15 @@ impl Translation {
             (ExprKind::Builtin(Builtin::LocallyBefore), [a, b]) => {
                 Ok(locally_before(self.event(a, scope)?, self.event(b, scope)?, truth))
             }
-            (ExprKind::Builtin(Builtin::Before), _) if truth => refuse(
-                expr.span,
-                "its conclusion needs the causal order: proofs support only `l-before`",
-            ),
             // An event that is not earlier is no cause.
-            (ExprKind::Builtin(Builtin::Before), [a, b]) => Ok(Formula::Literal(
-                Atom::Earlier(self.event(a, scope)?, self.event(b, scope)?),
-                false,
-            )),
+            (ExprKind::Builtin(Builtin::Before), [a, b]) => {
+                let effect = self.event(b, scope)?;
+                self.effects.extend(truth.then_some((effect, expr.span)));
+                Ok(Formula::Literal(Atom::Earlier(self.event(a, scope)?, effect), truth))
+            }
+            _ if let Some(atom) = self.stable_atom(expr, scope)? => {
+                Ok(Formula::Literal(atom, truth))
+            }
             _ if evc_hir::semantics::is_linearizable(&self.hir, head) => refuse(
                 expr.span,
                 "proofs do not support `linearizable`: check it with `evc verify`",
@@ -355,19 +421,12 @@ impl Translation {
     }
 
     /// The index of an observed class. `truth` says whether the claim needs it to have a value.
-    fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Built<usize> {
+    pub(crate) fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Built<usize> {
         if !expr.free_variables().is_empty() {
             return refuse(expr.span, "it observes a class whose arguments are variables");
         }
         self.check_types(expr)?;
-        let class = Class { expr: expr.clone(), before, is_needed: false };
-        // The theory takes an output for a receipt, where other classes have more values.
-        if truth && class.base().is_none() && !self.is_lemma {
-            return refuse(
-                expr.span,
-                "its conclusion observes a class other than that of a message",
-            );
-        }
+        let class = Class { expr: expr.clone(), before, is_needed: false, has_past: false };
         let is_it = |known: &Class| {
             known.before == before
                 && match (&known.expr.kind, &expr.kind) {

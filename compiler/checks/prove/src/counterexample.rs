@@ -7,7 +7,9 @@ use evc_base::Span;
 use evc_ir::Ty;
 
 use crate::attempts;
-use crate::dialogue::Answer;
+use crate::claim::Section;
+use crate::dialogue::{Answer, Effort, Question};
+use crate::effects::Send;
 use crate::induction::{Condition, Failure, Induction};
 use crate::model::Model;
 use crate::moment::Step;
@@ -36,6 +38,8 @@ pub struct Change {
     pub before: Vec<Row>,
     /// The state variables that the step changes.
     pub after: Vec<Row>,
+    /// The messages that the step sends, each with its destination. One stands for a broadcast.
+    pub sends: Vec<String>,
     /// The other parameters that name a location, and the variables of the claim.
     pub variables: Vec<Row>,
 }
@@ -64,14 +68,12 @@ impl Induction<'_, '_> {
         failure: &Failure,
         names: &[Named],
     ) -> io::Result<Counterexample> {
-        let mut question = self.question(
-            failure.candidate,
-            failure.condition,
-            &failure.premises,
-            attempts::MODEL,
-            false,
-        );
-        let unknown = self.theory.script.symbols.unexplained_in(&question.facts);
+        let has_stable = self.candidates.iter().any(|it| matches!(it.section, Section::Stable(_)));
+        let attempt = if has_stable { attempts::MODEL_OF_CLAUSES } else { attempts::MODEL };
+        let mut question =
+            self.question(failure.candidate, failure.condition, &failure.premises, attempt, false);
+        let unknown =
+            self.theory.script.symbols.unexplained_in(question.facts.iter().chain(question.goal()));
         let Condition::Step(index) = failure.condition else {
             return Ok(Counterexample { message: None, change: None, unknown });
         };
@@ -96,9 +98,14 @@ impl Induction<'_, '_> {
             self.states(Some(step), &places),
             self.constants(names),
         ];
-        question.shown = groups.iter().flatten().flat_map(|row| row.terms.clone()).collect();
+        let sends: Vec<_> = step.sends.iter().map(|send| self.sent(send, &mut question)).collect();
+        let asked = groups.iter().flatten().chain(sends.iter().flatten());
+        question.shown = asked.flat_map(|row| row.terms.clone()).collect();
 
-        for others in 0..places.len() {
+        // Only a model that the solver has checked is sure to meet the assumptions.
+        let mut effort = Effort::MODELS;
+        let mut others = 0;
+        while others < places.len() {
             let mut question = question.clone();
             let chosen: Vec<_> =
                 (0..others).map(|_| self.theory.script.variable("process", &Ty::Loc)).collect();
@@ -108,10 +115,18 @@ impl Induction<'_, '_> {
             };
             question.facts.extend(places.iter().map(is_chosen));
             question.constants.extend(chosen);
-            let Answer::Model { values, .. } =
-                question.ask(self.solver, &self.theory.script.symbols, attempts::MODEL.effort)?
-            else {
-                continue;
+            let values = match question.ask(self.solver, &self.theory.script.symbols, effort)? {
+                Answer::Model { values, is_certain } if is_certain || effort == attempt.effort => {
+                    values
+                }
+                Answer::Model { .. } | Answer::Unknown if effort != attempt.effort => {
+                    effort = attempt.effort;
+                    continue;
+                }
+                _ => {
+                    others += 1;
+                    continue;
+                }
             };
             let mut model = Model::new(&self.theory.script, &values);
             let mut row = |asked: &Asked| Row {
@@ -119,9 +134,29 @@ impl Induction<'_, '_> {
                 values: asked.terms.iter().map(|_| model.next(&asked.ty)).collect(),
             };
             let rows = groups.each_ref().map(|group| group.iter().map(&mut row).collect());
-            return Ok(Counterexample { message: Some(name), change: Some(change(rows)), unknown });
+            let sends = sends.iter().map(|send| send.each_ref().map(&mut row));
+            let change = Some(change(rows, sends.filter_map(described).collect()));
+            return Ok(Counterexample { message: Some(name), change, unknown });
         }
         Ok(Counterexample { message: Some(name), change: None, unknown })
+    }
+
+    /// Whether a step sends one of some messages, its body and its destination. They are new
+    /// constants of a question.
+    fn sent(&mut self, send: &Send, question: &mut Question) -> [Asked; 3] {
+        let message = &self.theory.script.system[send.message];
+        let mut ask = |ty: &Ty| {
+            let constant = self.theory.script.variable("sent", ty);
+            let terms = vec![constant.name.clone()];
+            question.constants.push(constant);
+            Asked { name: message.name.to_string(), ty: ty.clone(), terms }
+        };
+        let asked = [ask(&Ty::Bool), ask(&message.ty), ask(&Ty::Loc)];
+        let [is_sent, body, to] = asked.each_ref().map(|asked| &asked.terms[0]);
+        let is_it = Term::all([send.guard.clone(), send.to.equals(to), send.body.equals(body)]);
+        let is_none = Term::exists(&send.variables, &send.guard).not();
+        question.facts.push(is_sent.choose(&Term::exists(&send.variables, &is_it), &is_none));
+        asked
     }
 
     /// The parameters that give each location a value, or list locations.
@@ -202,9 +237,18 @@ pub(crate) struct Named {
     pub(crate) term: Term,
 }
 
+/// The text of a message, from the rows that [`Induction::sent`] asks for, if it is sent.
+fn described([is_sent, body, to]: [Row; 3]) -> Option<String> {
+    let text = format!("{} {} to {}", body.name, body.values[0], to.values[0]);
+    (is_sent.values[0] == "true").then_some(text)
+}
+
 /// Builds a `Change` from the rows that [`Induction::counterexample`] asks for, listing each
 /// process once.
-fn change([places, body, functions, before, after, variables]: [Vec<Row>; 6]) -> Change {
+fn change(
+    [places, body, functions, before, after, variables]: [Vec<Row>; 6],
+    sends: Vec<String>,
+) -> Change {
     let places = &places[0].values;
     let is_first = |at: &usize| !places[..*at].contains(&places[*at]);
     let columns: Vec<usize> = (0..places.len()).filter(is_first).collect();
@@ -215,6 +259,7 @@ fn change([places, body, functions, before, after, variables]: [Vec<Row>; 6]) ->
         body: body.first().map(|row| row.values[0].clone()),
         after: after.iter().filter(|row| !before.contains(row)).map(narrowed).collect(),
         before: functions.iter().chain(&before).map(narrowed).collect(),
+        sends,
         variables,
     }
 }

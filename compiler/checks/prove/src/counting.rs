@@ -15,17 +15,24 @@ use crate::term::{Term, Variable, binders, names};
 
 /// The finite sets of the values of a type.
 #[derive(Clone)]
-struct Sets {
+pub(crate) struct Sets {
     element: Variable,
-    sort: Term,
+    pub(crate) sort: Term,
     /// The relation between a set and its elements.
     has: String,
     /// The function from a set to its size.
     size: String,
+    /// The function from a set to one of its elements, if it has any.
+    member: String,
 }
 
 impl Sets {
-    fn of(script: &mut Script<'_>, element: &Variable) -> Self {
+    pub(crate) fn of_locations(script: &mut Script<'_>) -> Self {
+        let loc = script.variable("loc", &Ty::Loc);
+        Self::of(script, &loc)
+    }
+
+    pub(crate) fn of(script: &mut Script<'_>, element: &Variable) -> Self {
         let symbols = &mut script.symbols;
         let of = &element.sort;
         let sort = Term::new(
@@ -34,7 +41,9 @@ impl Sets {
         let has = symbols.share(&format!("has {of}"), |symbols| {
             symbols.function("has", [&sort, of], &Term::new("Bool"))
         });
-        let mut sets = Self { element: element.clone(), sort, has, size: String::new() };
+        let member =
+            symbols.share(&format!("member {of}"), |symbols| symbols.function("some", [&sort], of));
+        let mut sets = Self { element: element.clone(), sort, has, member, size: String::new() };
         sets.size = symbols.share(&format!("size {of}"), |symbols| {
             sets.size = symbols.function("size", [&sets.sort], &Term::new("Int"));
             sets.explain(symbols);
@@ -43,15 +52,27 @@ impl Sets {
         sets
     }
 
-    fn has(&self, set: &Term, element: &Term) -> Term {
+    pub(crate) fn has(&self, set: &Term, element: &Term) -> Term {
         Term::apply(&self.has, [set, element])
     }
 
-    fn size(&self, set: &Term) -> Term {
+    pub(crate) fn size(&self, set: &Term) -> Term {
         Term::apply(&self.size, [set])
     }
 
-    fn variable(&self, symbols: &mut Symbols) -> Variable {
+    pub(crate) fn member(&self, set: &Term) -> Term {
+        Term::apply(&self.member, [set])
+    }
+
+    /// Whether a set is a comprehension, and no intersection. Only such sets are compared with
+    /// groups unasked, or each intersection would cause further ones.
+    fn is_written(&self, symbols: &mut Symbols, set: &Term) -> Term {
+        let make =
+            |symbols: &mut Symbols| symbols.function("written", [&self.sort], &Term::new("Bool"));
+        Term::apply(symbols.share(&format!("written {}", self.sort), make), [set])
+    }
+
+    pub(crate) fn variable(&self, symbols: &mut Symbols) -> Variable {
         let ty = Ty::Bag(self.element.ty.clone().into());
         Variable { name: symbols.variable("set"), sort: self.sort.clone(), ty }
     }
@@ -62,53 +83,67 @@ impl Sets {
         Term::apply(symbols.function("witness", sorts, &self.element.sort), names(sets))
     }
 
+    /// The fact that one set has an element that another lacks, if it is the larger one.
+    fn larger(&self, symbols: &mut Symbols, pair: &[Variable; 2]) -> Term {
+        let [one, other] = pair.each_ref().map(|set| &set.name);
+        let witness = self.witness(symbols, pair);
+        let differs = self.has(one, &witness).and(&self.has(other, &witness).not());
+        self.size(other).less(&self.size(one)).implies(&differs)
+    }
+
     /// Adds the axioms of all sets.
     fn explain(&self, symbols: &mut Symbols) {
         let pair = [self.variable(symbols), self.variable(symbols)];
         let [one, other] = &pair;
         let size = self.size(&one.name);
 
-        let first = self.witness(symbols, from_ref(one));
+        let first = self.member(&one.name);
         let second = self.witness(symbols, from_ref(one));
         let has_second = self.has(&one.name, &second).and(&first.equals(&second).not());
         let small = Term::all([
             Term::int(0).at_most(&size),
             Term::int(0).less(&size).implies(&self.has(&one.name, &first)),
-            Term::int(1).less(&size).implies(&has_second),
         ]);
         symbols.axiom(&self.size, Term::triggered(from_ref(one), &[&size], &small));
+        let two = Term::int(1).less(&size).implies(&has_second);
+        symbols.costly(&self.size, Costly::Sizes, Term::triggered(from_ref(one), &[&size], &two));
 
         let has = self.has(&one.name, &self.element.name);
         let inhabited = has.implies(&Term::int(0).less(&size));
         let variables = [one.clone(), self.element.clone()];
-        symbols.axiom(&self.size, Term::triggered(&variables, &[&has], &inhabited));
+        symbols.costly(&self.size, Costly::Sizes, Term::triggered(&variables, &[&has], &inhabited));
 
         let other_size = self.size(&other.name);
-        let witness = self.witness(symbols, &pair);
-        let differs = self.has(&one.name, &witness).and(&self.has(&other.name, &witness).not());
-        let larger = other_size.less(&size).implies(&differs);
-        symbols.axiom(&self.size, Term::triggered(&pair, &[&size, &other_size], &larger));
+        let larger = self.larger(symbols, &pair);
+        symbols.costly(
+            &self.size,
+            Costly::Sizes,
+            Term::triggered(&pair, &[&size, &other_size], &larger),
+        );
     }
 
     /// The set of the elements that satisfy a condition, as a function of some variables. Its size
     /// may have another term.
-    fn comprehension(
+    pub(crate) fn comprehension(
         &self,
-        symbols: &mut Symbols,
+        script: &mut Script<'_>,
         params: &[Variable],
         condition: &Term,
         number: Option<&Term>,
     ) -> Term {
         let variables = [params, from_ref(&self.element)].concat();
         let symbol =
-            symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
+            script.symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
                 let symbol =
                     symbols.function("set", params.iter().map(|param| &param.sort), &self.sort);
                 let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
                 symbols
                     .axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
+                let set = Term::apply(&symbol, names(params));
+                let size = self.size(&set);
+                let is_written = self.is_written(symbols, &set);
+                symbols.axiom(&symbol, Term::triggered(params, &[&size], &is_written));
                 if let Some(number) = number {
-                    let size = self.size(&Term::apply(&symbol, names(params)));
                     symbols.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
                 }
                 symbol
@@ -134,7 +169,7 @@ pub(crate) fn count(
     }
     script.has_counted |= element.ty == Ty::Loc;
     let sets = Sets::of(script, element);
-    let size = sets.size(&sets.comprehension(&mut script.symbols, &params, condition, number));
+    let size = sets.size(&sets.comprehension(script, &params, condition, number));
     script.counts.push(Count { params, size: size.clone() });
     size
 }
@@ -229,4 +264,55 @@ pub(crate) fn group_size(script: &mut Script<'_>, ty: &Ty, group: &Term) -> Term
         );
         symbol
     }))
+}
+
+/// Whether each element of a set is in a bag of locations. If that bag is a parameter, the solver
+/// knows that two of its subsets meet in a set that is large enough.
+pub(crate) fn is_subset(script: &mut Script<'_>, set: &Term, group: &Term) -> Term {
+    let ty = Ty::Bag(Ty::Loc.into());
+    let sets = Sets::of_locations(script);
+    let loc = &sets.element;
+    let is_member = script.member(&ty, group, &loc.name);
+    if !script.groups.contains(group) {
+        return Term::forall(from_ref(loc), &sets.has(set, &loc.name).implies(&is_member));
+    }
+    let members = group_size(script, &ty, group);
+    let symbol = script.symbols.share(&format!("subset {group}"), |symbols| {
+        let symbol = symbols.function("subset", [&sets.sort], &Term::new("Bool"));
+        let pair = [sets.variable(symbols), sets.variable(symbols)];
+        let [one, other] = &pair;
+        let within = pair.each_ref().map(|set| Term::apply(&symbol, [&set.name]));
+
+        let has = sets.has(&one.name, &loc.name);
+        let inside = within[0].and(&has).implies(&is_member);
+        symbols.axiom(
+            &symbol,
+            Term::triggered(&[one.clone(), loc.clone()], &[&within[0], &has], &inside),
+        );
+        let stranger = sets.witness(symbols, from_ref(one));
+        let outside = within[0].or(&has.and(&is_member.not()).with(from_ref(loc), &[stranger]));
+        for trigger in [&within[0], &sets.is_written(symbols, &one.name)] {
+            symbols.axiom(&symbol, Term::triggered(from_ref(one), &[trigger], &outside));
+        }
+
+        let meet = Term::apply(symbols.function("meet", [&sets.sort; 2], &sets.sort), names(&pair));
+        let in_meet = sets.has(&meet, &loc.name);
+        let in_both = in_meet.equals(&has.and(&sets.has(&other.name, &loc.name)));
+        symbols.axiom(
+            &symbol,
+            Term::triggered(&[one.clone(), other.clone(), loc.clone()], &[&in_meet], &in_both),
+        );
+        let sum = sets.size(&one.name).plus(&sets.size(&other.name));
+        let is_large =
+            Term::all(within.clone()).implies(&sum.at_most(&members.plus(&sets.size(&meet))));
+        symbols.axiom(&symbol, Term::triggered(&pair, &within.each_ref(), &is_large));
+        let larger = sets.larger(symbols, &pair);
+        symbols.costly(
+            &symbol,
+            Costly::Comparison,
+            Term::triggered(&pair, &within.each_ref(), &larger),
+        );
+        symbol
+    });
+    Term::apply(symbol, [set])
 }

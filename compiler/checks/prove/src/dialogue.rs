@@ -12,6 +12,10 @@ use crate::reply::{Printed, Satisfiability};
 use crate::symbols::{Declared, Symbols};
 use crate::term::{Term, Variable};
 
+/// The number of the premise that denies the goal, if a question wants to know whether it is
+/// needed.
+pub(crate) const GOAL: usize = usize::MAX;
+
 /// The question whether some facts contradict each other.
 #[derive(Clone, Default)]
 pub(crate) struct Question {
@@ -43,19 +47,34 @@ pub(crate) struct Effort {
     pub(crate) work: u64,
     /// Whether it instantiates quantifiers from models, besides the terms that occur.
     pub(crate) uses_models: bool,
+    /// Whether it distinguishes cases in the order in which they become relevant, which suits
+    /// formulas with triggers.
+    pub(crate) is_directed: bool,
+    /// The length of the chains of instances that it follows at once.
+    pub(crate) depth: u32,
 }
 
 impl Effort {
-    pub(crate) const QUICK: Self = Self { work: 300_000, uses_models: false };
-    pub(crate) const MODELS: Self = Self { work: 1_000_000, uses_models: true };
-    pub(crate) const LONG: Self = Self { work: 5_000_000, uses_models: false };
+    pub(crate) const QUICK: Self =
+        Self { work: 300_000, uses_models: false, is_directed: false, depth: 10 };
+    pub(crate) const MODELS: Self = Self { work: 1_000_000, uses_models: true, ..Self::QUICK };
+    pub(crate) const LONG: Self = Self { work: 5_000_000, ..Self::QUICK };
+    pub(crate) const GUESS: Self = Self { is_directed: true, ..Self::QUICK };
+    pub(crate) const CLAUSES: Self = Self { is_directed: true, ..Self::LONG };
+    pub(crate) const DEEP: Self = Self { depth: 15, ..Self::CLAUSES };
 
     /// The commands that prepare a solver for a question.
-    fn options(self, program: Program) -> String {
-        let Self { work, uses_models } = self;
-        let specific = match program {
+    fn options(self, solver: &Solver) -> String {
+        let Self { work, uses_models, is_directed, depth } = self;
+        let case_split = if is_directed { 3 } else { 1 };
+        let seed = solver.seed;
+        let specific = match solver.program() {
             Program::Z3 => format!(
-                "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n(set-option :smt.mbqi {uses_models})\n"
+                "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n\
+                 (set-option :smt.mbqi {uses_models})\n(set-option :smt.case_split {case_split})\n\
+                 (set-option :smt.delay_units {is_directed})\n\
+                 (set-option :smt.qi.eager_threshold {depth})\n\
+                 (set-option :smt.random_seed {seed})\n"
             ),
             // The empty map is a constant array, for which cvc5 needs `arrays-exp`.
             Program::Cvc5 => format!(
@@ -82,6 +101,11 @@ impl Effort {
 }
 
 impl Question {
+    /// The premise for its goal, unless that is among its facts.
+    pub(crate) fn goal(&self) -> Option<&Term> {
+        self.premises.iter().find(|(number, _)| *number == GOAL).map(|(_, goal)| goal)
+    }
+
     /// All its terms.
     pub(crate) fn terms(&self) -> impl Iterator<Item = &Term> {
         let sorts = self.constants.iter().map(|constant| &constant.sort);
@@ -105,7 +129,7 @@ impl Question {
     }
 
     fn answer(&self, solver: &mut Solver, symbols: &Symbols, effort: Effort) -> io::Result<Answer> {
-        let mut text = effort.options(solver.program());
+        let mut text = effort.options(solver);
         text += &symbols.commands(self.terms(), &mut Declared::default());
         let mut line = |line: String| writeln!(text, "{line}").expect("a string takes any text");
         for Variable { name, sort, .. } in &self.constants {

@@ -16,6 +16,8 @@ pub(crate) struct Send {
     pub(crate) message: MessageId,
     pub(crate) to: Term,
     pub(crate) body: Term,
+    /// Whether each assignment to the variables is known to send at most once.
+    pub(crate) is_once: bool,
 }
 
 /// The messages that an action sends.

@@ -8,13 +8,15 @@ use std::collections::BTreeMap;
 use evc_ir::{Binary, Expr, ExprKind, Pat, Shape, Ty, Unary};
 
 use self::calls::Equation;
-use self::collections::Quantifier;
+use self::folds::Quantifier;
 use crate::script::Constructor;
 use crate::term::{Term, names};
 use crate::value::{Form, Generator, Locals, Scope, Value};
 
 mod calls;
 mod collections;
+mod folds;
+mod words;
 
 /// The process and the event that expressions read.
 #[derive(Clone)]
@@ -76,10 +78,16 @@ impl<'s, 'a> Evaluation<'s, 'a> {
 
     /// An unknown value for an expression that the theory cannot state.
     fn unexplained(&mut self, expr: &Expr) -> Value<'a> {
+        let symbol = self.unexplained_symbol(expr);
+        Value::term(&expr.ty, Term::apply(symbol, names(&self.scope.bound)))
+    }
+
+    /// The symbol for such a value, a function of the variables in scope.
+    fn unexplained_symbol(&mut self, expr: &Expr) -> String {
         let Scope { script, bound } = &mut self.scope;
         let symbol = script.skolem("unknown", bound, &expr.ty);
         script.symbols.unexplained(&symbol, expr.span);
-        Value::term(&expr.ty, Term::apply(symbol, names(bound)))
+        symbol
     }
 
     pub(crate) fn bind(&mut self, pat: &Pat, value: Value<'a>) {
@@ -149,9 +157,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             ExprKind::First => self.process().is_first.clone(),
             ExprKind::Local(id) | ExprKind::Lazy(id) => return self.locals[id].clone(),
             ExprKind::Param(id) if let Some(meaning) = self.scope.script.meanings.get(id) => {
-                let partial = Form::Partial(meaning.clone(), Vec::new());
-                self.scope.script.changing_uses += usize::from(meaning.changes);
-                return of(partial);
+                return self.word(meaning.clone(), Vec::new(), ty);
             }
             ExprKind::Param(id) => self.scope.parameter(id.index(), ty),
             ExprKind::When(id) => return self.process().before[id.index()].clone(),

@@ -272,6 +272,7 @@ impl<'a> Execution<'_, '_, 'a> {
             message,
             to: scope.term(to),
             body: scope.term(body),
+            is_once: self.is_once,
         });
     }
 }

@@ -120,7 +120,8 @@ fn claims(goals: &[Goal], selected: &[String]) -> Result<Vec<String>, ProveError
         [] => !goal.is_local,
         _ => selected.contains(&goal.name),
     };
-    let stated = goals.iter().filter(is_selected).filter(|goal| goal.claim.is_ok());
+    let stated =
+        goals.iter().filter(is_selected).filter(|goal| goal.claim.is_ok() && !goal.is_refinement());
     Ok(stated.map(|goal| goal.name.clone()).collect())
 }
 

@@ -19,15 +19,20 @@
 //! | moment | the state at the start, before a step, or after it |
 //! | candidate | a formula about a moment that may be an invariant |
 //! | guess | a candidate that no claim needs to be true |
+//! | stable predicate | a named formula that no step makes false, and which stays an atom |
+//! | place | a message, a variable or an entry of a collection, with the values in it |
+//! | contract | a fact about the result of a fold or a recursive function |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
 //! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`
-//! and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary;
+//! and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary; `tree`,
+//! `triggers`, `stable` and `postcondition` give formulas the form that a solver needs;
 //! `evaluation` and `execution` run the IR on unknown values, which gives `effects`; `theory` makes
-//! each `moment` and step, with `instances` and `reaction` for spawned machines; `statement` states
-//! a claim about a moment; `candidates` proposes invariants; `induction` keeps an inductive subset,
-//! with `attempts`, `dialogue` and `reply`; `vacuity` tries to prove `false`; and `proof` makes the
-//! verdicts, with `counterexample` and `model`.
+//! each `moment` and step, with `instances` and `reaction` for spawned machines, and `refinement`
+//! for a refined specification; `statement` states a claim about a moment; `contracts` proves facts
+//! about functions; `candidates` and `places` propose invariants; `induction` keeps an inductive
+//! subset in `stages`, with `attempts`, `dialogue` and `reply`; `vacuity` tries to prove `false`;
+//! and `proof` makes the verdicts, with `counterexample` and `model`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -40,6 +45,7 @@ mod attempts;
 mod candidates;
 mod claim;
 mod clients;
+mod contracts;
 mod counterexample;
 mod counting;
 mod dialogue;
@@ -53,21 +59,28 @@ mod learn;
 mod mention;
 mod model;
 mod moment;
+mod places;
+mod postcondition;
 mod problem;
 mod process;
 mod proof;
 mod reaction;
+mod refinement;
 mod reply;
 mod same;
 mod script;
 #[cfg(test)]
 mod simulated;
+mod stable;
+mod stages;
 mod statement;
 mod symbols;
 mod term;
 #[cfg(test)]
 mod tests;
 mod theory;
+mod tree;
+mod triggers;
 mod vacuity;
 mod value;
 

@@ -1,29 +1,67 @@
-//! The mentions of spawned machines in a proof. They have the names and types of the IR.
+//! The mentions of spawned machines and of a refined specification in a proof. They have the names
+//! and types of the IR.
 
 use evc_base::{Diagnostic, Span, alternatives, codes};
-use evc_ir::{MachineId, System, Ty};
+use evc_ir::{FunctionId, Machine, MachineId, System, Ty};
 
 use crate::claim::InstanceAspect;
-use crate::instances::{self, Instances};
-use crate::script::Script;
-use crate::term::Term;
+use crate::instances::{self, Instances, Key};
+use crate::script::{Meaning, Population, Script};
+use crate::term::{Term, names};
 use crate::value::{Form, Scope, Value};
+
+/// The fields that the record of each instance may have, unless its machine has these names.
+const OWN_FIELDS: [(&str, Field); 3] =
+    [("at", Field::Location), ("copy", Field::Copy), ("halted", Field::Halted)];
 
 /// A word of a proof, applied to the name of a machine.
 pub(crate) struct Mention {
     pub(crate) machine: MachineId,
     subject: Subject,
-    /// The type of the value that holds the arguments.
-    arguments: Ty,
-    result: Ty,
 }
 
 enum Subject {
-    /// Whether the instance with this copy number was spawned.
-    Spawned(i64),
+    /// All instances, as records with these fields.
+    All(Vec<Field>),
+    /// A field of the instance with a copy number. A value of this type has its arguments.
+    One { field: Field, copy: i64, arguments: Ty },
+}
+
+/// Something that a proof can read of an instance.
+#[derive(Clone, Copy)]
+enum Field {
+    Location,
+    Copy,
+    Spawned,
     Halted,
-    /// The state variable with this index after the arguments.
+    /// The argument or state variable with this index.
     Variable(usize),
+}
+
+impl Field {
+    fn ty(self, machine: &Machine) -> &Ty {
+        match self {
+            Self::Location => &Ty::Loc,
+            Self::Copy => &Ty::Int,
+            Self::Spawned | Self::Halted => &Ty::Bool,
+            Self::Variable(index) => &machine.vars[index].ty,
+        }
+    }
+
+    /// Its value for the instance with a location, arguments and a copy number.
+    fn of(self, instances: &Instances, instance: &[Term]) -> Term {
+        let [loc, arguments @ .., copy] = instance else { panic!("an instance has a key") };
+        match self {
+            Self::Location => loc.clone(),
+            Self::Copy => copy.clone(),
+            Self::Spawned => Term::apply(&instances.spawned, instance),
+            Self::Halted => Term::apply(&instances.halted, instance),
+            Self::Variable(index) => match index.checked_sub(arguments.len()) {
+                Some(later) => Term::apply(&instances.variables[later], instance),
+                None => arguments[index].clone(),
+            },
+        }
+    }
 }
 
 impl Mention {
@@ -43,69 +81,166 @@ impl Mention {
         let spawned = (0..system.machines.len() as u32).map(MachineId);
         let spawned: Vec<MachineId> = spawned.filter(|id| *id != system.root).collect();
         let known = spawned.iter().map(|id| system[*id].name.as_str());
-        let machine = spawned[position("spawned machine", name, &known.collect::<Vec<_>>(), span)?];
-        let (arguments, variables) = system[machine].vars.split_at(system[machine].arguments());
-        let (subject, result) = match aspect {
-            InstanceAspect::Spawned => (Subject::Spawned(0), &Ty::Bool),
-            InstanceAspect::SpawnedTwice => (Subject::Spawned(1), &Ty::Bool),
-            InstanceAspect::Halted => (Subject::Halted, &Ty::Bool),
-            InstanceAspect::Variable(wanted) => {
-                let known: Vec<&str> =
-                    variables.iter().map(|variable| variable.name.as_str()).collect();
-                let index = position("variable", wanted, &known, span)?;
-                (Subject::Variable(index), &variables[index].ty)
+        let id = spawned[position("spawned machine", name, &known.collect::<Vec<_>>(), span)?];
+        let machine = &system[id];
+        let count = machine.arguments();
+        let variables: Vec<&str> = machine.vars.iter().map(|it| it.name.as_str()).collect();
+        let (field, copy) = match aspect {
+            InstanceAspect::All => {
+                return Ok(Self { machine: id, subject: Subject::All(fields(machine, ty, span)?) });
             }
+            InstanceAspect::Spawned => (Field::Spawned, 0),
+            InstanceAspect::SpawnedTwice => (Field::Spawned, 1),
+            InstanceAspect::Halted => (Field::Halted, 0),
+            InstanceAspect::Variable(wanted) => (
+                Field::Variable(count + position("variable", wanted, &variables[count..], span)?),
+                0,
+            ),
         };
 
         let Ty::Function(_, rest) = ty else { panic!("each word takes a location") };
         let Ty::Function(given, read) = &**rest else { panic!("each word takes arguments") };
-        let types: Vec<Ty> = arguments.iter().map(|argument| argument.ty.clone()).collect();
+        let types: Vec<Ty> = machine.vars[..count].iter().map(|it| it.ty.clone()).collect();
         // An abstract type at the end of a tuple is not flattened into the tuple.
         let is_nested = types.len() > 1 && given.components() == Some(&types);
         let expected = if types.is_empty() { Ty::Unit } else { Ty::product(types) };
-        let mismatch = |part: &str, expected: &Ty, found: &Ty| {
-            let message = format!("expected `{expected}` for the {part}, found `{found}`");
-            let help = format!("`evc dump --phase ir` shows the machine `{name}`");
-            Err(Diagnostic::error(codes::TYPE_MISMATCH, span, message).help(help).into())
-        };
         if **given != expected && !is_nested {
-            return mismatch("arguments", &expected, given);
+            return Err(mismatch(machine, "the arguments", &expected, given, span));
         }
-        if **read != *result {
-            return mismatch("value", result, read);
+        if **read != *field.ty(machine) {
+            return Err(mismatch(machine, "the value", field.ty(machine), read, span));
         }
-        Ok(Self { machine, subject, arguments: (**given).clone(), result: result.clone() })
+        Ok(Self {
+            machine: id,
+            subject: Subject::One { field, copy, arguments: (**given).clone() },
+        })
     }
 
-    /// The symbol that the mention stands for at a moment: a function of a location and the
-    /// arguments.
-    pub(crate) fn symbol(&self, script: &mut Script<'_>, instances: &Instances) -> String {
+    /// Its meaning at a moment.
+    pub(crate) fn meaning(&self, script: &mut Script<'_>, instances: &Instances) -> Meaning {
         let machine = &script.system[self.machine];
-        let params =
-            [script.variable("loc", &Ty::Loc), script.variable("arguments", &self.arguments)];
-        let mut scope = Scope { script, bound: params.to_vec() };
-        let whole = Value::term(&self.arguments, params[1].name.clone());
-        let values = match &machine.vars[..machine.arguments()] {
-            [] => Vec::new(),
-            [_] => vec![whole],
-            [leading @ .., last] => {
-                let mut values = scope.components(&whole).to_vec();
-                if values.len() > leading.len() + 1 {
-                    let form = Form::Tuple(values.split_off(leading.len()).into());
-                    values.push(Value { ty: last.ty.clone(), form });
-                }
-                values
+        let loc = script.variable("loc", &Ty::Loc);
+        match &self.subject {
+            Subject::All(fields) => {
+                let params = Key::new(script, machine).after(&loc);
+                let instance: Vec<Term> = names(&params).cloned().collect();
+                let symbol = |field: &Field| {
+                    let value = field.of(instances, &instance);
+                    script.define("field", &params, field.ty(machine), &value)
+                };
+                Meaning::Instances(Population {
+                    fields: fields.iter().map(symbol).collect(),
+                    key: params.into_iter().map(|param| param.ty).collect(),
+                    spawned: instances.spawned.clone(),
+                })
             }
+            Subject::One { field, copy, arguments } => {
+                let params = [loc, script.variable("arguments", arguments)];
+                let mut scope = Scope { script, bound: params.to_vec() };
+                let whole = Value::term(arguments, params[1].name.clone());
+                let values = match &machine.vars[..machine.arguments()] {
+                    [] => Vec::new(),
+                    [_] => vec![whole],
+                    [leading @ .., last] => {
+                        let mut values = scope.components(&whole).to_vec();
+                        if values.len() > leading.len() + 1 {
+                            let form = Form::Tuple(values.split_off(leading.len()).into());
+                            values.push(Value { ty: last.ty.clone(), form });
+                        }
+                        values
+                    }
+                };
+                let mut instance = vec![params[0].name.clone()];
+                instance.extend(values.iter().map(|value| scope.term(value)));
+                instance.push(Term::int(*copy));
+                let value = field.of(instances, &instance);
+                let symbol = script.define("mention", &params, field.ty(machine), &value);
+                Meaning::Momentary { symbol, arity: 2 }
+            }
+        }
+    }
+}
+
+/// The meanings of the fields of the records in a bag of instances.
+fn fields(machine: &Machine, bag: &Ty, span: Span) -> Result<Vec<Field>, Box<Diagnostic>> {
+    let record = bag.element().expect("`instances` is a bag");
+    let Ty::Record(names, types) = record else {
+        let message = format!("expected a record for an instance, found `{record}`");
+        let help =
+            format!("annotate the bag with a record of some variables of `{}`", machine.name);
+        return Err(Diagnostic::error(codes::TYPE_MISMATCH, span, message).help(help).into());
+    };
+    let variables = machine.vars.iter().enumerate();
+    let variables =
+        variables.map(|(index, variable)| (variable.name.as_str(), Field::Variable(index)));
+    let (known, fields): (Vec<&str>, Vec<Field>) = variables.chain(OWN_FIELDS).unzip();
+    let field = |(name, ty): (&str, &Ty)| match fields[position("variable", name, &known, span)?] {
+        field if field.ty(machine) == ty => Ok(field),
+        field => Err(mismatch(machine, &format!("`{name}`"), field.ty(machine), ty, span)),
+    };
+    names.iter().map(|name| name.as_str()).zip(types.iter()).map(field).collect()
+}
+
+fn mismatch(
+    machine: &Machine,
+    part: &str,
+    expected: &Ty,
+    found: &Ty,
+    span: Span,
+) -> Box<Diagnostic> {
+    let message = format!("expected `{expected}` for {part}, found `{found}`");
+    let help = format!("`evc dump --phase ir` shows the machine `{}`", machine.name);
+    Diagnostic::error(codes::TYPE_MISMATCH, span, message).help(help).into()
+}
+
+/// A part of the refined specification that a proof names.
+#[derive(Clone, Copy)]
+pub(crate) enum RefinedPart {
+    /// The state variable with this index.
+    Variable(usize),
+    Function(FunctionId),
+}
+
+impl RefinedPart {
+    /// Finds the part with a name, and checks the type that the proof gives to it.
+    pub(crate) fn resolve(
+        system: Option<&System>,
+        name: &str,
+        ty: &Ty,
+        span: Span,
+    ) -> Result<Self, Box<Diagnostic>> {
+        let Some(system) = system else {
+            let message = "`refined` needs a claim `refines` that proofs support";
+            let help = "run `evc prove` without the lemmas that use it, to see why there is none";
+            return Err(Diagnostic::error(codes::UNKNOWN_NAME, span, message).help(help).into());
         };
-        let mut terms = vec![params[0].name.clone()];
-        terms.extend(values.iter().map(|value| scope.term(value)));
-        let (symbol, copy) = match self.subject {
-            Subject::Spawned(copy) => (&instances.spawned, copy),
-            Subject::Halted => (&instances.halted, 0),
-            Subject::Variable(index) => (&instances.variables[index], 0),
-        };
-        terms.push(Term::int(copy));
-        script.define("mention", &params, &self.result, &Term::apply(symbol, &terms))
+        let variables = system[system.root].vars.iter().enumerate().map(|(index, variable)| {
+            (
+                variable.name.as_str(),
+                (Self::Variable(index), Ty::functions([Ty::Loc], variable.ty.clone())),
+            )
+        });
+        let functions = system
+            .functions
+            .iter()
+            .zip(0..)
+            .filter(|(function, _)| function.params > 0 && function.body.ty.is_data());
+        let functions = functions.map(|(function, id)| {
+            let params = function.locals[..function.params].iter().map(|local| local.ty.clone());
+            (
+                function.name.as_str(),
+                (Self::Function(FunctionId(id)), Ty::functions(params, function.body.ty.clone())),
+            )
+        });
+        let (known, parts): (Vec<&str>, Vec<(Self, Ty)>) = variables.chain(functions).unzip();
+        let (part, expected) = &parts[position("part", name, &known, span)?];
+        if expected != ty {
+            let message = format!("expected `{expected}` for `{name}`, found `{ty}`");
+            let help = "`evc dump --phase ir` shows the variables and functions of the refined \
+                        specification";
+            return Err(Diagnostic::error(codes::TYPE_MISMATCH, span, message).help(help).into());
+        }
+        Ok(*part)
     }
 }
 

@@ -4,18 +4,32 @@ use std::collections::BTreeMap;
 
 use evc_ir::{MachineId, MessageId};
 
+use crate::effects::Send;
 use crate::instances::Instances;
 use crate::term::Term;
+
+/// The name of a moment.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum When {
+    Start,
+    /// Any moment.
+    Before,
+    /// The moment that the step with this index reaches from `Before`.
+    After(usize),
+}
 
 /// The symbols for the state of the whole system.
 #[derive(Clone)]
 pub(crate) struct Moment {
+    pub(crate) when: When,
     /// The number of events so far.
     pub(crate) events: Term,
     /// Whether a location has had an event.
     pub(crate) begun: String,
     /// For each state variable, its value at a location.
     pub(crate) variables: Vec<String>,
+    /// The same for the variables of a refined specification, if a claim has one.
+    pub(crate) refined: Vec<String>,
     /// The instances of the spawned machines; none if the theory does not follow them.
     pub(crate) instances: BTreeMap<MachineId, Instances>,
     /// For each declared message, whether it was sent to a location with a body.
@@ -71,6 +85,13 @@ pub(crate) struct Step {
     pub(crate) guard: Term,
     /// The location of its event, and the values of the classes there.
     pub(crate) event: Term,
+    /// A true formula with the values of the classes at its event. Without such terms, the solver
+    /// does not take the event as a witness.
+    pub(crate) values: Term,
+    /// The observations of classes that it makes.
+    pub(crate) observations: Vec<Send>,
+    /// The messages that it is known to send.
+    pub(crate) sends: Vec<Send>,
     pub(crate) after: Moment,
 }
 

@@ -4,15 +4,24 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
 use evc_hir::{Direction, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
-use evc_ir::{FunctionId, MessageId, ParamId, System};
+use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
 
 use crate::assumption::Assumption;
-use crate::claim::{Built, Claim, Formula, Hosts, Reading, Refusal, Translation, refuse};
+use crate::claim::{
+    Built, Claim, Formula, Hosts, Postcondition, Reading, Refusal, Translation, refuse,
+};
 use crate::clients::{Comparison, Differences};
-use crate::mention::Mention;
+use crate::counting::Sets;
+use crate::mention::{Mention, RefinedPart};
+use crate::moment::Runs;
+use crate::refinement::Refined;
 use crate::statement::Vocabulary;
+use crate::term::Term;
 use crate::theory::Theory;
+
+/// The keyword of a refinement.
+pub(crate) const REFINES: &str = "refines";
 
 /// A specification with the claims to be proved.
 #[derive(Clone, Copy)]
@@ -44,10 +53,21 @@ pub(crate) struct Goal {
 }
 
 impl Goal {
+    pub(crate) fn is_refinement(&self) -> bool {
+        self.kind == REFINES
+    }
+
     /// The places of its own assumptions in their `assume`.
     pub(crate) fn assumed(&self) -> BTreeSet<Span> {
         self.claim.iter().flat_map(|claim| &claim.assumed).map(|expr| expr.span).collect()
     }
+}
+
+/// A contract in a proof.
+pub(crate) struct WrittenContract {
+    pub(crate) name: String,
+    pub(crate) span: Span,
+    pub(crate) postcondition: Built<Postcondition>,
 }
 
 /// The formulas of a task, and the system that they speak of.
@@ -58,8 +78,14 @@ pub(crate) struct Problem {
     pub(crate) functions: Vec<FunctionId>,
     /// The parameters of that system that stand for a mention of a spawned machine.
     mentions: BTreeMap<ParamId, Mention>,
+    /// The specification that a claim refines, if proofs support that claim.
+    pub(crate) refined: Option<Refined>,
+    /// The parameters that stand for its parts.
+    refined_parts: BTreeMap<ParamId, RefinedPart>,
     /// The lemmas in the order of the proof, then the claims of the specification.
     pub(crate) goals: Vec<Goal>,
+    /// The lemmas that are contracts of functions.
+    pub(crate) contracts: Vec<WrittenContract>,
     /// The negation of the assumptions.
     pub(crate) excuse: Formula,
     /// The assumptions of all claims.
@@ -71,14 +97,24 @@ pub(crate) struct Problem {
 impl Problem {
     /// Translates a task. The diagnostics say why its specification or proof cannot be lowered.
     pub(crate) fn new(task: &Task<'_>) -> Result<Self, Vec<Diagnostic>> {
-        let Task { hir, sources, file, proof, .. } = *task;
-        let file = &sources.source(file).name;
+        let file = &task.sources.source(task.file).name;
+        // Usually all claims can be lowered. Otherwise each is lowered in turn, to find those that
+        // can.
+        Self::translated(task, Lowering { file, tries_each: false })
+            .or_else(|_| Self::translated(task, Lowering { file, tries_each: true }))
+    }
+
+    fn translated(task: &Task<'_>, lowering: Lowering<'_>) -> Result<Self, Vec<Diagnostic>> {
+        let Task { hir, sources, proof, .. } = *task;
+        let file = lowering.file;
         let is_in_proof = |span: Span| Some(span.file) == proof;
         let mut translation = Translation::new(hir);
         let is_vocabulary =
             |span: Span| sources.is_library(span) && sources.source(span.file).name == "proof.evml";
         translation.read(&is_vocabulary).map_err(unusable)?;
-        lower(&translation, file)?;
+        if lowering.tries_each {
+            lower(&translation, file)?;
+        }
         let hir = &translation.hir.clone();
 
         let mut excuses = Vec::new();
@@ -92,8 +128,9 @@ impl Problem {
         for (assumption, expr) in
             constraints.chain(assumptions.map(|expr| (declared(hir, expr), expr)))
         {
-            match attempt(&mut translation, file, |translation| translation.negation(expr)) {
+            match attempt(&mut translation, lowering, |translation| translation.negation(expr)) {
                 Ok(excuse) => {
+                    translation.assumes_moments |= !translation.is_about_runs(expr);
                     excuses.push(excuse);
                     assumed.push(assumption);
                 }
@@ -115,14 +152,25 @@ impl Problem {
                 is_lemma: translation.is_lemma,
                 is_local: !translation.is_lemma,
                 is_about_runs: translation.is_about_runs(&property.body),
-                claim: restricted(&mut translation, file, &own, |translation, own| {
+                claim: restricted(&mut translation, lowering, &own, |translation, own| {
                     translation.property(property, own)
                 }),
             };
             goals.push((property.span, goal));
         }
+        let mut contracts = Vec::new();
         for Guarantee { proposition: expr, assumptions } in &hir.guarantees {
             translation.is_lemma = is_in_proof(expr.span);
+            if translation.is_contract(expr) {
+                let postcondition =
+                    attempt(&mut translation, lowering, |it| it.postcondition(expr));
+                contracts.push(WrittenContract {
+                    name: name(hir, expr),
+                    span: expr.span,
+                    postcondition,
+                });
+                continue;
+            }
             let own: Vec<Expr> = assumptions.iter().filter(is_own).cloned().collect();
             let goal = Goal {
                 kind: "guarantee",
@@ -130,20 +178,36 @@ impl Problem {
                 is_lemma: translation.is_lemma,
                 is_local: false,
                 is_about_runs: translation.is_about_runs(expr),
-                claim: restricted(&mut translation, file, &own, |translation, own| {
+                claim: restricted(&mut translation, lowering, &own, |translation, own| {
                     translation.guarantee(expr, own)
                 }),
             };
             goals.push((expr.span, goal));
         }
+        let mut refined = None;
         for refinement in &hir.refinements {
-            let claim =
-                refuse(refinement.span, "it compares whole runs with another specification");
+            let follow = |translation: &mut Translation| {
+                let new = Refined::new(refinement, translation, file)?;
+                // Errors of the lowering are reported after this.
+                if let Ok((own, _)) = lower(translation, file) {
+                    new.check(&own, refinement.span)?;
+                }
+                Ok(new)
+            };
+            let claim = match refined {
+                Some(_) => {
+                    refuse(refinement.span, "a proof follows only one refined specification")
+                }
+                None => attempt(&mut translation, lowering, follow).map(|new| {
+                    refined = Some(new);
+                    Claim::of_steps()
+                }),
+            };
             let name = refinement.name.to_string();
             goals.push((
                 refinement.span,
                 Goal {
-                    kind: "refines",
+                    kind: REFINES,
                     name,
                     is_lemma: false,
                     is_local: false,
@@ -155,12 +219,24 @@ impl Problem {
         goals.sort_by_key(|(span, goal)| (!goal.is_lemma, goal.is_lemma.then_some(*span)));
         let goals = goals.into_iter().map(|(_, goal)| goal).collect();
         let hosts =
-            |main| attempt(&mut translation, file, |translation| translation.hosts(main)).ok();
+            |main| attempt(&mut translation, lowering, |translation| translation.hosts(main)).ok();
         let hosts = hir.main.as_ref().and_then(hosts);
         let (system, functions) = lower(&translation, file)?;
-        let mentions = mentions(&translation, &system)?;
+        let (mentions, refined_parts) = mentions(&translation, &system, refined.as_ref())?;
         let excuse = Formula::Any(excuses);
-        Ok(Self { translation, system, functions, mentions, goals, excuse, assumed, hosts })
+        Ok(Self {
+            translation,
+            system,
+            functions,
+            mentions,
+            refined,
+            refined_parts,
+            goals,
+            contracts,
+            excuse,
+            assumed,
+            hosts,
+        })
     }
 
     /// The theory of the system, before it has any symbols.
@@ -172,7 +248,29 @@ impl Problem {
         let inputs = messages.filter(|(_, message)| message.input_of.contains(&None));
         theory.inputs.extend(inputs.map(|(id, _)| id));
         theory.differences = self.differences(&[Direction::Output]);
+        let classes = self.translation.classes.iter().enumerate();
         theory
+            .timeless
+            .extend(classes.filter(|(_, class)| !class.has_past).map(|(index, _)| index));
+        if let Some(refined) = &self.refined {
+            theory.script.add_refined(&refined.system);
+        }
+        if let Some(ty) = self.subsets() {
+            let sort = Sets::of_locations(&mut theory.script).sort;
+            theory.script.assign(ty, sort);
+        }
+        theory
+    }
+
+    /// The type `Subset`, if the proof uses one of its words.
+    fn subsets(&self) -> Option<&Ty> {
+        self.system.params.iter().find_map(|param| {
+            match (self.translation.readings.get(&param.name)?, &param.ty) {
+                (Reading::SubsetSize | Reading::IsSubset, Ty::Function(set, _)) => Some(&**set),
+                (Reading::SubsetHas, Ty::Function(_, rest)) => rest.parts().first().copied(),
+                _ => None,
+            }
+        })
     }
 
     /// The assumptions that are built into a theory, once it has all its symbols.
@@ -193,6 +291,7 @@ impl Problem {
         if differences != theory.differences {
             assumed.push(Assumption::InternalToNodes);
         }
+        assumed.extend(theory.script.has_refinement().then_some(Assumption::DistinctValues));
         assumed.extend(theory.script.has_counted.then_some(Assumption::DistinctLocations));
         assumed
     }
@@ -207,29 +306,54 @@ impl Problem {
     }
 
     pub(crate) fn vocabulary(&self) -> Vocabulary<'_> {
-        let Self { translation, functions, mentions, .. } = self;
-        Vocabulary { translation, functions, mentions }
+        let Self { translation, functions, mentions, refined_parts, .. } = self;
+        Vocabulary { translation, functions, mentions, refined: refined_parts }
+    }
+
+    /// The moments of all runs, and the conditions of the [refinement](Refined::follow).
+    pub(crate) fn runs<'a>(&'a self, theory: &mut Theory<'a>) -> (Runs, Vec<Vec<Term>>) {
+        self.vocabulary().interpret(theory, None);
+        for goal in &self.goals {
+            for index in goal.claim.iter().flat_map(|claim| &claim.conclusions) {
+                let params = self.translation.predicates[*index].params.iter();
+                let types = params.map(|id| self.vocabulary().ty(theory, *id).clone()).collect();
+                theory.script.concluded.push(types);
+            }
+        }
+        let mut runs = theory.runs();
+        let conditions = self.refined.as_ref().map(|refined| refined.follow(theory, &mut runs));
+        (runs, conditions.unwrap_or_default())
     }
 }
 
-/// Finds the spawned machines that a proof mentions.
+/// The meanings of the parameters that name spawned machines, and parts of the refined
+/// specification.
+type Mentions = (BTreeMap<ParamId, Mention>, BTreeMap<ParamId, RefinedPart>);
+
+/// Finds the machines and parts that a proof names.
 fn mentions(
     translation: &Translation,
     system: &System,
-) -> Result<BTreeMap<ParamId, Mention>, Vec<Diagnostic>> {
-    let mut mentions = BTreeMap::new();
+    refined: Option<&Refined>,
+) -> Result<Mentions, Vec<Diagnostic>> {
+    let mut machines = BTreeMap::new();
+    let mut parts = BTreeMap::new();
     let mut errors = Vec::new();
-    for (param, id) in system.params.iter().zip(0..) {
-        if let Some(Reading::Instance { aspect, machine, span }) =
-            translation.readings.get(&param.name)
-        {
-            match Mention::resolve(system, machine, aspect, &param.ty, *span) {
-                Ok(mention) => _ = mentions.insert(ParamId(id), mention),
-                Err(error) => errors.push(*error),
+    for (param, id) in system.params.iter().zip((0..).map(ParamId)) {
+        let resolved = match translation.readings.get(&param.name) {
+            Some(Reading::Instance { aspect, machine, span }) => {
+                Mention::resolve(system, machine, aspect, &param.ty, *span)
+                    .map(|it| _ = machines.insert(id, it))
             }
-        }
+            Some(Reading::Refined { name, span }) => {
+                RefinedPart::resolve(refined.map(|it| &it.system), name, &param.ty, *span)
+                    .map(|it| _ = parts.insert(id, it))
+            }
+            _ => continue,
+        };
+        errors.extend(resolved.err().map(|error| *error));
     }
-    if errors.is_empty() { Ok(mentions) } else { Err(errors) }
+    if errors.is_empty() { Ok((machines, parts)) } else { Err(errors) }
 }
 
 /// The diagnostic for a part of a proof that cannot be stated.
@@ -255,33 +379,44 @@ fn qualified(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
     include.map_or_else(|| name.to_owned(), |id| format!("{}_{name}", hir[id].name))
 }
 
+/// The way to lower the claims of a specification.
+#[derive(Clone, Copy)]
+struct Lowering<'l> {
+    /// The name of its file.
+    file: &'l str,
+    /// Whether each claim is lowered when it is translated.
+    tries_each: bool,
+}
+
 /// Translates a claim under some assumptions. If they cannot be lowered together with it, those
 /// that cannot be lowered alone are left out, which makes the claim stronger.
 fn restricted(
     translation: &mut Translation,
-    file: &str,
+    lowering: Lowering<'_>,
     assumed: &[Expr],
     translate: impl Fn(&mut Translation, &[Expr]) -> Built<Claim>,
 ) -> Built<Claim> {
-    let claim = attempt(translation, file, |translation| translate(translation, assumed));
+    let claim = attempt(translation, lowering, |translation| translate(translation, assumed));
     if claim.is_ok() || assumed.is_empty() {
         return claim;
     }
     let is_usable =
-        |expr: &&Expr| attempt(&mut translation.clone(), file, |it| it.negation(expr)).is_ok();
+        |expr: &&Expr| attempt(&mut translation.clone(), lowering, |it| it.negation(expr)).is_ok();
     let usable: Vec<Expr> = assumed.iter().filter(is_usable).cloned().collect();
-    attempt(translation, file, |translation| translate(translation, &usable))
+    attempt(translation, lowering, |translation| translate(translation, &usable))
 }
 
 /// Translates something, and keeps its classes and functions only if they can be lowered.
 fn attempt<T>(
     translation: &mut Translation,
-    file: &str,
+    lowering: Lowering<'_>,
     translate: impl FnOnce(&mut Translation) -> Built<T>,
 ) -> Built<T> {
     let mut next = translation.clone();
     let built = translate(&mut next)?;
-    if let Err(found) = lower(&next, file) {
+    if lowering.tries_each
+        && let Err(found) = lower(&next, lowering.file)
+    {
         let first = found.first().expect("what cannot be lowered has a diagnostic");
         return refuse(first.primary.span, &first.message);
     }

@@ -56,6 +56,8 @@ pub struct Solver {
     commands: Sender<String>,
     replies: Receiver<io::Result<Reply>>,
     deadline: Option<Instant>,
+    /// The seed of its random choices. A proof should not depend on it.
+    pub(crate) seed: u32,
 }
 
 impl Solver {
@@ -79,7 +81,7 @@ impl Solver {
         let output = child.stdout.take().expect("standard output is a pipe");
         let (commands, to_write) = mpsc::channel();
         let (read, replies) = mpsc::channel();
-        let mut solver = Self { program, child, commands, replies, deadline };
+        let mut solver = Self { program, child, commands, replies, deadline, seed: 0 };
         // Each pipe has its thread: the solver may print while it reads, or stop doing either.
         thread::Builder::new().spawn(move || write_commands(&to_write, input))?;
         thread::Builder::new().spawn(move || read_replies(output, &read))?;
@@ -109,7 +111,9 @@ impl Solver {
 
     /// Replaces a solver that has ended by a new one.
     pub(crate) fn restart(&mut self) -> io::Result<()> {
+        let seed = self.seed;
         *self = Self::start_until(self.program, self.deadline)?;
+        self.seed = seed;
         Ok(())
     }
 

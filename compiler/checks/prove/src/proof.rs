@@ -5,18 +5,21 @@ use std::io;
 use std::slice::from_ref;
 
 use evc_base::{Diagnostic, codes};
+use evc_hir::LocalId;
 use evc_ir::Ty;
 
 use crate::assumption::Assumption;
 use crate::candidates::{Candidate, Generator, Origin};
-use crate::claim::{Claim, Formula, Reading, Refusal, Relation};
+use crate::claim::{Claim, Formula, Predicate, Reading, Refusal, Relation};
+use crate::contracts;
 use crate::counterexample::{Counterexample, Named};
 use crate::induction::{Assumptions, Condition, Failure, Induction};
 use crate::moment::{Moment, Runs, Step};
-use crate::problem::{Goal, Problem, Task, declared, name};
+use crate::problem::{Goal, Problem, REFINES, Task, declared, name};
 use crate::process::Solver;
-use crate::statement::{Statement, Vocabulary};
-use crate::term::Term;
+use crate::stages::search;
+use crate::statement::{Statement, View, Vocabulary};
+use crate::term::{Term, Variable};
 use crate::theory::Theory;
 use crate::vacuity::{Group, Remaining};
 
@@ -30,6 +33,8 @@ pub enum Verdict {
     /// Its induction fails, but it may need the claim with this name, whose induction failed
     /// earlier.
     Dependent(String),
+    /// It is a contract that does not follow from the body of the function with this name.
+    NotEnsured(String),
     /// Its assumptions contradict each other.
     Vacuous,
     /// It holds only because no message can be received.
@@ -57,6 +62,21 @@ pub struct Judgement {
     pub impossible: Vec<String>,
 }
 
+impl Judgement {
+    /// The judgement on a statement of a proof that is no invariant.
+    fn auxiliary(name: String, verdict: Verdict) -> Self {
+        Self {
+            kind: "guarantee",
+            name,
+            is_lemma: true,
+            is_about_runs: false,
+            verdict,
+            assumed: Vec::new(),
+            impossible: Vec::new(),
+        }
+    }
+}
+
 /// The results for a specification.
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
@@ -73,6 +93,7 @@ impl Findings {
     pub fn assumed_by(&self, index: usize) -> Vec<Assumption> {
         let is_used = |assumption: &&Assumption| match assumption {
             Assumption::Declared { name, .. } => self.judgements[index].assumed.contains(name),
+            Assumption::OneProcess => self.judgements[index].kind == REFINES,
             _ => true,
         };
         self.assumed.iter().filter(is_used).cloned().collect()
@@ -108,27 +129,30 @@ impl From<io::Error> for ProveError {
 pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let goals = &problem.goals;
-    if let Some(name) =
-        task.selected.iter().find(|name| goals.iter().all(|goal| goal.name != **name))
-    {
-        let known = goals.iter().map(|goal| goal.name.clone()).collect();
+    let contracts = problem.contracts.iter().map(|contract| contract.name.clone());
+    let known: Vec<String> = goals.iter().map(|goal| goal.name.clone()).chain(contracts).collect();
+    if let Some(name) = task.selected.iter().find(|name| !known.contains(name)) {
         return Err(ProveError::UnknownClaim { name: name.clone(), known });
     }
     let is_selected = |goal: &Goal| task.selected.is_empty() || task.selected.contains(&goal.name);
 
     let vocabulary = problem.vocabulary();
     let theory = &mut problem.theory();
-    vocabulary.interpret(theory, None);
-    let runs = &theory.runs();
+    let (runs, conditions) = &problem.runs(theory);
     check_states(&problem, runs)?;
     let assumptions = &assumptions(theory, vocabulary, runs, &problem.excuse);
     let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
+    generator.stable_atoms();
     generator.states();
     generator.locations();
     generator.spawns();
     generator.receipts();
     for (index, goal) in goals.iter().enumerate() {
         let Ok(claim) = &goal.claim else { continue };
+        if goal.is_refinement() {
+            conditions.iter().for_each(|action| generator.refinement(index, action));
+            continue;
+        }
         // A lemma stands below all assumptions, but a claim that needs it may not.
         let has_fewer = |other: &Goal| {
             is_selected(other) && other.claim.is_ok() && !goal.assumed().is_subset(&other.assumed())
@@ -136,20 +160,16 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
         if goal.is_lemma && goals.iter().any(has_fewer) {
             generator.unconditional(index, claim);
         }
+        if is_selected(goal) {
+            claim.conclusions.iter().for_each(|predicate| generator.places(*predicate));
+        }
         generator.claim(index, claim);
     }
     generator.silence();
     let candidates = &generator.made;
-    let mut induction = Induction {
-        theory,
-        runs,
-        assumptions,
-        candidates,
-        solver,
-        invariants: BTreeSet::new(),
-        shown: BTreeMap::new(),
-    };
-    let search = search(&mut induction, goals, &is_selected)?;
+    let contracts = judged_contracts(&problem, theory, runs, solver)?;
+    let mut induction = Induction::new(theory, runs, assumptions, candidates, solver);
+    let search = search(&mut induction, &problem, &is_selected)?;
 
     let mut judgements = BTreeMap::new();
     for (index, goal) in goals.iter().enumerate() {
@@ -174,7 +194,59 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
             judgements.insert(index, judgement);
         }
     }
-    confirmed(&mut induction, &problem, judgements)
+    let mut findings = confirmed(&mut induction, &problem, judgements)?;
+    for failure in search.unstable.iter().rev() {
+        findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
+    }
+    findings.judgements.splice(..0, contracts);
+    Ok(findings)
+}
+
+/// Establishes the contracts that the evaluation has proposed, and judges those of the proof.
+fn judged_contracts(
+    problem: &Problem,
+    theory: &mut Theory<'_>,
+    runs: &Runs,
+    solver: &mut Solver,
+) -> io::Result<Vec<Judgement>> {
+    let state = |written| contracts::stated(written, theory, problem.vocabulary(), &runs.before);
+    let stated: Vec<_> = problem.contracts.iter().map(state).collect();
+    for proposed in std::mem::take(&mut theory.script.contracts) {
+        contracts::establish(proposed, &mut theory.script, solver)?;
+    }
+    let mut judgements = Vec::new();
+    for (written, stated) in problem.contracts.iter().zip(stated) {
+        let verdict = match stated {
+            Err(refusal) => Verdict::NotEvaluated(refusal),
+            Ok((contract, function)) => {
+                match contracts::establish(contract, &mut theory.script, solver)? {
+                    true => Verdict::Proved,
+                    false => Verdict::NotEnsured(function.name.to_string()),
+                }
+            }
+        };
+        judgements.push(Judgement::auxiliary(written.name.clone(), verdict));
+    }
+    Ok(judgements)
+}
+
+/// The judgement on a predicate that the proof calls stable, but a step may make false.
+fn unstable(
+    induction: &mut Induction<'_, '_>,
+    problem: &Problem,
+    failure: &Failure,
+) -> io::Result<Judgement> {
+    let atom = &induction.candidates[failure.candidate];
+    let Origin::Stable(index) = atom.origin else { panic!("only atoms are stabilised") };
+    let Predicate { name, params, .. } = &problem.translation.predicates[index];
+    let named = |(id, variable): (&LocalId, &Variable)| Named {
+        name: problem.translation.hir[*id].name.to_string(),
+        ty: variable.ty.clone(),
+        term: variable.name.clone(),
+    };
+    let names: Vec<Named> = params.iter().zip(&atom.variables).map(named).collect();
+    let verdict = Verdict::NotProved(induction.counterexample(failure, &names)?.into());
+    Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
 
 /// Looks for vacuity in the claims that are inductive, and adds their assumptions. `judgements` has
@@ -206,7 +278,7 @@ fn confirmed(
                 proved.contains(&goal) && goals[goal].assumed().is_subset(places)
             }
             Origin::Stronger(_) => true,
-            Origin::States | Origin::Locations | Origin::Silence => false,
+            _ => false,
         };
         let excuse = Formula::Any(vec![problem.excuse.clone(), excuse]);
         let mut restricted = Induction {
@@ -220,6 +292,7 @@ fn confirmed(
             solver: induction.solver,
             invariants: induction.invariants.clone(),
             shown: induction.shown.clone(),
+            growth: induction.growth.clone(),
             ..*induction
         };
         let has_assumptions = !places.is_empty() || !problem.assumed.is_empty();
@@ -245,6 +318,8 @@ fn confirmed(
         }
     }
     findings.assumed.extend(own.into_values().chain(problem.implicit(induction.theory)));
+    let is_refined = |index: &usize| goals[*index].is_refinement();
+    findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
     findings.judgements = judgements.into_values().collect();
     Ok(findings)
 }
@@ -303,45 +378,6 @@ pub(crate) fn assumptions(
     }
 }
 
-/// The end of the search for invariants.
-struct Search {
-    /// The candidates that were dropped in the last stage, in that order.
-    failures: Vec<Failure>,
-    has_used_lemmas: bool,
-}
-
-/// Extends the invariants in stages until the selected claims are among them. Claims about one
-/// process come first, because they need few other facts.
-fn search(
-    induction: &mut Induction<'_, '_>,
-    goals: &[Goal],
-    is_selected: &dyn Fn(&Goal) -> bool,
-) -> io::Result<Search> {
-    let candidates = induction.candidates;
-    let those = |is_wanted: &dyn Fn(Origin) -> bool| -> BTreeSet<usize> {
-        (0..candidates.len()).filter(|number| is_wanted(candidates[*number].origin)).collect()
-    };
-    let wanted =
-        those(&|origin| matches!(origin, Origin::Claim(goal) if is_selected(&goals[goal])));
-    let local = those(&|origin| match origin {
-        Origin::Claim(goal) | Origin::View(goal) => goals[goal].is_local,
-        Origin::States => true,
-        Origin::Locations | Origin::Stronger(_) | Origin::Silence => false,
-    });
-    induction.extend(&local, false)?;
-    if wanted.is_subset(&induction.invariants) {
-        return Ok(Search { failures: Vec::new(), has_used_lemmas: false });
-    }
-    induction.extend(&those(&|origin| origin == Origin::Locations), false)?;
-    let rest = those(&|origin| match origin {
-        Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) => {
-            goals[goal].is_lemma || is_selected(&goals[goal])
-        }
-        Origin::States | Origin::Locations | Origin::Silence => false,
-    });
-    Ok(Search { failures: induction.extend(&rest, true)?, has_used_lemmas: true })
-}
-
 /// The verdict on the goal with an index, as far as the induction decides it.
 fn verdict(
     induction: &mut Induction<'_, '_>,
@@ -369,14 +405,16 @@ fn verdict(
             return Ok(Verdict::Dependent(goals[goal].name.clone()));
         }
     }
-    // The boot message only shows a state that violates the claim. A view shows how that state
-    // arises.
-    let is_boot = |failure: &Failure| match failure.condition {
-        Condition::Step(step) => induction.runs.steps[step].message.is_none(),
+    // The boot message only shows a state that violates the claim, and a receipt only that a wrong
+    // message was in flight. A view shows the step that makes this state or sends this message.
+    let is_cause = |view: &&Failure| match failures[at].condition {
+        Condition::Step(step) => induction.runs.steps[step].message.is_none_or(|message| {
+            candidates[view.candidate].views.values().any(|it| *it == View::InFlight(message))
+        }),
         Condition::Start | Condition::Consequence => false,
     };
-    let view = failures.iter().find(|failure| origin(failure) == Origin::View(index));
-    let failure = view.filter(|_| is_boot(&failures[at])).unwrap_or(&failures[at]);
+    let mut views = failures.iter().filter(|failure| origin(failure) == Origin::View(index));
+    let failure = views.find(is_cause).unwrap_or(&failures[at]);
     let names = names(induction.theory, vocabulary, claim, &candidates[failure.candidate]);
     Ok(Verdict::NotProved(induction.counterexample(failure, &names)?.into()))
 }

@@ -10,7 +10,7 @@ use evc_ir::recursion::Recursion;
 use evc_ir::{FunctionId, Message, MessageId, ParamId, System, Ty, TypeKind};
 use smol_str::SmolStr;
 
-use crate::symbols::Symbols;
+use crate::symbols::{Costly, Symbols};
 use crate::term::{Term, Variable, names};
 
 /// The length from which a term gets a name, so that its uses do not repeat it.
@@ -39,14 +39,70 @@ impl Constructor {
     }
 }
 
-/// The meaning of a parameter that is a function: a symbol of the theory.
+/// The meaning of a parameter.
 #[derive(Clone)]
-pub(crate) struct Meaning {
+pub(crate) enum Meaning {
+    /// It decides equality.
+    Decider,
+    /// It is a symbol with that number of arguments, and another one at another moment.
+    Momentary { symbol: String, arity: usize },
+    /// `instances`, for some machine.
+    Instances(Population),
+    /// It is this function of the refined system.
+    Refined(FunctionId),
+    /// `subset-size`.
+    SubsetSize,
+    /// `subset-has`.
+    SubsetHas,
+    /// `is-subset`.
+    IsSubset,
+}
+
+/// The instances of a machine at a moment, as a proof describes them.
+#[derive(Clone)]
+pub(crate) struct Population {
+    /// The types of the values that identify an instance. The symbols take such values.
+    pub(crate) key: Vec<Ty>,
+    /// Whether the instance was spawned.
+    pub(crate) spawned: String,
+    /// The fields of its record.
+    pub(crate) fields: Vec<String>,
+}
+
+/// A fact about a symbol that holds if a condition does for all values of some constants.
+pub(crate) struct Contract {
     pub(crate) symbol: String,
-    /// The number of its arguments.
-    pub(crate) arity: usize,
-    /// Whether it is another symbol at another moment.
-    pub(crate) changes: bool,
+    pub(crate) constants: Vec<Variable>,
+    pub(crate) condition: Term,
+    pub(crate) fact: Term,
+}
+
+/// A recursive function of the theory.
+#[derive(Clone)]
+pub(crate) struct Recursive {
+    pub(crate) name: SmolStr,
+    /// Its symbol, and another one for the calls in its body that are not known to terminate.
+    pub(crate) symbols: [String; 2],
+    pub(crate) params: Vec<Variable>,
+    pub(crate) result: Ty,
+    pub(crate) body: Term,
+    /// The value that counts as the result of a call that does not end: its first argument of the
+    /// right type, or else an empty value.
+    pub(crate) default: Term,
+}
+
+/// A fold whose result is not known.
+#[derive(Clone)]
+pub(crate) struct Loop {
+    /// The symbol of its result, a function of the variables in scope.
+    pub(crate) symbol: String,
+    pub(crate) outer: Vec<Variable>,
+    pub(crate) start: Term,
+    /// The state before a step.
+    pub(crate) state: Variable,
+    /// For each generator of its list: the variables, the condition that there is an element, and
+    /// the state after the step for this element.
+    pub(crate) steps: Vec<(Vec<Variable>, Term, Term)>,
 }
 
 /// A cardinality.
@@ -56,13 +112,24 @@ pub(crate) struct Count {
     pub(crate) size: Term,
 }
 
+/// A system whose code is not the current one, with its recursive functions.
+struct Suspended<'a> {
+    system: &'a System,
+    recursion: Recursion,
+    recursive: BTreeMap<FunctionId, Recursive>,
+}
+
 /// The vocabulary so far.
 pub(crate) struct Script<'a> {
     pub(crate) system: &'a System,
+    /// The other system of a refinement.
+    suspended: Option<Suspended<'a>>,
     pub(crate) symbols: Symbols,
     sorts: BTreeMap<Ty, Term>,
     /// The constructors of the types that are datatypes.
     constructors: BTreeMap<Ty, Vec<Constructor>>,
+    /// The datatypes with one constructor, by their sorts.
+    tuples: BTreeMap<String, Constructor>,
     /// The symbols of operations, by their names and types.
     operations: BTreeMap<(String, Vec<Ty>), String>,
     /// The lists whose `member` has its axioms.
@@ -70,13 +137,21 @@ pub(crate) struct Script<'a> {
     /// The strings and tokens. Each is the integer of its index.
     pub(crate) texts: Vec<String>,
     pub(crate) meanings: BTreeMap<ParamId, Meaning>,
-    /// How often a meaning that changes was used.
-    pub(crate) changing_uses: usize,
+    /// How often a meaning was used that depends on the moment.
+    pub(crate) momentary_uses: usize,
+    /// The types of the values of which conclusions speak together.
+    pub(crate) concluded: Vec<Vec<Ty>>,
+    /// The unknown folds whose states have such values, inner ones first.
+    pub(crate) loops: Vec<Loop>,
+    /// The contracts that are proposed, and not yet established.
+    pub(crate) contracts: Vec<Contract>,
     pub(crate) recursion: Recursion,
-    /// The symbols of recursive functions.
-    pub(crate) recursive: BTreeMap<FunctionId, String>,
+    /// The recursive functions so far that are the same at each moment.
+    pub(crate) recursive: BTreeMap<FunctionId, Recursive>,
     /// The parameters that are bags or lists of locations.
     pub(crate) groups: BTreeSet<Term>,
+    /// The parameters that are other bags or lists.
+    pub(crate) collections: BTreeSet<Term>,
     /// The cardinalities so far.
     pub(crate) counts: Vec<Count>,
     /// Whether locations were counted. Then no location may occur twice in a group.
@@ -89,14 +164,20 @@ impl<'a> Script<'a> {
     pub(crate) fn new(system: &'a System) -> Self {
         Self {
             system,
+            suspended: None,
+            collections: BTreeSet::new(),
             symbols: Symbols::default(),
             sorts: BTreeMap::new(),
             constructors: BTreeMap::new(),
+            tuples: BTreeMap::new(),
             operations: BTreeMap::new(),
             explained: BTreeSet::new(),
             texts: Vec::new(),
             meanings: BTreeMap::new(),
-            changing_uses: 0,
+            momentary_uses: 0,
+            concluded: Vec::new(),
+            loops: Vec::new(),
+            contracts: Vec::new(),
             recursion: Recursion::of(&system.functions),
             recursive: BTreeMap::new(),
             groups: BTreeSet::new(),
@@ -104,6 +185,44 @@ impl<'a> Script<'a> {
             has_counted: false,
             incremented: BTreeSet::new(),
         }
+    }
+
+    /// Adds the system that the current one refines. They have the same parameters.
+    pub(crate) fn add_refined(&mut self, system: &'a System) {
+        let recursion = Recursion::of(&system.functions);
+        self.suspended = Some(Suspended { system, recursion, recursive: BTreeMap::new() });
+    }
+
+    pub(crate) fn has_refinement(&self) -> bool {
+        self.suspended.is_some()
+    }
+
+    /// A true formula that offers a number to the quantifiers over ranges, which have it as a
+    /// trigger. A refinement needs that to compare the conditions of two specifications.
+    pub(crate) fn offered(&mut self, number: &Term) -> Term {
+        if !self.has_refinement() {
+            return Term::new(true);
+        }
+        let any = self.variable("number", &Ty::Int);
+        let symbol = self.symbols.share("offered", |symbols| {
+            let symbol = symbols.function("offered", [&any.sort], &Term::new("Bool"));
+            let atom = Term::apply(&symbol, [&any.name]);
+            symbols.axiom(&symbol, Term::triggered(std::slice::from_ref(&any), &[&atom], &atom));
+            // Ranges usually begin at one of these numbers.
+            for start in [-1, 0] {
+                symbols.axiom(&symbol, Term::apply(&symbol, [&Term::int(start)]));
+            }
+            symbol
+        });
+        Term::apply(symbol, [number])
+    }
+
+    /// Makes the other system of the refinement the current one.
+    pub(crate) fn exchange_systems(&mut self) {
+        let other = self.suspended.as_mut().expect("there is a refinement");
+        std::mem::swap(&mut self.system, &mut other.system);
+        std::mem::swap(&mut self.recursion, &mut other.recursion);
+        std::mem::swap(&mut self.recursive, &mut other.recursive);
     }
 
     pub(crate) fn variable(&mut self, hint: &str, ty: &Ty) -> Variable {
@@ -159,6 +278,56 @@ impl<'a> Script<'a> {
         self.symbols.define(hint, params, &sort, body)
     }
 
+    /// A true formula that makes the solver look at an atom. It ignores the atoms that it finds
+    /// irrelevant, so their definitions would never unfold.
+    pub(crate) fn noticed(&mut self, atom: &Term) -> Term {
+        Term::apply(self.operation("noticed", &[&Ty::Bool], &Ty::Bool), [atom])
+    }
+
+    /// Lets a type without structure have a sort.
+    pub(crate) fn assign(&mut self, ty: &Ty, sort: Term) {
+        assert!(self.sorts.insert(ty.clone(), sort).is_none(), "`{ty}` has one sort");
+    }
+
+    /// The constructor of a sort that has only one, with the sorts of its fields.
+    pub(crate) fn tuple(&self, sort: &str) -> Option<(String, Vec<Term>)> {
+        let Constructor { symbol, fields, .. } = self.tuples.get(sort)?;
+        Some((symbol.clone(), fields.iter().map(|ty| self.sorts[ty].clone()).collect()))
+    }
+
+    /// Whether a symbol is such a constructor.
+    pub(crate) fn is_tuple(&self, symbol: &str) -> bool {
+        symbol.strip_suffix(".c0").is_some_and(|sort| self.tuples.contains_key(sort))
+    }
+
+    /// A value of a type that is as empty as possible.
+    pub(crate) fn empty(&mut self, ty: &Ty) -> Term {
+        let constructors = self.constructors(ty);
+        let constructor =
+            if ty.element().is_some() { constructors.first() } else { constructors.last() };
+        match (ty, constructor) {
+            (Ty::Int, _) => Term::int(0),
+            (Ty::Bool, _) => Term::new(false),
+            (Ty::Map(key, value), _) if self.is_exact(key) => Term::apply(
+                format_args!("(as const {})", self.sort(ty)),
+                [&self.empty(&entry(value))],
+            ),
+            (_, Some(constructor)) => constructor
+                .build(&constructor.fields.iter().map(|ty| self.empty(ty)).collect::<Vec<_>>()),
+            _ => self.unknown(&[], ty),
+        }
+    }
+
+    /// Whether a value of a type may have all the values of which some conclusion speaks.
+    pub(crate) fn is_concluded(&self, ty: &Ty) -> bool {
+        fn has(whole: &Ty, part: &Ty) -> bool {
+            whole == part || whole.parts().into_iter().any(|inner| has(inner, part))
+        }
+        self.concluded
+            .iter()
+            .any(|types| !types.is_empty() && types.iter().all(|part| has(ty, part)))
+    }
+
     /// The term of a string or token.
     pub(crate) fn text(&mut self, text: &str) -> Term {
         if !self.texts.iter().any(|known| known == text) {
@@ -197,6 +366,15 @@ impl<'a> Script<'a> {
             let member = self.membership(ty);
             let of_nil = Term::triggered(std::slice::from_ref(&sought), &[&in_nil], &in_nil.not());
             self.symbols.axiom(&member, of_nil);
+            let list = cons.build([&head.name, &tail.name]);
+            let has_head = self.member(ty, &list, &head.name);
+            let in_tail = self.member(ty, &tail.name, &sought.name);
+            let parts = [head.clone(), tail.clone(), sought.clone()];
+            let facts = [
+                Term::triggered(&parts[..2], &[&list], &has_head),
+                Term::triggered(&parts, &[&list, &in_tail], &in_tail.implies(&in_cons)),
+            ];
+            self.symbols.costly(&member, Costly::Parts, Term::all(facts));
             let of_cons = in_cons.equals(&in_parts);
             self.symbols
                 .axiom(&member, Term::triggered(&[head, tail, sought], &[&in_cons], &of_cons));
@@ -295,6 +473,9 @@ impl<'a> Script<'a> {
             constructors.push(Constructor { label, symbol, fields });
         }
         self.symbols.declare(sort.text(), format!("(declare-datatypes (({sort} 0)) (({text})))"));
+        if let [only] = &constructors[..] {
+            self.tuples.insert(sort.to_string(), only.clone());
+        }
         self.constructors.insert(ty.clone(), constructors);
         sort
     }

@@ -10,17 +10,20 @@ use std::fs;
 
 use evc_deployment::Deployment;
 use evc_driver::Disk;
+use evc_hir::ty::{Con, View};
 use evc_interp::{Machine, Message};
-use evc_ir::{Direction, MessageId, System};
+use evc_ir::{Direction, MessageId, ParamId, System};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Value};
 use expect_test::expect;
 
 use self::literals::Literals;
 use crate::Solver;
+use crate::contracts::establish;
 use crate::moment::Runs;
 use crate::reply::Satisfiability;
-use crate::symbols::Declared;
+use crate::script::Meaning;
+use crate::symbols::{Costly, Declared};
 use crate::term::Term;
 use crate::tests::kit::{root, solver};
 use crate::theory::Theory;
@@ -173,15 +176,31 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
     let system = &evc_spec::lower(&deployment.analysis).expect("it can be lowered");
     let receipts = simulate(&deployment, system, count);
     let theory = &mut Theory::new(system, system.messages.len());
+    let hir = &deployment.analysis.hir;
+    for (param, id) in hir.params.iter().zip((0..).map(ParamId)) {
+        if matches!(hir.types.view(param.ty), View::Con(Con::Deq, _)) {
+            theory.script.meanings.insert(id, Meaning::Decider);
+        }
+    }
     let runs = &theory.runs();
     let mut literals = Literals::default();
     let comparisons: Vec<Comparison> =
         receipts.iter().map(|own| comparison(theory, runs, &mut literals, own)).collect();
     let background = literals.background(&mut theory.script, &deployment.values);
 
-    let terms = comparisons.iter().flat_map(|own| [&own.cause, &own.effect, &own.exactly]);
-    let declarations =
-        theory.script.symbols.commands(terms.chain([&background]), &mut Declared::default());
+    for contract in std::mem::take(&mut theory.script.contracts) {
+        establish(contract, &mut theory.script, solver).expect("the solver answers");
+    }
+
+    let terms: Vec<&Term> =
+        comparisons.iter().flat_map(|own| [&own.cause, &own.effect, &own.exactly]).collect();
+    let costly = [Costly::Sizes, Costly::Parts]
+        .map(|kind| theory.script.symbols.costly_in(kind, terms.clone()));
+    let background = background.and(&Term::all(costly.concat()));
+    let declarations = theory
+        .script
+        .symbols
+        .commands(terms.into_iter().chain([&background]), &mut Declared::default());
     let options = "(set-option :smt.auto_config false) (set-option :smt.mbqi false)";
     let text = format!("(reset) {options}\n{declarations}(assert {background})\n");
     solver.exchange(&text).and_then(|reply| reply.nothing()).expect("the solver reads the theory");
@@ -245,7 +264,7 @@ fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
         examples/leader-ring/leader-ring: 96 different steps, 0 not determined
         examples/ring-automaton/automaton: 35 different steps, 0 not determined
         examples/ring-automaton/election: 31 different steps, 0 not determined
-        tests/specs/bakery: 304 different steps, 127 not determined
+        tests/specs/bakery: 304 different steps, 122 not determined
         tests/specs/paxos_synod: 254 different steps, 91 not determined
         tests/specs/ping_pong: 89 different steps, 38 not determined
         tests/specs/raft_election: 750 different steps, 47 not determined
@@ -253,4 +272,21 @@ fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
         tests/specs/token_ring: 115 different steps, 0 not determined
     "#]]
     .assert_eq(&paths.map(|(path, config)| compare(path, config, 1000, solver)).concat());
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_protocols_that_run_have_only_steps_of_the_theory() {
+    let Some(solver) = &mut solver() else { return };
+    let paths = [
+        ("examples/two-thirds/two-thirds", "crashed"),
+        ("examples/paxos/paxos", "duel"),
+        ("examples/aneris/aneris", "four"),
+    ];
+    expect![[r#"
+        examples/two-thirds/two-thirds: 215 different steps, 182 not determined
+        examples/paxos/paxos: 632 different steps, 371 not determined
+        examples/aneris/aneris: 1526 different steps, 1147 not determined
+    "#]]
+    .assert_eq(&paths.map(|(path, config)| compare(path, config, 10_000, solver)).concat());
 }

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use evc_hir::LocalId;
 use evc_ir::{FunctionId, MessageId, ParamId, Ty};
 
-use crate::claim::{Atom, Formula, Reading, Relation, Translation};
+use crate::claim::{Atom, Formula, Predicate, Reading, Relation, Source, Translation};
 use crate::evaluation::Evaluation;
-use crate::mention::Mention;
+use crate::mention::{Mention, RefinedPart};
 use crate::moment::Moment;
 use crate::script::Meaning;
+use crate::stable;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
 use crate::value::Value;
@@ -31,6 +32,7 @@ pub(crate) struct Vocabulary<'v> {
     pub(crate) translation: &'v Translation,
     pub(crate) functions: &'v [FunctionId],
     pub(crate) mentions: &'v BTreeMap<ParamId, Mention>,
+    pub(crate) refined: &'v BTreeMap<ParamId, RefinedPart>,
 }
 
 impl Vocabulary<'_> {
@@ -41,9 +43,10 @@ impl Vocabulary<'_> {
             let is_exact =
                 |ty: &Ty| matches!(ty, Ty::Function(of, _) if theory.script.is_exact(of));
             let meaning = match (self.translation.readings.get(&param.name), moment) {
-                (Some(Reading::Decider), _) if is_exact(&param.ty) => {
-                    Meaning { symbol: "=".to_owned(), arity: 2, changes: false }
-                }
+                (Some(Reading::Decider), _) if is_exact(&param.ty) => Meaning::Decider,
+                (Some(Reading::SubsetSize), _) => Meaning::SubsetSize,
+                (Some(Reading::SubsetHas), _) => Meaning::SubsetHas,
+                (Some(Reading::IsSubset), _) => Meaning::IsSubset,
                 (Some(Reading::Moment { relation, class, .. }), Some(moment)) => {
                     let symbol = match relation {
                         Relation::Sent => {
@@ -54,14 +57,18 @@ impl Vocabulary<'_> {
                         Relation::Value => moment.values[*class].as_ref().expect("it is a state"),
                     };
                     let arity = if *relation == Relation::Value { 1 } else { 2 };
-                    Meaning { symbol: symbol.clone(), arity, changes: true }
+                    Meaning::Momentary { symbol: symbol.clone(), arity }
                 }
                 (Some(Reading::Instance { .. }), Some(moment)) => {
                     let mention = &self.mentions[&ParamId(id)];
-                    let instances = &moment.instances[&mention.machine];
-                    let symbol = mention.symbol(&mut theory.script, instances);
-                    Meaning { symbol, arity: 2, changes: true }
+                    mention.meaning(&mut theory.script, &moment.instances[&mention.machine])
                 }
+                (Some(Reading::Refined { .. }), Some(moment)) => match self.refined[&ParamId(id)] {
+                    RefinedPart::Variable(index) => {
+                        Meaning::Momentary { symbol: moment.refined[index].clone(), arity: 1 }
+                    }
+                    RefinedPart::Function(id) => Meaning::Refined(id),
+                },
                 _ => continue,
             };
             theory.script.meanings.insert(ParamId(id), meaning);
@@ -76,19 +83,47 @@ impl Vocabulary<'_> {
         ids: &[LocalId],
         views: &BTreeMap<LocalId, View>,
     ) -> Vec<(LocalId, Variable)> {
-        let Translation { signatures, locations, .. } = self.translation;
+        let locations = &self.translation.locations;
         let is_implied = |id: &LocalId| {
             locations.iter().any(|(event, location)| location == id && !views.contains_key(event))
         };
         let ids = ids.iter().filter(|id| !views.contains_key(id) && !is_implied(id));
         ids.map(|id| {
-            let ty = match signatures.get(id) {
-                Some(signature) => &theory.script.system[self.functions[*signature]].locals[0].ty,
-                None => &Ty::Int,
-            };
+            let ty = self.ty(theory, *id);
             (*id, theory.script.variable(&self.translation.hir[*id].name, ty))
         })
         .collect()
+    }
+
+    /// The type of a variable of a claim. An event is its number.
+    pub(crate) fn ty<'a>(&self, theory: &Theory<'a>, id: LocalId) -> &'a Ty {
+        match self.translation.signatures.get(&id) {
+            Some(signature) => &theory.script.system[self.functions[*signature]].locals[0].ty,
+            None => &Ty::Int,
+        }
+    }
+
+    /// The symbol of the stable predicate with an index at a moment.
+    pub(crate) fn predicate(
+        &self,
+        theory: &mut Theory<'_>,
+        moment: &Moment,
+        index: usize,
+    ) -> String {
+        if let Some(known) = theory.predicates.get(&(index, moment.when)) {
+            return known.clone();
+        }
+        let Predicate { name, params, body, source } = &self.translation.predicates[index];
+        let views = match source {
+            Source::Definition(_) => BTreeMap::new(),
+            Source::Conclusion(event) => BTreeMap::from([(*event, View::Current)]),
+        };
+        let named = self.variables(theory, params, &views);
+        let body = Statement::new(theory, *self, moment, &views).open(&named, body);
+        let params: Vec<Variable> = named.into_iter().map(|(_, param)| param).collect();
+        let symbol = stable::symbol(&mut theory.script, name, &params, &body, moment.when);
+        theory.predicates.insert((index, moment.when), symbol.clone());
+        symbol
     }
 }
 
@@ -129,6 +164,17 @@ impl<'s, 'a> Statement<'s, 'a> {
         body
     }
 
+    /// The result of a function with further free variables.
+    pub(crate) fn result(&mut self, variables: &[(LocalId, Variable)], function: usize) -> Term {
+        self.names.extend(variables.iter().map(|(id, variable)| (*id, variable.name.clone())));
+        let outer = self.bound.len();
+        self.bound.extend(variables.iter().map(|(_, variable)| variable.clone()));
+        let value = self.value(function);
+        let term = self.theory.scope(&self.bound).term(&value);
+        self.bound.truncate(outer);
+        term
+    }
+
     /// The term that says that a formula holds for all values of some variables, or for some.
     fn quantified(&mut self, is_all: bool, ids: &[LocalId], body: &Formula) -> Term {
         let variables = self.vocabulary.variables(self.theory, ids, self.views);
@@ -164,6 +210,14 @@ impl<'s, 'a> Statement<'s, 'a> {
                     true => scope.contains(&list, &sought),
                     false => scope.opaque("contains", &[list, value], &Ty::Bool),
                 }
+            }
+            Atom::Stable { predicate, ref args } => {
+                let term = |function: &usize| {
+                    let value = self.value(*function);
+                    self.theory.scope(&self.bound).term(&value)
+                };
+                let args: Vec<Term> = args.iter().map(term).collect();
+                Term::apply(self.vocabulary.predicate(self.theory, self.moment, predicate), &args)
             }
             Atom::Happened(event) if self.view(event) == View::Past => {
                 self.moment.has_happened(&self.names[&event])

@@ -9,12 +9,14 @@ use std::fmt::Write;
 
 use evc_base::Span;
 
-use crate::term::{SEPARATORS, Term, Variable, binders, words};
+use crate::term::{SEPARATORS, Term, Variable, binders, names, words};
 
 /// A symbol. Its name is `_hint_index`.
 #[derive(Default)]
 struct Entry {
     declaration: String,
+    /// Its parameters and its body, if it has a definition.
+    definition: Option<(Vec<Term>, Term)>,
     axioms: Vec<Term>,
     /// The axioms that have so many instances that a question has them only on request.
     costly: Vec<(Costly, Term)>,
@@ -27,6 +29,18 @@ struct Entry {
 pub(crate) enum Costly {
     /// The equation of a recursive function.
     Equation,
+    /// The same with triggers by rule.
+    Clauses,
+    /// A fact that compares the size of a set with its elements, or with the size of another.
+    Sizes,
+    /// The fact that the larger of two subsets has an element that the other lacks.
+    Comparison,
+    /// A fact that leads from the parts of a list to its members.
+    Parts,
+    /// The induction over the steps of a fold, for the predicate of a conclusion.
+    Induction,
+    /// The meaning of a stable predicate after a step. Often it is enough that it stays true.
+    Change,
     /// A fact about the subsets of a group of locations.
     Subsets,
 }
@@ -44,6 +58,13 @@ pub(crate) struct Symbols {
 /// The symbols that a solver knows.
 #[derive(Clone, Default)]
 pub(crate) struct Declared(BTreeSet<usize>);
+
+impl Declared {
+    /// Whether it has the symbol that a term applies.
+    pub(crate) fn has(&self, term: &Term) -> bool {
+        words(term.text()).next().and_then(index).is_some_and(|index| self.0.contains(&index))
+    }
+}
 
 impl Symbols {
     /// The name of a new variable.
@@ -124,8 +145,19 @@ impl Symbols {
         self.share(&definition, |this| {
             let symbol = this.reserve(hint);
             this.declare(&symbol, format!("(define-fun {symbol} {definition})"));
+            this.entry(&symbol).definition = Some((names(params).cloned().collect(), body.clone()));
             symbol
         })
+    }
+
+    /// The parameters and the body of a word, if it is a symbol with a definition.
+    pub(crate) fn definition(&self, word: &str) -> Option<&(Vec<Term>, Term)> {
+        self.entries[index(word).filter(|_| !word.contains('.'))?].definition.as_ref()
+    }
+
+    /// The symbol for a description, if it has been asked for.
+    pub(crate) fn shared(&self, description: &str) -> Option<String> {
+        self.shared.get(&canonical(description)).cloned()
     }
 
     /// The symbol for a description, which `make` declares when it is first asked for.
@@ -168,6 +200,13 @@ impl Symbols {
     ) -> BTreeSet<Span> {
         let reached = self.reached(terms, &mut Declared::default());
         reached.iter().filter_map(|entry| entry.unexplained).collect()
+    }
+
+    /// The symbols that some terms reach.
+    pub(crate) fn needed_by<'t>(&self, terms: impl IntoIterator<Item = &'t Term>) -> Declared {
+        let mut declared = Declared::default();
+        self.reached(terms, &mut declared);
+        declared
     }
 
     /// The entries that some terms reach, each after those that its declaration needs.

@@ -168,7 +168,7 @@ impl Term {
 
     /// A universal formula that the solver instantiates when all terms of a trigger occur.
     pub(crate) fn triggered(variables: &[Variable], trigger: &[&Self], body: &Self) -> Self {
-        if variables.is_empty() {
+        if variables.is_empty() || body.is(true) {
             return body.clone();
         }
         let trigger: Vec<&str> = trigger.iter().map(|term| term.text()).collect();

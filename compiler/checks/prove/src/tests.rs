@@ -1,6 +1,10 @@
 //! Tests of the public functions, with a solver.
 
+mod forms;
 pub mod kit;
 mod learn;
 mod proofs;
+mod protocols;
 mod same;
+mod texts;
+mod triggers;

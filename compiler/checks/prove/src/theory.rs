@@ -5,7 +5,7 @@
 //! moment is arbitrary. The start and the moments after its steps are definitions, so a symbol that
 //! a step does not change stays the same.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::slice::from_ref;
 
 use evc_ir::{
@@ -14,11 +14,11 @@ use evc_ir::{
 
 use crate::clients::{Difference, Differences};
 use crate::counting::proper_subsets;
-use crate::effects::{Effects, Yields};
+use crate::effects::{Effects, Send, Yields};
 use crate::evaluation::{Evaluation, Process};
 use crate::execution::execute;
 use crate::instances::{self, Instances};
-use crate::moment::{Moment, Runs, Step};
+use crate::moment::{Moment, Runs, Step, When};
 use crate::reaction::{Event, Reactions};
 use crate::script::Script;
 use crate::term::{Term, Variable};
@@ -34,6 +34,10 @@ pub(crate) struct Theory<'a> {
     pub(crate) inputs: BTreeSet<MessageId>,
     /// The events at which an observed class may differ from one at a process.
     pub(crate) differences: Differences,
+    /// The observed classes of whose values at events no claim speaks.
+    pub(crate) timeless: BTreeSet<usize>,
+    /// The symbols of the stable predicates so far, by their indices.
+    pub(crate) predicates: BTreeMap<(usize, When), String>,
 }
 
 impl<'a> Theory<'a> {
@@ -45,6 +49,8 @@ impl<'a> Theory<'a> {
             declared,
             inputs: messages.filter(|id| system[*id].direction == Direction::Input).collect(),
             differences: Differences::new(),
+            timeless: BTreeSet::new(),
+            predicates: BTreeMap::new(),
         }
     }
 
@@ -67,7 +73,7 @@ impl<'a> Theory<'a> {
         self.script.system.messages[self.declared..].iter().map(|message| &message.ty).collect()
     }
 
-    fn observation(&self, class: usize) -> MessageId {
+    pub(crate) fn observation(&self, class: usize) -> MessageId {
         MessageId((self.declared + class) as u32)
     }
 
@@ -109,6 +115,8 @@ impl<'a> Theory<'a> {
         let instances = start.instances.iter();
         let instances = instances.map(|(id, first)| (*id, first.any_later(script, &system[*id])));
         let mut moment = Moment {
+            when: When::Before,
+            refined: Vec::new(),
             events,
             begun,
             variables,
@@ -230,6 +238,8 @@ impl<'a> Theory<'a> {
         let spawned = (0..system.machines.len() as u32).map(MachineId);
         let spawned = spawned.filter(|id| *id != system.root && instances::are_followed(system));
         let mut moment = Moment {
+            when: When::Start,
+            refined: Vec::new(),
             instances: spawned
                 .map(|id| (id, Instances::start(&mut self.script, &system[id])))
                 .collect(),
@@ -263,7 +273,8 @@ impl<'a> Theory<'a> {
 
         let loc = self.script.variable("loc", &Ty::Loc);
         let is_own = loc.name.equals(&own);
-        let mut after = Moment { instances, ..before.clone() };
+        let when = When::After(message.map_or(0, |id| id.index() + 1));
+        let mut after = Moment { when, instances, ..before.clone() };
         after.events = before.events.plus(&Term::int(1));
         let begun = is_own.or(&before.has_begun(&loc.name));
         after.begun = self.script.define("begun", from_ref(&loc), &Ty::Bool, &begun);
@@ -285,6 +296,7 @@ impl<'a> Theory<'a> {
             after.sent[id.index()] = self.grown(&before.sent[id.index()], &params, &is_new);
         }
         let mut event = vec![self.location(&before.events).equals(&own)];
+        let mut values = Vec::new();
         // A size plus one usually stands for a set with a further element from the message.
         if let Some((id, body)) = message.zip(body.as_ref()) {
             for ty in std::mem::take(&mut self.script.incremented) {
@@ -294,6 +306,9 @@ impl<'a> Theory<'a> {
             }
         }
         for (class, ty) in self.classes().into_iter().enumerate() {
+            if self.timeless.contains(&class) {
+                continue;
+            }
             let value = self.script.variable("value", ty);
             let mut produces = sends.has(self.observation(class), &own, &value.name);
             match message.and_then(|id| self.differences.get(&(class, id))) {
@@ -314,12 +329,31 @@ impl<'a> Theory<'a> {
                 &[&observes],
                 &observes.equals(&produces),
             ));
+            let is_ground =
+                |send: &&Send| send.message == self.observation(class) && send.variables.is_empty();
+            for Send { body, .. } in sends.known.iter().filter(is_ground).collect::<Vec<_>>() {
+                let observes = self.observes(class, &before.events, body);
+                values.push(self.script.noticed(&observes));
+            }
             let params = [loc.clone(), value];
             after.observed[class] =
                 self.grown(&before.observed[class], &params, &is_own.and(&produces));
         }
         self.add_current(&mut after);
-        Step { message, loc: own, body, guard, event: Term::all(event), after }
+        let is_observation = |send: &Send| send.message.index() >= self.declared;
+        let (observations, sends) = sends.known.into_iter().partition(is_observation);
+        let event = Term::all(event);
+        Step {
+            message,
+            loc: own,
+            body,
+            guard,
+            event,
+            values: Term::all(values),
+            observations,
+            sends,
+            after,
+        }
     }
 
     /// An unknown value. A tuple has unknown components, so that it matches the triggers of claims.

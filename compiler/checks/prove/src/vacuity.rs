@@ -4,13 +4,15 @@
 //! A solver finds a contradiction only with the right axioms, terms and effort. So each question
 //! that has shown a condition of a claim is asked again, with its goal asserted instead of denied.
 //! If that is contradictory too, then the goal had no part in the proof (Beer, Ben-David, Eisner
-//! and Rodeh 1997, on vacuity).
+//! and Rodeh 1997, on vacuity). A question with clauses has its goal as a premise, and is asked
+//! again only if the unsatisfiable core lacks the goal.
 
 use std::collections::BTreeSet;
 use std::io;
 
 use evc_ir::Direction;
 
+use crate::attempts;
 use crate::candidates::{Candidate, Origin};
 use crate::dialogue::{Answer, Effort, Question};
 use crate::induction::{Condition, Induction, Shown};
@@ -50,9 +52,13 @@ impl Induction<'_, '_> {
             return Ok(Remaining::Nothing);
         }
         // An assumption may allow a step only after one of its kind. Only an induction excludes it.
-        if group.has_assumptions {
+        if self.assumes_events() {
             let is_silence = |number: &usize| self.candidates[*number].origin == Origin::Silence;
-            self.extend(&(0..self.candidates.len()).filter(is_silence).collect(), false)?;
+            self.extend(
+                &(0..self.candidates.len()).filter(is_silence).collect(),
+                &|_| &attempts::SELECTION,
+                false,
+            )?;
         }
         let system = self.theory.script.system;
         let steps = &self.runs.steps;
@@ -79,6 +85,11 @@ impl Induction<'_, '_> {
         })
     }
 
+    /// Whether the assumptions speak of more than the parameters.
+    fn assumes_events(&self) -> bool {
+        self.assumptions.after.iter().any(|after| *after != self.assumptions.before)
+    }
+
     /// The steps that are not excluded, and need no message or one that such a step may send.
     fn possible(&self, excluded: &BTreeSet<usize>) -> BTreeSet<usize> {
         let steps = &self.runs.steps;
@@ -103,23 +114,28 @@ impl Induction<'_, '_> {
     /// Whether the assumptions and the invariants exclude the step with an index.
     fn is_impossible(&mut self, step: usize, group: &Group<'_>) -> io::Result<bool> {
         let handled = group.has_assumptions.then(|| group.handled[step].clone());
+        let facts = match self.assumes_events() {
+            true => self.step(step),
+            false => vec![self.assumptions.before.clone(), self.runs.steps[step].guard.clone()],
+        };
         let with = |is_wanted: fn(Origin) -> bool| -> Vec<Term> {
             let invariants = self.invariants.iter().map(|number| &self.candidates[*number]);
             let wanted = invariants.filter(|invariant| is_wanted(invariant.origin));
-            let wanted =
-                wanted.map(|invariant| Term::forall(&invariant.variables, &invariant.before));
-            self.step(step).into_iter().chain(handled.clone()).chain(wanted).collect()
+            let wanted = wanted.map(|invariant| invariant.clauses.clone());
+            facts.iter().cloned().chain(handled.clone()).chain(wanted).collect()
         };
         let with_all = Question { facts: with(|_| true), ..Question::default() };
         let with_few = with(|origin| origin == Origin::Silence);
-        Ok(self.is_refuted(&with_all, Effort::QUICK)?
+        Ok(self.is_refuted(&with_all, Effort::GUESS)?
             || group.has_assumptions && self.is_contradictory(with_few, true)?
             || self.is_idle(Condition::Step(step), group)?)
     }
 
     /// Whether some facts contradict each other and the axioms.
     fn is_contradictory(&mut self, mut facts: Vec<Term>, uses_models: bool) -> io::Result<bool> {
-        facts.extend(self.theory.script.symbols.costly_in(Costly::Subsets, &facts));
+        for kind in [Costly::Sizes, Costly::Subsets] {
+            facts.extend(self.theory.script.symbols.costly_in(kind, &facts));
+        }
         let question = Question { facts, ..Question::default() };
         Ok(self.is_refuted(&question, Effort::QUICK)?
             || uses_models && self.is_refuted(&question, Effort::MODELS)?)
@@ -129,7 +145,8 @@ impl Induction<'_, '_> {
     fn is_idle(&mut self, condition: Condition, group: &Group<'_>) -> io::Result<bool> {
         for number in self.invariants.clone() {
             let candidate = &self.candidates[number];
-            let Some(Shown { attempt, needed }) = self.shown.get(&(number, condition)).cloned()
+            let Some(Shown { attempt, needed, needs_goal: false }) =
+                self.shown.get(&(number, condition)).cloned()
             else {
                 continue;
             };

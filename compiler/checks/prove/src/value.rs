@@ -85,6 +85,8 @@ impl<'a> Scope<'_, 'a> {
         let term = self.opaque(&format!("parameter {index}"), &[], ty);
         if ty.element() == Some(&Ty::Loc) {
             self.script.groups.insert(term.clone());
+        } else if ty.element().is_some() {
+            self.script.collections.insert(term.clone());
         }
         term
     }
@@ -174,8 +176,16 @@ impl<'a> Scope<'_, 'a> {
             guard,
             element: Value::term(ty, element.name.clone()),
             variables: vec![element],
-            is_once: self.group(value).is_some(),
+            is_once: self.group(value).is_some() || self.is_distinct(value),
         }]
+    }
+
+    /// Whether a value is a parameter that is assumed to list no value twice. In a refinement, an
+    /// action would happen twice for such a value.
+    fn is_distinct(&self, value: &Value<'a>) -> bool {
+        let is_parameter =
+            matches!(&value.form, Form::Term(term) if self.script.collections.contains(term));
+        is_parameter && self.script.has_refinement()
     }
 
     /// The term of a value that is a parameter with locations.

@@ -9,8 +9,23 @@ use evc_syntax::parts::Part;
 const VOCABULARY: &str = include_str!("proof.evml");
 
 /// The words of the vocabulary that a declaration of the same name overrides. Texts that are older
-/// than these words may have such a declaration.
-const WEAK_WORDS: [&str; 4] = ["was-spawned", "was-spawned-twice", "has-halted", "variable-at"];
+/// than these words may have such a declaration. A type goes together with the words that need it.
+const WEAK_WORDS: &[(&str, &[&str])] = &[
+    ("was-spawned", &[]),
+    ("was-spawned-twice", &[]),
+    ("has-halted", &[]),
+    ("variable-at", &[]),
+    ("instances", &[]),
+    ("refined", &[]),
+    ("stable", &[]),
+    ("ensures", &[]),
+    ("Subset", &SUBSET_WORDS),
+    ("is-subset", &[]),
+    ("subset-has", &[]),
+    ("subset-size", &[]),
+];
+
+const SUBSET_WORDS: [&str; 3] = ["is-subset", "subset-has", "subset-size"];
 
 /// Parses the vocabulary and a proof. The proof may use the record fields in `fields`, besides
 /// those that it declares.
@@ -24,9 +39,11 @@ pub(crate) fn parse(
     let vocabulary = sources.add_library("proof.evml", VOCABULARY);
     let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
     let (proof, found) = evc_syntax::parse_including(fields, file, &sources.source(file).text);
-    for word in WEAK_WORDS {
+    for (word, dependents) in WEAK_WORDS {
         if specification.parts().chain(proof.parts()).any(|part| declares(part, word)) {
-            whole.items.retain(|item| !declares(Part::Item(item), word));
+            for word in [word].into_iter().chain(*dependents) {
+                whole.items.retain(|item| !declares(Part::Item(item), word));
+            }
         }
     }
     diagnostics.extend(found);

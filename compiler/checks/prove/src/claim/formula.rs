@@ -20,6 +20,11 @@ pub(crate) enum Atom {
         value: usize,
         list: usize,
     },
+    /// The stable predicate with this index holds of some values.
+    Stable {
+        predicate: usize,
+        args: Vec<usize>,
+    },
     /// The event has happened, at the location that its location variable stands for.
     Happened(LocalId),
     /// A class produces a value that is equal to `value`, or identical to it if `is_identical`.
@@ -35,6 +40,17 @@ pub(crate) enum Atom {
     Same(LocalId, LocalId),
 }
 
+/// The place of a claim in the order of an argument.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Section {
+    /// Among the lemmas before the first use of a stable predicate.
+    Plain,
+    /// Among the lemmas up to which a proof has used this number of stable predicates.
+    Stable(usize),
+    /// After all lemmas.
+    Claims,
+}
+
 /// A claim: its matrix holds for all values of its variables.
 #[derive(Clone, Debug)]
 pub(crate) struct Claim {
@@ -44,9 +60,55 @@ pub(crate) struct Claim {
     pub(crate) excuse: Formula,
     /// Those of its assumptions that can be stated.
     pub(crate) assumed: Vec<Expr>,
+    pub(crate) section: Section,
+    /// The indices of the predicates that its conclusion suggests.
+    pub(crate) conclusions: Vec<usize>,
+}
+
+impl Formula {
+    /// Its operands as a conjunction if `is_all`, and otherwise as a disjunction.
+    pub(super) fn operands(&self, is_all: bool) -> Vec<&Self> {
+        match (self, is_all) {
+            (Self::All(parts), true) | (Self::Any(parts), false) => {
+                parts.iter().flat_map(|part| part.operands(is_all)).collect()
+            }
+            _ => vec![self],
+        }
+    }
+
+    /// Whether it has an existential quantifier.
+    pub(crate) fn needs_witness(&self) -> bool {
+        match self {
+            Self::Literal(..) => false,
+            Self::All(parts) | Self::Any(parts) => parts.iter().any(Self::needs_witness),
+            Self::Forall(_, body) => body.needs_witness(),
+            Self::Exists(..) => true,
+        }
+    }
+
+    pub(crate) fn atoms(&self) -> Vec<&Atom> {
+        match self {
+            Self::Literal(atom, _) => vec![atom],
+            Self::All(parts) | Self::Any(parts) => parts.iter().flat_map(Self::atoms).collect(),
+            Self::Forall(_, body) | Self::Exists(_, body) => body.atoms(),
+        }
+    }
 }
 
 impl Claim {
+    /// The claim that is true of each moment, as a refinement is. It is about the steps.
+    pub(crate) fn of_steps() -> Self {
+        let excuse = Formula::Any(Vec::new());
+        Self {
+            variables: Vec::new(),
+            body: Formula::All(Vec::new()),
+            excuse,
+            assumed: Vec::new(),
+            section: Section::Claims,
+            conclusions: Vec::new(),
+        }
+    }
+
     /// The formula that an assumption is false, or the body holds.
     pub(crate) fn matrix(&self) -> Formula {
         Formula::Any(vec![self.excuse.clone(), self.body.clone()])

@@ -85,6 +85,7 @@ impl Translation {
         let ty = self.hir.value_type(class);
         let span = class.span;
         let class = self.class(class, is_before, false)?;
+        self.classes[class].has_past = true;
         let variable = self.new_value(ty, span, &mut clause.variables)?;
         if let Some(pattern) = pattern {
             let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };

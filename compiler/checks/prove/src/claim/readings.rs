@@ -5,7 +5,7 @@
 
 use evc_hir::semantics::parameters;
 use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, Param, ParamId};
+use evc_hir::{Def, DefId, Expr, ExprKind, Param, ParamId};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::{Built, Translation, refuse};
@@ -20,11 +20,21 @@ pub(crate) enum Reading {
     Moment { relation: Relation, class: usize, span: Span },
     /// It says something of an instance of the spawned machine with this name, at that moment.
     Instance { aspect: InstanceAspect, machine: SmolStr, span: Span },
+    /// It is the variable or function of the refined specification with this name.
+    Refined { name: SmolStr, span: Span },
+    /// `subset-size`.
+    SubsetSize,
+    /// `subset-has`.
+    SubsetHas,
+    /// `is-subset`.
+    IsSubset,
 }
 
 /// The vocabulary for spawned machines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum InstanceAspect {
+    /// `instances`.
+    All,
     /// `was-spawned`.
     Spawned,
     /// `was-spawned-twice`.
@@ -55,6 +65,11 @@ impl Translation {
                 self.readings.insert(param.name.clone(), Reading::Decider);
             }
         }
+        let word = |name: &str| {
+            let is_it = |def: &Def| def.name == name && is_vocabulary(def.span);
+            self.hir.defs.iter().position(is_it).map(|at| DefId(at as u32))
+        };
+        [self.stable, self.ensures] = ["stable", "ensures"].map(word);
         for at in 0..self.hir.defs.len() {
             let mut body = self.hir.defs[at].body.clone();
             if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
@@ -75,9 +90,16 @@ impl Translation {
     fn replace(&mut self, whole: &mut Expr, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
         let mut result = Ok(());
         whole.each_mut(&mut |expr| {
-            if let ExprKind::Apply(function, subject) = &expr.kind
+            if let ExprKind::Constant(id, _) = expr.kind
+                && is_vocabulary(self.hir[id].span)
+                && let Some(reading) = of_subsets(&self.hir[id].name)
+            {
+                let id = self.parameterise(expr);
+                self.readings.insert(self.hir[id].name.clone(), reading);
+            } else if let ExprKind::Apply(function, subject) = &expr.kind
                 && let ExprKind::Constant(id, _) = function.kind
                 && is_vocabulary(self.hir[id].span)
+                && of_subsets(&self.hir[id].name).is_none()
             {
                 let name = self.hir[id].name.clone();
                 match self.check_types(expr).and_then(|()| self.reading(&name, subject)) {
@@ -98,6 +120,7 @@ impl Translation {
             "was-sent" => self.of_class(Relation::Sent, subject),
             "was-observed" => self.of_class(Relation::Observed, subject),
             "value-at" => self.of_class(Relation::Value, subject),
+            "refined" => Ok(Reading::Refined { name: quoted(subject)?.into(), span: subject.span }),
             _ => of_instance(word, subject),
         }
     }
@@ -105,6 +128,7 @@ impl Translation {
     fn of_class(&mut self, relation: Relation, class: &Expr) -> Built<Reading> {
         let span = class.span;
         let class = self.class(class, false, false)?;
+        self.classes[class].has_past |= relation == Relation::Observed;
         if relation == Relation::Sent && self.classes[class].base().is_none() {
             return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
         }
@@ -123,9 +147,9 @@ impl Translation {
         match self.readings.get(&self.hir[id].name) {
             Some(Reading::Moment { relation, .. }) => *relation != Relation::Value,
             Some(Reading::Instance { aspect, .. }) => {
-                !matches!(aspect, InstanceAspect::Variable(_))
+                !matches!(aspect, InstanceAspect::Variable(_) | InstanceAspect::All)
             }
-            Some(Reading::Decider) | None => false,
+            _ => false,
         }
     }
 
@@ -146,16 +170,25 @@ impl Translation {
     }
 }
 
+/// The meaning of a word for subsets.
+fn of_subsets(word: &str) -> Option<Reading> {
+    match word {
+        "subset-size" => Some(Reading::SubsetSize),
+        "subset-has" => Some(Reading::SubsetHas),
+        "is-subset" => Some(Reading::IsSubset),
+        _ => None,
+    }
+}
+
 /// The meaning of a word for spawned machines, applied to the name of a machine.
 fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
     let span = name.span;
-    let ExprKind::Str(name) = &name.kind else {
-        return refuse(span, "this name is computed: write it in quotes");
-    };
+    let name = quoted(name)?;
     let (machine, aspect) = match (word, name.split_once('.')) {
-        ("was-spawned", _) => (&**name, InstanceAspect::Spawned),
-        ("was-spawned-twice", _) => (&**name, InstanceAspect::SpawnedTwice),
-        ("has-halted", _) => (&**name, InstanceAspect::Halted),
+        ("instances", _) => (name, InstanceAspect::All),
+        ("was-spawned", _) => (name, InstanceAspect::Spawned),
+        ("was-spawned-twice", _) => (name, InstanceAspect::SpawnedTwice),
+        ("has-halted", _) => (name, InstanceAspect::Halted),
         ("variable-at", Some((machine, variable))) => {
             (machine, InstanceAspect::Variable(variable.into()))
         }
@@ -165,4 +198,11 @@ fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
         (other, _) => panic!("`{other}` is no word of proofs"),
     };
     Ok(Reading::Instance { aspect, machine: machine.into(), span })
+}
+
+fn quoted(name: &Expr) -> Built<&str> {
+    match &name.kind {
+        ExprKind::Str(name) => Ok(name),
+        _ => refuse(name.span, "this name is computed: write it in quotes"),
+    }
 }

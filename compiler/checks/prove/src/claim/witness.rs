@@ -13,14 +13,17 @@ use evc_hir::{
 
 use super::Translation;
 
+/// The number of nested definitions in which the source of a witness is looked for.
+const DEPTH_MAX: usize = 8;
+
 impl Translation {
     /// Whether each witness for a variable is a value of its type. `body` is that of its
     /// quantifier.
     pub(super) fn has_witness(&self, id: LocalId, quantifier: Quantifier, body: &Expr) -> bool {
         let ty = self.hir[id].scheme.ty;
         self.is_plain(ty)
-            || self.is_lemma
-                && (!self.has_strangers(ty, &BTreeSet::new()) || self.takes(id, quantifier, body))
+            || self.takes(id, quantifier, body, 0)
+            || self.is_lemma && !self.has_strangers(ty, &BTreeSet::new())
     }
 
     /// Whether each element of the sort of a type is a value of it in every configuration.
@@ -69,14 +72,15 @@ impl Translation {
     }
 
     /// Whether the body of a quantifier takes a variable from a collection, an event or a message.
-    fn takes(&self, id: LocalId, quantifier: Quantifier, body: &Expr) -> bool {
-        let holds = |part: &Expr| self.takes(id, Quantifier::Exists, part);
+    /// `depth` counts the definitions around the body.
+    fn takes(&self, id: LocalId, quantifier: Quantifier, body: &Expr, depth: usize) -> bool {
+        let holds = |part: &Expr| self.takes(id, Quantifier::Exists, part, depth);
         match (&body.kind, quantifier) {
             (ExprKind::Quantified(inner, _, body), _) if *inner == quantifier => {
-                self.takes(id, quantifier, body)
+                self.takes(id, quantifier, body, depth)
             }
             (ExprKind::Logic(Connective::Implies, premise, rest), Quantifier::Forall) => {
-                holds(premise) || self.takes(id, quantifier, rest)
+                holds(premise) || self.takes(id, quantifier, rest, depth)
             }
             (_, Quantifier::Forall) => false,
             (ExprKind::Logic(Connective::And(_), a, b), _) => holds(a) || holds(b),
@@ -86,8 +90,10 @@ impl Translation {
                 (Expr { kind: ExprKind::Param(word), .. }, args) => {
                     self.is_relation(*word) && args.iter().any(|arg| is_part(id, arg))
                 }
-                _ => reduced(&self.hir, body, Vec::new(), &Scope::new())
-                    .is_some_and(|(body, scope)| holds(&resolved(&body, &scope))),
+                _ if depth == DEPTH_MAX => false,
+                _ => reduced(&self.hir, body, Vec::new(), &Scope::new()).is_some_and(
+                    |(body, scope)| self.takes(id, quantifier, &resolved(&body, &scope), depth + 1),
+                ),
             },
         }
     }

@@ -1,11 +1,14 @@
 //! Calls of functions. A call is replaced by the body of its function, unless the function is
 //! recursive.
 
-use evc_ir::{Expr, FunctionId, LocalId, Ty};
+use evc_ir::{Expr, ExprKind, FunctionId, LocalId, Ty};
 
 use super::Evaluation;
+use crate::postcondition;
+use crate::script::Recursive;
 use crate::symbols::Costly;
 use crate::term::{Term, Variable, names};
+use crate::triggers;
 use crate::value::{Form, Locals, Scope, Value};
 
 /// The maximum number of calls that one evaluation replaces by the bodies of their functions.
@@ -52,7 +55,7 @@ impl<'a> Evaluation<'_, 'a> {
     fn recursive(&mut self, id: FunctionId) -> String {
         let script = &mut *self.scope.script;
         if let Some(known) = script.recursive.get(&id) {
-            return known.clone();
+            return known.symbols[0].clone();
         }
         let function = &script.system[id];
         let result = &function.body.ty;
@@ -61,11 +64,15 @@ impl<'a> Evaluation<'_, 'a> {
             locals.map(|local| script.variable("param", &local.ty)).collect();
         let symbols = [(); 2].map(|()| script.skolem(&function.name, &params, result));
         let [symbol, _] = symbols.clone();
-        let changing_uses = script.changing_uses;
+        let momentary_uses = script.momentary_uses;
 
         let mut inner = Evaluation::new(Scope { script, bound: params.clone() }, None);
         inner.equations.clone_from(&self.equations);
-        inner.equations.push(Equation { function: id, params: params.clone(), symbols });
+        inner.equations.push(Equation {
+            function: id,
+            params: params.clone(),
+            symbols: symbols.clone(),
+        });
         let args = params.iter().map(|param| Value::term(&param.ty, param.name.clone()));
         inner.locals = (0..).map(LocalId).zip(args).collect();
         let body = inner.term(&function.body);
@@ -79,23 +86,45 @@ impl<'a> Evaluation<'_, 'a> {
                 Costly::Equation,
                 Term::triggered(&params, &[&call], &call.equals(&body)),
             );
+            let clauses = triggers::definition(script, &params, &call, &body);
+            script.symbols.costly(&symbol, Costly::Clauses, clauses);
         } else {
             script.symbols.unexplained(&symbol, function.span);
         }
-        if script.changing_uses == changing_uses && is_closed {
-            script.recursive.insert(id, symbol.clone());
+        if script.momentary_uses == momentary_uses && is_closed {
+            let name = function.name.clone();
+            let same = params.iter().find(|param| param.ty == *result);
+            let default = same.map_or_else(|| script.empty(result), |param| param.name.clone());
+            let recursive =
+                Recursive { name, symbols, params, result: result.clone(), body, default };
+            // A number is often searched upward from an argument, or counted from 0.
+            if *result == Ty::Int {
+                let value = script.variable("result", result);
+                let grows = recursive.default.at_most(&value.name);
+                let contract = postcondition::contract(script, &recursive, &value, &grows);
+                script.contracts.push(contract);
+            }
+            script.recursive.insert(id, recursive);
         }
         symbol
     }
 
     /// The result of a function that is a value.
     pub(super) fn call(&mut self, whole: &'a Expr, function: &'a Expr, arg: &'a Expr) -> Value<'a> {
-        let ty = &whole.ty;
         let function = self.expr(function);
         let arg = self.expr(arg);
+        self.apply(whole, function, arg)
+    }
+
+    /// The result of a function for an argument, in an expression.
+    pub(super) fn apply(&mut self, whole: &Expr, function: Value<'a>, arg: Value<'a>) -> Value<'a> {
+        let Ty::Function(_, ty) = function.ty.clone() else { panic!("only functions are applied") };
+        let ty = &*ty;
         self.calls += 1;
         let term = match &function.form {
-            Form::Closure(..) if self.calls > CALLS_MAX => return self.unexplained(whole),
+            Form::Closure(..) if self.calls > CALLS_MAX => {
+                return self.unexplained(&Expr::new(ExprKind::Unit, ty.clone(), whole.span));
+            }
             Form::Closure(pat, body, locals) => {
                 let outer = std::mem::replace(&mut self.locals, (**locals).clone());
                 self.bind(pat, arg);
@@ -104,10 +133,7 @@ impl<'a> Evaluation<'_, 'a> {
             }
             Form::Partial(meaning, earlier) => {
                 let args = [&earlier[..], &[self.scope.term(&arg)]].concat();
-                if args.len() < meaning.arity {
-                    return Value { ty: ty.clone(), form: Form::Partial(meaning.clone(), args) };
-                }
-                Term::apply(&meaning.symbol, &args)
+                return self.word(meaning.clone(), args, ty);
             }
             _ => self.scope.opaque("apply", &[function, arg], ty),
         };

@@ -1,26 +1,21 @@
 //! Operations on lists, bags and maps.
 
-use evc_ir::{Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Ty};
+use std::slice::from_ref;
+
+use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty};
 
 use super::Evaluation;
 use crate::counting::count;
-use crate::script::{Constructor, entry};
+use crate::script::{Constructor, Contract, entry};
 use crate::term::{Term, Variable, binders, names};
 use crate::value::{Form, Generator, Value};
 
-/// The parts of a formula that begins with a quantifier.
-pub(super) struct Quantifier {
-    is_all: bool,
-    variables: Vec<Variable>,
-    body: Term,
-}
-
 /// The vocabulary of a type of maps, which are arrays of optional values.
-struct Array {
+pub(super) struct Array {
     ty: Ty,
-    key: Ty,
+    pub(super) key: Ty,
     /// The constructor of an entry with a value.
-    found: Constructor,
+    pub(super) found: Constructor,
     /// The entry without a value.
     absent: Term,
     empty: Term,
@@ -34,6 +29,9 @@ impl<'a> Evaluation<'_, 'a> {
         args: &'a [Expr],
     ) -> Value<'a> {
         let ty = &whole.ty;
+        if let Some(same) = self.same_maps(whole, primitive, args) {
+            return same;
+        }
         let args: Vec<Value<'a>> = args.iter().map(|arg| self.expr(arg)).collect();
         if primitive == Primitive::Length {
             let length = self.scope.length(&args[0]);
@@ -59,16 +57,12 @@ impl<'a> Evaluation<'_, 'a> {
             (Primitive::MapRemove, Some(map), [key, whole]) => {
                 Term::apply("store", [whole, key, &map.absent])
             }
-            (Primitive::MapSize, Some(map), [whole]) => {
-                let size = self.size(&map, whole);
-                // This tells the solver that an empty map has no keys, and any other has some.
-                let positive = Term::int(0).less(&size).choose(&size, &Term::int(1));
-                whole.equals(&map.empty).choose(&Term::int(0), &positive)
-            }
+            (Primitive::MapSize, Some(map), [whole]) => self.size(&map, whole),
             (Primitive::MapEntries, Some(map), [whole]) => return self.entries(&map, whole, ty),
             (Primitive::FromUpto, _, [from, upto]) => {
                 let number = self.scope.script.variable("number", &Ty::Int);
-                let guard = Term::apply("<=", [from, &number.name]);
+                let guard =
+                    self.scope.script.offered(&number.name).and(&from.at_most(&number.name));
                 let guard = guard.and(&Term::apply("<", [&number.name, upto]));
                 let element = Value::term(&Ty::Int, number.name.clone());
                 let form = Form::Elements(vec![Generator {
@@ -89,11 +83,61 @@ impl<'a> Evaluation<'_, 'a> {
         self.scope.value(ty, term)
     }
 
-    fn map(&mut self, whole: &Ty, key: &Ty, value: &Ty) -> Array {
+    /// The comparison of the entries of two maps by a decider. It proposes the contract that this
+    /// is their equality.
+    fn same_maps(
+        &mut self,
+        whole: &Expr,
+        primitive: Primitive,
+        args: &'a [Expr],
+    ) -> Option<Value<'a>> {
+        let map = |list: &'a Expr| match &list.kind {
+            ExprKind::Primitive(Primitive::MapEntries, map) => map.first(),
+            _ => None,
+        };
+        let (Primitive::SameLists, [decider, one, other]) = (primitive, args) else { return None };
+        let maps = [map(one)?, map(other)?];
+        let ty = &maps[0].ty;
+        self.scope.script.is_exact(ty).then_some(())?;
+        let entry = one.ty.element().expect("the entries are a list");
+        let entries = ["one", "other"].map(|hint| self.scope.script.variable(hint, entry));
+        let outer = self.scope.bound.clone();
+        self.scope.bound.extend(entries.clone());
+        let mut decided = self.expr(decider);
+        for Variable { name, .. } in &entries {
+            decided = self.apply(whole, decided, Value::term(entry, name.clone()));
+        }
+        let decided = self.scope.term(&decided);
+        self.scope.bound.truncate(outer.len());
+        decided.occurring(&outer).is_empty().then_some(())?;
+
+        let maps = maps.map(|map| self.term(map));
+        let script = &mut *self.scope.script;
+        let description = format!("same {} {decided}", binders(&entries));
+        let symbol = script.symbols.shared(&description).unwrap_or_else(|| {
+            let params = ["one", "other"].map(|hint| script.variable(hint, ty));
+            let symbol = script.skolem("same", &params, &Ty::Bool);
+            let same = Term::apply(&symbol, names(&params));
+            script.contracts.push(Contract {
+                symbol: symbol.clone(),
+                condition: decided.equals(&entries[0].name.equals(&entries[1].name)),
+                constants: entries.to_vec(),
+                fact: Term::triggered(
+                    &params,
+                    &[&same],
+                    &same.equals(&params[0].name.equals(&params[1].name)),
+                ),
+            });
+            script.symbols.share(&description, |_| symbol)
+        });
+        Some(self.scope.value(&Ty::Bool, Term::apply(symbol, &maps)))
+    }
+
+    pub(super) fn map(&mut self, whole: &Ty, key: &Ty, value: &Ty) -> Array {
         let script = &mut self.scope.script;
         let options = script.constructors(&entry(value));
         let absent = options[1].build([&script.constructors(&Ty::Unit)[0].build([])]);
-        let empty = Term::apply(format_args!("(as const {})", script.sort(whole)), [&absent]);
+        let empty = script.empty(whole);
         Array { ty: whole.clone(), key: key.clone(), found: options[0].clone(), absent, empty }
     }
 
@@ -101,8 +145,17 @@ impl<'a> Evaluation<'_, 'a> {
     fn size(&mut self, map: &Array, whole: &Term) -> Term {
         let key = self.scope.script.variable("key", &map.key);
         let is_key = map.found.test(&Term::apply("select", [whole, &key.name]));
-        let number =
-            Term::apply(self.scope.script.operation("keys", &[&map.ty], &Ty::Int), [whole]);
+        let script = &mut *self.scope.script;
+        let sort = script.sort(&map.ty);
+        let any = script.variable("map", &map.ty);
+        let keys = script.symbols.share(&format!("keys {sort}"), |symbols| {
+            let symbol = symbols.function("keys", [&sort], &Term::new("Int"));
+            let number = Term::apply(&symbol, [&any.name]);
+            let fact = Term::int(0).less(&number).or(&any.name.equals(&map.empty));
+            symbols.axiom(&symbol, Term::triggered(from_ref(&any), &[&number], &fact));
+            symbol
+        });
+        let number = Term::apply(keys, [whole]);
         count(self.scope.script, &self.scope.bound, &key, &is_key, Some(&number))
     }
 
@@ -163,124 +216,5 @@ impl<'a> Evaluation<'_, 'a> {
             self.scope.bound.truncate(outer);
         }
         all
-    }
-
-    /// A fold. The theory knows its result in three cases: the list has few elements, the fold acts
-    /// as a quantifier, or the fold collects a set.
-    pub(super) fn fold(&mut self, whole: &Expr, fold: &'a Fold) -> Value<'a> {
-        if fold.kind != FoldKind::Forward {
-            return self.unexplained(whole);
-        }
-        let list = self.expr(&fold.list);
-        let mut state = self.expr(&fold.start);
-        let generators = self.scope.generators(&list);
-        if generators.iter().all(|generator| generator.variables.is_empty()) {
-            for Generator { guard, element, .. } in generators {
-                self.bind(&fold.state, state.clone());
-                self.bind(&fold.element, element);
-                let next = self.expr(&fold.step);
-                state = self.scope.choose(&guard, &next, &state);
-            }
-            return state;
-        }
-        let start = self.scope.term(&state);
-        let known = match whole.ty {
-            Ty::Bool => self.quantifier(fold, &start, &generators),
-            _ => self.collection(fold, &start, &list),
-        };
-        match known {
-            Some(term) => self.scope.value(&whole.ty, term),
-            None => self.unexplained(whole),
-        }
-    }
-
-    /// The result of a fold that keeps one truth value once it has it.
-    fn quantifier(
-        &mut self,
-        fold: &'a Fold,
-        start: &Term,
-        generators: &[Generator<'a>],
-    ) -> Option<Term> {
-        let mut steps = Vec::new();
-        for Generator { variables, element, .. } in generators {
-            let outer = self.scope.bound.len();
-            self.scope.bound.extend(variables.iter().cloned());
-            steps.push([false, true].map(|state| {
-                self.bind(&fold.state, Value::term(&Ty::Bool, Term::new(state)));
-                self.bind(&fold.element, element.clone());
-                self.term(&fold.step)
-            }));
-            self.scope.bound.truncate(outer);
-        }
-        let is_all = steps.iter().all(|[from_false, _]| from_false.is(false));
-        if !is_all && !steps.iter().all(|[_, from_true]| from_true.is(true)) {
-            return None;
-        }
-        let parts = generators.iter().zip(&steps);
-        let parts = parts.map(|(generator, step)| {
-            self.quantified(is_all, generator, &step[usize::from(is_all)])
-        });
-        let parts = [start.clone()].into_iter().chain(parts);
-        Some(if is_all { Term::all(parts) } else { Term::any(parts) })
-    }
-
-    /// Whether a condition holds for all elements of a generator, or for some. Quantifiers that
-    /// follow each other become one, because the outer one alone may have no trigger.
-    fn quantified(&mut self, is_all: bool, generator: &Generator<'a>, condition: &Term) -> Term {
-        let mut variables = generator.variables.clone();
-        let mut condition = condition.clone();
-        let is_new = |variable: &Variable| {
-            !variables.contains(variable) && !self.scope.bound.contains(variable)
-        };
-        if let Some(inner) = self.quantifiers.get(&condition)
-            && inner.is_all == is_all
-            && inner.variables.iter().all(is_new)
-        {
-            variables.extend(inner.variables.iter().cloned());
-            condition = inner.body.clone();
-        }
-        let guard = &generator.guard;
-        let body = if is_all { guard.implies(&condition) } else { guard.and(&condition) };
-        let whole =
-            if is_all { Term::forall(&variables, &body) } else { Term::exists(&variables, &body) };
-        let whole = self.scope.script.named(&self.scope.bound, &Ty::Bool, whole);
-        self.quantifiers.insert(whole.clone(), Quantifier { is_all, variables, body });
-        whole
-    }
-
-    /// The result of a fold that adds each element to a set.
-    fn collection(&mut self, fold: &Fold, start: &Term, list: &Value<'a>) -> Option<Term> {
-        let is_bound_by = |expr: &Expr, pat: &Pat| match (pat, &expr.kind) {
-            (Pat::Local(bound), ExprKind::Local(used)) => bound == used,
-            _ => false,
-        };
-        let ExprKind::Primitive(Primitive::MapPut, args) = &fold.step.kind else { return None };
-        let [key, value, set] = &args[..] else { panic!("`map-put` has three arguments") };
-        let is_set = value.ty == Ty::Unit && self.scope.script.is_exact(&key.ty);
-        if !is_set || !is_bound_by(key, &fold.element) || !is_bound_by(set, &fold.state) {
-            return None;
-        }
-        let map = self.map(&set.ty, &key.ty, &Ty::Unit);
-        let outer = self.scope.bound.clone();
-        let key = self.scope.script.variable("key", &map.key);
-        let entry = |set: &Term| Term::apply("select", [set, &key.name]);
-        self.scope.bound.push(key.clone());
-        let has = map.found.test(&entry(start)).or(&self.scope.contains(list, &key.name));
-        self.scope.bound.pop();
-
-        let script = &mut *self.scope.script;
-        let sort = script.sort(&set.ty);
-        let params = has.occurring(&outer);
-        let variables = [&params[..], std::slice::from_ref(&key)].concat();
-        let description = format!("collection {} {has}", binders(&variables));
-        let symbol = script.symbols.share(&description, |symbols| {
-            let symbol =
-                symbols.function("collection", params.iter().map(|param| &param.sort), &sort);
-            let entry = entry(&Term::apply(&symbol, names(&params)));
-            let fact = map.found.test(&entry).equals(&has);
-            symbols.axiom(&symbol, Term::forall(&variables, &fact));
-            symbol
-        });
-        Some(Term::apply(symbol, names(&params)))
     }
 }

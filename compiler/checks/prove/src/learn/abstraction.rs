@@ -8,26 +8,18 @@ use evc_ir::Ty;
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
+use crate::attempts;
 use crate::candidates::{Candidate, Generator};
 use crate::claim::Claim;
 use crate::induction::Induction;
+use crate::moment::When;
 use crate::problem::Problem;
 use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
-use crate::symbols::Declared;
+use crate::symbols::{Costly, Declared};
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
 use crate::value::parts;
-
-/// A moment.
-#[derive(Clone, Copy)]
-pub(super) enum When {
-    Start,
-    /// Any moment.
-    Before,
-    /// The moment that the step with this index reaches from `Before`.
-    After(usize),
-}
 
 /// Something at each moment.
 #[derive(Clone)]
@@ -123,8 +115,7 @@ impl Abstraction {
         let Problem { system, goals, .. } = problem;
         let vocabulary = problem.vocabulary();
         let theory = &mut problem.theory();
-        vocabulary.interpret(theory, None);
-        let runs = &theory.runs();
+        let (runs, _) = &problem.runs(theory);
         if check_states(problem, runs).is_err() {
             return Ok(None);
         }
@@ -132,6 +123,7 @@ impl Abstraction {
         let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
         generator.states();
         generator.locations();
+        generator.receipts();
         let guesses = &std::mem::take(&mut generator.made);
 
         let mut this = Self {
@@ -174,20 +166,14 @@ impl Abstraction {
             });
         }
 
-        let mut induction = Induction {
-            theory,
-            runs,
-            assumptions,
-            candidates: guesses,
-            solver,
-            invariants: BTreeSet::new(),
-            shown: BTreeMap::new(),
-        };
-        induction.extend(&(0..guesses.len()).collect(), false)?;
+        let mut induction = Induction::new(theory, runs, assumptions, guesses, solver);
+        induction.extend(&(0..guesses.len()).collect(), &|_| &attempts::SELECTION, false)?;
         let known = induction.invariants.iter().map(|number| &guesses[*number]);
         let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
         let terms = this.terms();
+        let sizes = theory.script.symbols.costly_in(Costly::Sizes, terms.iter().chain([&known]));
+        let known = known.and(&Term::all(sizes));
         let commands =
             theory.script.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
         this.background = format!("{commands}(assert {known})\n");

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use super::abstraction::{Abstraction, Element, Target, When};
+use super::abstraction::{Abstraction, Element, Target};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
 use super::session::{Answer, Session, assertion};
+use crate::moment::When;
 use crate::term::{Term, Variable};
 
 /// The maximum number of atoms of a counterexample.

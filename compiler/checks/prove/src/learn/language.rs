@@ -27,6 +27,10 @@ pub(super) fn language(hir: &Hir, names: &Names, observed: &[Class]) -> Language
     let running = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
     for id in hir.definitions_in(running.chain(observed.iter().map(|class| &class.expr))) {
         collector.state(&hir[id]);
+        // A process has its state in a class of its own.
+        let name = format!("{}'state", hir[id].name);
+        let is_its_state = |def: &&Def| def.name == name && def.include == hir[id].include;
+        hir.defs.iter().filter(is_its_state).for_each(|def| collector.state(def));
     }
     hir.params.iter().for_each(|param| collector.parameter(param));
     collector.comparisons();
@@ -104,21 +108,16 @@ impl<'c> Collector<'c> {
             View::Con(Con::Unit, _) => found.push(closed("()")),
             View::Con(Con::Bool, _) => found.extend(["true", "false"].map(closed)),
             View::Con(Con::Product, _) => {
-                found.push(closed(""));
-                for component in self.hir.types.components(ty) {
-                    let longer = |start: &Template| {
-                        let ends = self.values(component, &start.types, depth + 1).into_iter();
-                        ends.map(|end| Template {
-                            text: format!("{}, {}", start.text, end.text),
-                            ..end
-                        })
-                        .collect::<Vec<_>>()
-                    };
-                    found = found.iter().flat_map(longer).collect();
-                }
-                found
-                    .iter_mut()
-                    .for_each(|template| template.text = format!("({})", &template.text[2..]));
+                let components = self.hir.types.components(ty).into_iter();
+                let components = components.map(|ty| (", ".to_owned(), ty));
+                found = self.sequences(components, types, depth);
+                found.iter_mut().for_each(|it| it.text = format!("({})", &it.text[2..]));
+            }
+            View::Con(Con::Record(names), fields) => {
+                let fields =
+                    names.iter().zip(fields).map(|(name, ty)| (format!("; {name} := "), *ty));
+                found = self.sequences(fields, types, depth);
+                found.iter_mut().for_each(|it| it.text = format!("{{{}}}", &it.text[2..]));
             }
             _ => {
                 for (name, inner) in self.constructors(ty) {
@@ -133,6 +132,27 @@ impl<'c> Collector<'c> {
         found
     }
 
+    /// The texts with a value for each of some types, each after its prefix.
+    fn sequences(
+        &self,
+        parts: impl Iterator<Item = (String, TyId)>,
+        types: &[String],
+        depth: usize,
+    ) -> Vec<Template> {
+        let empty = Template { text: String::new(), types: types.to_vec() };
+        parts.fold(vec![empty], |starts, (prefix, ty)| {
+            let longer = |start: &Template| {
+                let ends = self.values(ty, &start.types, depth + 1).into_iter();
+                ends.map(|end| Template {
+                    text: format!("{}{prefix}{}", start.text, end.text),
+                    ..end
+                })
+                .collect::<Vec<_>>()
+            };
+            starts.iter().flat_map(longer).collect()
+        })
+    }
+
     /// Adds a relation between a location and the values of a type.
     fn relation(&mut self, kind: &Kind, relation: &str, ty: TyId) {
         for Template { text, types } in self.values(ty, &["Loc".to_owned()], 0) {
@@ -142,7 +162,9 @@ impl<'c> Collector<'c> {
 
     fn messages(&mut self) {
         for (index, message) in self.hir.messages.iter().enumerate() {
-            if message.direction == Direction::Internal && message.include.is_none() {
+            if matches!(message.direction, Direction::Internal | Direction::Output)
+                && message.include.is_none()
+            {
                 let relation = format!("was-sent {}'base", message.name);
                 self.relation(&Kind::Sent(index), &relation, message.ty);
             }
@@ -281,7 +303,12 @@ impl<'c> Collector<'c> {
         let both =
             |test: String, value: &Template| [shape(negated(&test), value), shape(test, value)];
         let mut found = Vec::new();
-        if let Some((LibraryType::Map, [key, entry])) = self.hir.library_type(ty) {
+        if let View::Con(Con::Record(names), fields) = self.hir.types.view(ty) {
+            for (name, ty) in names.iter().zip(fields) {
+                let field = Template { text: format!("{argument}.{name}"), types: types.clone() };
+                found.extend(self.shapes(&field, *ty, depth + 1));
+            }
+        } else if let Some((LibraryType::Map, [key, entry])) = self.hir.library_type(ty) {
             for key in self.values(*key, types, depth + 1) {
                 if let View::Con(Con::Unit, _) = self.hir.types.view(*entry) {
                     found.extend(both(format!("map-has {} {argument}", key.text), &key));

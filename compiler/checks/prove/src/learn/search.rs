@@ -95,11 +95,13 @@ impl<'s, 'z> Search<'s, 'z> {
                 .and_then(|diagram| self.samples.separating(diagram, &mut self.nodes));
             let guess = guess.map(Cube::normalised);
             match (guess, obligation.statement) {
-                // A model that violates a lemma would recur forever.
+                // A model violates a lemma for which the solver has no trigger. Its cube counts as
+                // reachable, or the model would recur forever.
                 (Some(cube), _)
                     if self.alive.iter().any(|lemma| self.lemmas[*lemma].cube == cube) =>
                 {
-                    return Ok(false);
+                    self.samples.add(&cube);
+                    self.alive.retain(|lemma| !self.samples.has(&self.lemmas[*lemma].cube));
                 }
                 (Some(cube), _) => self.add(cube)?,
                 (None, Statement::Claim(_)) => return Ok(false),

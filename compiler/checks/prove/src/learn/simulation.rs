@@ -8,11 +8,12 @@ use std::io;
 
 use evc_ir::Ty;
 
-use super::abstraction::{Abstraction, Element, When};
+use super::abstraction::{Abstraction, Element};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
 use super::samples::Samples;
 use super::session::{Answer, Session, assertion, switch};
+use crate::moment::When;
 use crate::process::Solver;
 use crate::term::Term;
 
@@ -79,9 +80,16 @@ impl Instance {
                     && params.len() > 1
                     && params[0].ty == *ty
             });
-            let size = if *ty == Ty::Loc || is_identifier { locations } else { VALUES };
+            // Counters begin at 0, so lemmas about them would seem true if that number were
+            // missing.
+            let has_zero = *ty == Ty::Int && !is_identifier;
+            let size = if *ty == Ty::Loc || is_identifier {
+                locations
+            } else {
+                VALUES + usize::from(has_zero)
+            };
             let value = |at: usize| match sort.text() {
-                "Int" => Term::new(at + 1),
+                "Int" => Term::new(at + usize::from(!has_zero)),
                 _ => Term::new(format_args!("{sort}.v{at}")),
             };
             let constructors: String = (0..size).map(|at| format!("({})", value(at))).collect();

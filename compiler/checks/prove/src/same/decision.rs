@@ -14,7 +14,7 @@ use crate::symbols::Symbols;
 use crate::term::Term;
 
 /// The effort for a condition. Conditions have no quantifiers.
-const EFFORT: Effort = Effort { work: 3_000_000, uses_models: true };
+const EFFORT: Effort = Effort { work: 3_000_000, ..Effort::MODELS };
 
 /// What is known about the terms of an encoder.
 struct Context<'c> {

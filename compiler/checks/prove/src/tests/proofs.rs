@@ -1,13 +1,12 @@
 //! The claims of the repository that are proved, and false claims that are not.
 
 use std::fmt::Write;
-use std::fs;
 
-use evc_driver::{Analysis, Loader};
 use expect_test::expect;
 
-use super::kit::{root, solver};
-use crate::{Findings, Solver, Task, Verdict, prove};
+use super::kit::solver;
+use super::texts::Texts;
+use crate::Verdict;
 
 /// The properties of one class that need no proof text.
 const LOCAL: [(&str, &str); 7] = [
@@ -19,98 +18,6 @@ const LOCAL: [(&str, &str); 7] = [
     ("tests/specs/token_ring", "admitted tickets_grow tickets_rise seen"),
     ("tests/specs/two_phase_commit", "stable"),
 ];
-
-/// A specification with the text of its proof, if it has one.
-#[derive(Clone)]
-struct Texts {
-    /// Its path from the root, without the ending.
-    path: String,
-    specification: String,
-    proof: Option<String>,
-}
-
-/// The files of the repository, with another text for one of them.
-impl Loader for Texts {
-    fn load(&self, path: &str) -> Result<String, evc_driver::LoadError> {
-        match path.strip_suffix(".evml") == Some(&self.path) {
-            true => Ok(self.specification.clone()),
-            false => evc_driver::loader::read(&root().join(path)),
-        }
-    }
-}
-
-impl Texts {
-    fn read(path: &str) -> Self {
-        let read = |ending| fs::read_to_string(root().join(format!("{path}.{ending}")));
-        let specification = read("evml").expect("the specification is there");
-        Self { path: path.to_owned(), specification, proof: read("proof").ok() }
-    }
-
-    fn new(specification: &str, proof: Option<&str>) -> Self {
-        let proof = proof.map(str::to_owned);
-        Self { path: "test".to_owned(), specification: specification.to_owned(), proof }
-    }
-
-    /// The texts with a replacement in the specification, or else in the proof.
-    fn with(&self, old: &str, new: &str) -> Self {
-        let mut edited = self.clone();
-        let text = match &mut edited.proof {
-            Some(proof) if !edited.specification.contains(old) => proof,
-            _ => &mut edited.specification,
-        };
-        assert!(text.contains(old), "no text has `{old}`");
-        *text = text.replacen(old, new, 1);
-        edited
-    }
-
-    fn analysis(&self) -> Analysis {
-        let path = format!("{}.evml", self.path);
-        let analysis = match &self.proof {
-            Some(proof) => evc_driver::analyse_with_proof(self, &path, "test.proof", proof),
-            None => evc_driver::analyse(self, &path),
-        };
-        let analysis = analysis.expect("the specification is there");
-        assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
-        analysis
-    }
-
-    /// The findings for the claims with some names, or for all.
-    fn prove(&self, names: &str, solver: &mut Solver) -> Findings {
-        let Analysis { hir, sources, file, included, .. } = &self.analysis();
-        let proof = included.last().copied().filter(|_| self.proof.is_some());
-        let selected: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
-        let task = Task { hir, sources, file: *file, proof, selected: &selected };
-        prove(&task, solver).expect("the texts can be lowered")
-    }
-
-    /// A line for each verdict, then those for the assumptions and the impossible steps.
-    fn verdicts(&self, names: &str, solver: &mut Solver) -> String {
-        let Findings { judgements, assumed, impossible } = self.prove(names, solver);
-        let mut text = String::new();
-        for own in judgements {
-            let verdict = match own.verdict {
-                Verdict::Proved => "proved".to_owned(),
-                Verdict::Vacuous => "vacuous".to_owned(),
-                Verdict::NoStep => "no step".to_owned(),
-                Verdict::NotProved(_) | Verdict::Dependent(_) => "not proved".to_owned(),
-                Verdict::NotEvaluated(refusal) => refusal.reason,
-            };
-            text += &format!("{}: {verdict}", own.name);
-            text.extend(own.assumed.iter().map(|name| format!(", assuming {name}")));
-            text.extend(own.impossible.iter().map(|name| format!(", never {name}")));
-            text.push('\n');
-        }
-        text.extend(assumed.iter().map(|own| format!("assumed: {own}\n")));
-        text.extend(impossible.iter().map(|own| format!("never: {own}\n")));
-        text
-    }
-
-    fn is_proved(&self, name: &str, solver: &mut Solver) -> bool {
-        let judgements = self.prove(name, solver).judgements;
-        let own = judgements.iter().find(|own| own.name == name).expect("it was selected");
-        matches!(own.verdict, Verdict::Proved)
-    }
-}
 
 #[test]
 fn properties_of_one_class_are_proved_and_their_opposites_are_not() {
@@ -136,8 +43,23 @@ fn properties_of_one_class_are_proved_and_their_opposites_are_not() {
 
 /// Checks that a claim is proved from at most so many lemmas, and not after any of some mistakes.
 fn check(path: &str, name: &str, lemmas_max: usize, mistakes: &[(&str, &str)]) {
+    check_texts(&Texts::read(path), name, lemmas_max, mistakes);
+}
+
+/// The same for an example of Byzantine Paxos with the proof of an earlier version, which counts
+/// comprehensions.
+fn check_released(example: &str, proof: &str, lemmas_max: usize, mistakes: &[(&str, &str)]) {
+    let texts = Texts::read(&format!("examples/byzantine-paxos/{example}"));
+    check_texts(
+        &Texts { proof: Some(proof.to_owned()), ..texts },
+        "agreement",
+        lemmas_max,
+        mistakes,
+    );
+}
+
+fn check_texts(texts: &Texts, name: &str, lemmas_max: usize, mistakes: &[(&str, &str)]) {
     let Some(solver) = &mut solver() else { return };
-    let texts = Texts::read(path);
     let findings = texts.prove(name, solver);
     let all = &findings.judgements;
     assert!(all.iter().all(|own| matches!(own.verdict, Verdict::Proved)), "{findings:#?}");
@@ -149,9 +71,10 @@ fn check(path: &str, name: &str, lemmas_max: usize, mistakes: &[(&str, &str)]) {
 }
 
 #[test]
-fn a_ring_with_epochs_has_one_leader() {
+fn a_ring_with_epochs_keeps_its_guarantees() {
     let mistakes = [("assume distinct_identifiers one_ring", "assume one_ring")];
-    check("examples/leader-ring/leader-ring", "one_leader", 5, &mistakes);
+    check("examples/leader-ring/leader-ring", "one_leader", 6, &mistakes);
+    check("examples/leader-ring/leader-ring", "", 10, &[]);
 }
 
 #[test]
@@ -189,17 +112,17 @@ fn consensus_chooses_one_value() {
 #[test]
 fn voting_chooses_one_value() {
     let mistakes = [("2 * bag-size some >", "2 * bag-size some >=")];
-    check("examples/byzantine-paxos/voting", "agreement", 4, &mistakes);
+    check_released("voting", include_str!("released/voting.proof"), 4, &mistakes);
 }
 
 #[test]
 fn paxos_chooses_one_value() {
-    check("examples/byzantine-paxos/pcon", "agreement", 10, &[]);
+    check_released("pcon", include_str!("released/pcon.proof"), 10, &[]);
 }
 
 #[test]
 fn paxos_with_few_liars_chooses_one_value() {
-    check("examples/byzantine-paxos/byzantine", "agreement", 12, &[]);
+    check_released("byzantine", include_str!("released/byzantine.proof"), 12, &[]);
 }
 
 #[test]
@@ -326,7 +249,7 @@ fn each_form_of_claim_has_its_verdict() {
         positive: not proved
         at_nodes: proved
         answered: not proved
-        caused: its conclusion needs the causal order: proofs support only `l-before`
+        caused: proved
         last: it says that something exists for all events
         assumed: `absurd`
         never: never

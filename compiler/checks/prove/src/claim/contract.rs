@@ -1,0 +1,81 @@
+//! The lemmas that are contracts of recursive functions: `forall x y. ensures (f x y) (\r. P)`.
+
+use evc_hir::normal::NormalForm;
+use evc_hir::scope::{Scope, name, reduced, resolved};
+use evc_hir::{Expr, ExprKind, LocalId, Quantifier};
+
+use super::{Atom, Built, Formula, Translation, refuse};
+
+/// The statement that a formula holds of the arguments and the result of each call that returns.
+#[derive(Clone)]
+pub(crate) struct Postcondition {
+    pub(crate) arguments: Vec<LocalId>,
+    /// The index of the function that makes the call.
+    pub(crate) call: usize,
+    pub(crate) result: LocalId,
+    pub(crate) body: Formula,
+}
+
+impl Translation {
+    /// The quantified variables and the two operands of `ensures`, if a proposition is a contract.
+    fn contract_parts(&self, expr: &Expr) -> Option<(Vec<LocalId>, [Expr; 2])> {
+        match &expr.kind {
+            ExprKind::Quantified(Quantifier::Forall, variables, body) => {
+                let (inner, operands) = self.contract_parts(body)?;
+                Some(([&variables[..], &inner].concat(), operands))
+            }
+            ExprKind::Global(id, _) => self.contract_parts(&self.hir[*id].body),
+            _ => match expr.spine() {
+                (Expr { kind: ExprKind::Global(id, _), .. }, args) if Some(*id) == self.ensures => {
+                    let [call, condition] = args[..] else { return None };
+                    Some((Vec::new(), [call.clone(), condition.clone()]))
+                }
+                _ => None,
+            },
+        }
+    }
+
+    pub(crate) fn is_contract(&self, expr: &Expr) -> bool {
+        self.contract_parts(expr).is_some()
+    }
+
+    /// The postcondition that a contract states.
+    pub(crate) fn postcondition(&mut self, expr: &Expr) -> Built<Postcondition> {
+        let (variables, [call, condition]) = self.contract_parts(expr).expect("it is a contract");
+        if !self.is_about_runs(expr) {
+            return refuse(
+                expr.span,
+                "a contract speaks of values alone: leave out the words of proofs",
+            );
+        }
+        let mut arguments = Vec::new();
+        let mut scope = Scope::new();
+        for id in variables {
+            let argument =
+                self.new_value(self.hir[id].scheme.ty, self.hir[id].span, &mut arguments)?;
+            scope.insert(id, name(&self.hir, argument));
+        }
+        let result = self.new_value(call.ty, call.span, &mut Vec::new())?;
+        let Some((body, inner)) =
+            reduced(&self.hir, &condition, vec![name(&self.hir, result)], &scope)
+        else {
+            return refuse(condition.span, "this condition is computed: write it as `\\result. …`");
+        };
+        self.parts = 0;
+        self.is_nested = true;
+        let body = self.proposition(&body, true, &inner)?;
+        self.is_nested = false;
+        if body.atoms().iter().any(|atom| !matches!(atom, Atom::Holds(_) | Atom::Member { .. })) {
+            return refuse(
+                condition.span,
+                "a contract speaks of values alone: leave out events and stable predicates",
+            );
+        }
+        Ok(Postcondition {
+            arguments,
+            call: self.function(&resolved(&call, &scope))?,
+            result,
+            body,
+        })
+    }
+}

@@ -1,0 +1,138 @@
+//! The stable predicates of claims: those that a proof defines, and those that a conclusion
+//! suggests.
+
+use std::collections::BTreeSet;
+
+use evc_hir::normal::NormalForm;
+use evc_hir::scope::{Scope, bind, name, resolved};
+use evc_hir::{DefId, Expr, ExprKind, LocalId, Pat};
+
+use super::{Atom, Built, Claim, Formula, Translation, refuse};
+
+/// A formula with parameters, which stays an atom in lemmas.
+#[derive(Clone)]
+pub(crate) struct Predicate {
+    pub(crate) name: String,
+    pub(crate) params: Vec<LocalId>,
+    pub(crate) body: Formula,
+    pub(crate) source: Source,
+}
+
+/// The text that a predicate comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Source {
+    /// This definition, whose body is `stable`.
+    Definition(DefId),
+    /// The conclusion of a claim about this event, which counts as later than all others.
+    Conclusion(LocalId),
+}
+
+impl Translation {
+    /// The atom for an application, if it applies a stable predicate.
+    pub(super) fn stable_atom(&mut self, expr: &Expr, scope: &Scope) -> Built<Option<Atom>> {
+        let (head, args) = expr.spine();
+        let ExprKind::Global(id, _) = head.kind else { return Ok(None) };
+        let definition = self.hir[id].body.clone();
+        let Some((patterns, body)) = self.stable_parts(&definition) else { return Ok(None) };
+        // In an assumption, the word means nothing.
+        if !self.is_lemma || patterns.len() != args.len() {
+            return Ok(None);
+        }
+        let source = Source::Definition(id);
+        let predicate = match self.predicates.iter().position(|known| known.source == source) {
+            Some(known) => known,
+            None => self.define_predicate(id, &patterns, body)?,
+        };
+        let args = args.iter().map(|arg| self.function(&resolved(arg, scope)));
+        Ok(Some(Atom::Stable { predicate, args: args.collect::<Built<_>>()? }))
+    }
+
+    /// The parameters and the proposition of a function whose body is `stable`.
+    fn stable_parts<'e>(&self, mut expr: &'e Expr) -> Option<(Vec<&'e Pat>, &'e Expr)> {
+        let mut patterns = Vec::new();
+        while let ExprKind::Lambda(pat, body) = &expr.kind {
+            patterns.push(&**pat);
+            expr = body;
+        }
+        let ExprKind::Apply(word, body) = &expr.kind else { return None };
+        matches!(word.kind, ExprKind::Global(id, _) if Some(id) == self.stable)
+            .then_some((patterns, body))
+    }
+
+    fn define_predicate(&mut self, id: DefId, patterns: &[&Pat], body: &Expr) -> Built<usize> {
+        if !self.hir[id].scheme.generics.is_empty() {
+            return refuse(body.span, "this predicate has a generic type: annotate its parameters");
+        }
+        let mut params = Vec::new();
+        let mut scope = Scope::new();
+        for pat in patterns {
+            let param = self.new_value(pat.ty, pat.span, &mut params)?;
+            let mut own = None;
+            pat.each_variable(&mut |variable| own = own.or(Some(variable)));
+            if let Some(own) = own {
+                self.hir.locals[param.0 as usize].name = self.hir[own].name.clone();
+            }
+            bind(&self.hir, pat, name(&self.hir, param), &mut scope);
+        }
+        let was_nested = std::mem::replace(&mut self.is_nested, true);
+        let parts = std::mem::take(&mut self.parts);
+        // Lemmas use the atom with both truth values, so its negation needs its witnesses, too.
+        self.proposition(body, false, &scope)?;
+        let body = self.proposition(body, true, &scope)?;
+        self.is_nested = was_nested;
+        self.parts = parts;
+        let name = self.hir[id].name.to_string();
+        self.predicates.push(Predicate { name, params, body, source: Source::Definition(id) });
+        Ok(self.predicates.len() - 1)
+    }
+
+    /// Makes a predicate of each part of the conclusion of a claim about one event, if the
+    /// conclusion needs another event. Returns their indices.
+    pub(super) fn conclusions(&mut self, claim: &Claim) -> Vec<usize> {
+        let [event] = self.events(&claim.variables)[..] else { return Vec::new() };
+        let is_premise = |part: &&Formula| {
+            matches!(part, Formula::Literal(Atom::Happened(_) | Atom::Observes { .. }, false))
+        };
+        let conclusion: Vec<&Formula> =
+            claim.body.operands(false).into_iter().filter(|part| !is_premise(part)).collect();
+        if conclusion
+            .iter()
+            .all(|part| self.events(&self.variables_of(part)).iter().all(|own| *own == event))
+        {
+            return Vec::new();
+        }
+        let bodies = match conclusion[..] {
+            [only] => only.operands(true).into_iter().cloned().collect(),
+            _ => vec![Formula::Any(conclusion.into_iter().cloned().collect())],
+        };
+        let first = self.predicates.len();
+        for body in bodies {
+            let used = self.variables_of(&body);
+            let is_param = |id: &LocalId| *id != event && used.contains(id);
+            let params = claim.variables.iter().copied().filter(is_param).collect();
+            let source = Source::Conclusion(event);
+            self.predicates.push(Predicate { name: "concluded".to_owned(), params, body, source });
+        }
+        (first..self.predicates.len()).collect()
+    }
+
+    /// The variables that occur in a formula, free or bound.
+    fn variables_of(&self, formula: &Formula) -> Vec<LocalId> {
+        let mut found = BTreeSet::new();
+        let read = |function: &usize| self.functions[*function].params.clone();
+        for atom in formula.atoms() {
+            found.extend(match atom {
+                Atom::Holds(condition) => read(condition),
+                Atom::Member { value, list } => [read(value), read(list)].concat(),
+                Atom::Stable { args, .. } => args.iter().flat_map(read).collect(),
+                Atom::Happened(event) => vec![*event],
+                Atom::Observes { value, event, .. } => {
+                    [read(value), vec![*event, self.locations[event]]].concat()
+                }
+                Atom::Earlier(a, b) | Atom::Same(a, b) => vec![*a, *b],
+                Atom::Together(a, b) => vec![self.locations[a], self.locations[b]],
+            });
+        }
+        found.into_iter().collect()
+    }
+}
