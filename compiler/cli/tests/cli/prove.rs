@@ -11,6 +11,7 @@ use crate::solver::has_solver;
 mod mistakes;
 #[cfg(unix)]
 mod solvers;
+mod unaided;
 
 /// A copy of a specification of the repository, with its configuration and its proof.
 struct Files {
@@ -53,6 +54,16 @@ impl Files {
         assert_eq!(ended, Some(status), "{out}{err}");
         out + &err
     }
+}
+
+#[test]
+fn formatting_a_proof_keeps_the_fields_of_its_specification() {
+    let files = Files::new("formatted", "examples/leader-ring/leader-ring");
+    files.write("proof", "let  epoch-at l = (value-at Ring l).epoch;;");
+    files.text("fmt p.proof", 0);
+    assert_eq!(files.read("proof"), "let epoch-at l = (value-at Ring l).epoch ;;\n");
+    fs::remove_file(files.folder.join("p.evml")).unwrap();
+    assert!(files.text("fmt p.proof", 1).contains("may select a field of `p.evml`"));
 }
 
 const RAFT: &str = "tests/specs/raft_election";
