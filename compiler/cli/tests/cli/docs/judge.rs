@@ -15,6 +15,7 @@ use evc_tests::{Spec, root};
 use super::command::{Evc, words};
 use super::page::{Block, Page, Wrong};
 use super::world::{self, PLACES};
+use crate::solver::has_solver;
 use evc_fixtures::manual::Kind;
 
 /// What came of judging a page.
@@ -255,7 +256,8 @@ impl Judge<'_> {
     }
 
     fn shell(&mut self, block: &Block, next: Option<&Block>) {
-        let output = next.filter(|next| next.info == "text");
+        let can_run = !block.text.contains("evc prove ") || has_solver();
+        let output = next.filter(|next| next.info == "text" && can_run);
         let mut printed = String::new();
         for (number, line) in block.text.lines().enumerate() {
             let at = block.line + number + 1;
