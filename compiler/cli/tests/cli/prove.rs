@@ -99,14 +99,15 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     expect![[r#"
         compiled as defined: proved
         memory asked: proved
-        guarantee leaders_lead: not evaluated: p.evml:168:27: its conclusion needs the causal order: proofs support only `l-before`
+        guarantee leaders_lead: proved
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
         search: a short search with `p.toml` finds no violation of a proved claim
-        not proved: 1 of 2 claims
-    "#]].assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 3));
+        proved, for any number of processes
+    "#]]
+    .assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 0));
 }
 
 #[test]
