@@ -44,7 +44,7 @@ fn the_protocols_are_proved() {
 
 #[test]
 #[ignore = "it takes minutes"]
-fn the_protocols_are_proved_with_other_seeds() {
+fn other_seeds_of_the_solver_prove_the_protocols() {
     (1..5).for_each(check_proofs);
 }
 
