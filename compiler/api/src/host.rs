@@ -77,6 +77,9 @@ pub trait Host: Sync {
 
     /// Receives the number of runs of a series that have been started, and the number of all runs.
     fn runs_started(&self, _started: u64, _runs: u64) {}
+
+    /// Receives what the prover is working on, in a few words; `None` before it reports.
+    fn proving(&self, _work: Option<&str>) {}
 }
 
 /// A host with one thread and 1 GiB of memory for a search. It has no clock, disk, solver or Rust

@@ -5,7 +5,7 @@ pub mod disk;
 mod limits;
 mod memory;
 mod progress;
-mod runs;
+mod status;
 
 use std::io::{self, Write};
 use std::num::NonZeroUsize;
@@ -23,7 +23,7 @@ pub use deadline::Deadline;
 use limits::Forced;
 pub use limits::end_for_lack_of_memory;
 use progress::Watch;
-use runs::RunCounter;
+use status::StatusLine;
 
 use crate::failure::Failure;
 use crate::generated;
@@ -43,8 +43,8 @@ pub struct Local {
     pub rest: Option<Rest>,
     /// The time limit of a proof.
     pub deadline: Option<Deadline>,
-    /// Shows the progress of many runs.
-    pub runs: RunCounter,
+    /// Shows the progress of many runs, or of a proof.
+    pub status: StatusLine,
 }
 
 /// The context of a search that may have to be ended together with the program.
@@ -68,7 +68,7 @@ impl Local {
             tells_progress: false,
             rest: None,
             deadline: None,
-            runs: RunCounter::default(),
+            status: StatusLine::default(),
         }
     }
 }
@@ -127,12 +127,20 @@ impl Host for Local {
     }
 
     fn note(&self, note: &str) {
-        self.runs.clear();
+        self.status.clear();
         // If standard error is closed, the note is lost, but the result is still valid.
         let _ = writeln!(io::stderr(), "note: {note}");
     }
 
     fn runs_started(&self, started: u64, runs: u64) {
-        self.runs.show(started, runs);
+        let percent = u128::from(started) * 100 / u128::from(runs);
+        self.status.show(format_args!("{started} of {runs} runs ({percent}%)"));
+    }
+
+    fn proving(&self, work: Option<&str>) {
+        match work {
+            Some(work) => self.status.show(format_args!("{work}")),
+            None => self.status.clear(),
+        }
     }
 }

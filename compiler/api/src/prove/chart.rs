@@ -14,6 +14,10 @@ pub fn chart(message: &str, change: &Change) -> String {
         let tables = all.iter().map(|column| table(message, change, &[*column]));
         text = tables.collect::<Vec<_>>().join("\n");
     }
+    if !change.earlier.is_empty() {
+        text += "\n  Sent so far:\n";
+        text.extend(change.earlier.iter().map(|message| format!("    {message}\n")));
+    }
     let value = |Row { name, values }: &Row| format!("`{name}` is {}", values.concat());
     let variables: Vec<String> = change.variables.iter().map(value).collect();
     if !variables.is_empty() {

@@ -15,6 +15,9 @@ struct Proof<'a> {
     verdict: Verdict,
     compiled: Option<Words>,
     learned: Option<&'a str>,
+    /// The text of the lemmas that a written proof lacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guessed: Option<&'a str>,
     claims: Vec<Claim<'a>>,
     assumptions: Vec<String>,
     impossible: &'a [String],
@@ -62,6 +65,7 @@ impl Report {
             verdict: Verdict::of(last),
             compiled: compiled.as_deref().map(Words::of),
             learned: self.learned.as_ref().map(|learned| &*learned.path),
+            guessed: self.guessed.as_ref().map(|guessed| &*guessed.text),
             claims: self.verdicts.iter().flat_map(claims).collect(),
             assumptions: assumed.map(ToString::to_string).collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),

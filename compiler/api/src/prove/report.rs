@@ -23,6 +23,8 @@ pub struct Report {
     pub sameness: Option<Sameness>,
     /// The lemmas that evc has found. The caller may store them.
     pub learned: Option<Learned>,
+    /// The lemmas that a written proof lacks. They belong at its end.
+    pub guessed: Option<Learned>,
     pub(super) verdicts: Option<Verdicts>,
     /// The search that has found a violation of a claim without a proof.
     pub(super) violation: Option<Case>,
@@ -30,12 +32,12 @@ pub struct Report {
     pub(super) given_up: Option<String>,
 }
 
-/// A proof that evc has found.
+/// Lemmas that evc has found.
 #[derive(Clone, Debug)]
 pub struct Learned {
-    /// The file in which later proofs look for it.
+    /// The file in which later proofs look for them.
     pub path: String,
-    /// Its text.
+    /// Their text.
     pub text: String,
 }
 
@@ -58,6 +60,8 @@ pub enum Section {
     Learned,
     /// The verdicts on the claims, and their conditions.
     Verdicts,
+    /// The lemmas that a written proof lacks.
+    Guessed,
     /// The last line, or a run that violates a claim.
     Conclusion,
 }
@@ -98,7 +102,13 @@ impl Report {
 
     /// The text of all sections.
     pub fn text(&self, style: &Style) -> String {
-        let all = [Section::Sameness, Section::Learned, Section::Verdicts, Section::Conclusion];
+        let all = [
+            Section::Sameness,
+            Section::Learned,
+            Section::Verdicts,
+            Section::Guessed,
+            Section::Conclusion,
+        ];
         all.map(|section| self.section(section, style)).concat()
     }
 
@@ -117,6 +127,11 @@ impl Report {
             Section::Verdicts => self.verdicts.as_ref().map(|verdicts| {
                 let Verdicts { findings, trial, sources, proof } = verdicts;
                 text::verdicts(findings, trial, sources, proof, palette)
+            }),
+            Section::Guessed => self.guessed.as_ref().map(|Learned { path, text }| {
+                format!(
+                    "help: with these lines at the end of `{path}`, evc proves more:\n\n{text}\n"
+                )
             }),
             Section::Conclusion => match (&self.given_up, self.search()) {
                 (Some(reason), _) => Some(text::given_up(reason, palette)),
@@ -137,6 +152,7 @@ impl Report {
             sources,
             sameness: None,
             learned: None,
+            guessed: None,
             verdicts: None,
             violation: None,
             given_up: None,

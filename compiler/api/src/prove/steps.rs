@@ -117,11 +117,12 @@ impl Prover<'_> {
         }
 
         let path = Path::new(specification.path()).with_extension("proof").display().to_string();
-        let mut proof = match specification.files.load(&path) {
-            Ok(text) => Some(self.with_proof(&path, &text)?),
+        let written = match specification.files.load(&path) {
+            Ok(text) => Some(text),
             Err(error) if error.is_not_found() => None,
             Err(error) => return Err(error.into()),
         };
+        let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
         let mut findings = self.induction(proof.as_ref(), &mut solver)?;
         if proof.is_none()
             && let Some(text) = self.learn(&path, &findings, &mut solver)?
@@ -131,7 +132,6 @@ impl Prover<'_> {
             proof = Some(self.with_proof(&path, &text)?);
             findings = self.induction(proof.as_ref(), &mut solver)?;
         }
-        drop(solver);
         if !is_equal {
             findings.assumed.push(Assumption::CompiledAsDefined);
         }
@@ -142,10 +142,18 @@ impl Prover<'_> {
         let trial = Trial::of(subject, file, settings.configuration.as_deref(), host)?;
         let unproved = unproved(&findings);
         let sources = proof.as_ref().unwrap_or(analysis).sources.clone();
-        report.verdicts = Some(Verdicts { findings, trial, sources, proof: path });
+        let verdicts = Verdicts { findings: findings.clone(), trial, sources, proof: path.clone() };
+        report.verdicts = Some(verdicts);
         show(report, Section::Verdicts)?;
         if report.search().is_none() && !unproved.is_empty() {
             report.violation = self.violation(&unproved)?;
+        }
+        if report.search().is_none()
+            && let Some((written, proof)) = written.zip(proof)
+        {
+            let text = self.complete(&path, &written, &proof, &findings, &mut solver)?;
+            report.guessed = text.map(|text| Learned { path, text });
+            show(report, Section::Guessed)?;
         }
         Ok(())
     }
@@ -179,7 +187,9 @@ impl Prover<'_> {
         let Analysis { hir, sources, file, .. } = analysis;
         let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
         let task = Task { hir, sources, file: *file, proof, selected: &self.settings.check };
-        evc_prove::prove(&task, solver).map_err(|error| stop(error, analysis))
+        let findings = evc_prove::prove(&task, solver, &|work| self.host.proving(Some(work)));
+        self.host.proving(None);
+        findings.map_err(|error| stop(error, analysis))
     }
 
     /// Searches for the text of a proof for some of the claims that are not proved.
@@ -194,15 +204,53 @@ impl Prover<'_> {
             return Ok(None);
         }
         let analysis = &self.specification.analysis;
-        // The files may change while the search goes on.
-        let ids = [&analysis.file].into_iter().chain(&analysis.included);
-        let sources = ids.map(|id| analysis.sources.source(*id));
-        let texts: Memory = sources.map(|source| (&source.name, &*source.text)).collect();
-        let file = self.specification.path();
-        let analyse = |text: &str| {
-            evc_driver::analyse_with_proof(&texts, file, path, text).expect("the text is in memory")
+        let analyse = self.analyser(analysis, path);
+        self.host.proving(Some("learning lemmas"));
+        let learned = evc_prove::learn(&unproved, &analyse, solver);
+        self.host.proving(None);
+        learned.map_err(|error| stop(error, analysis))
+    }
+
+    /// Searches for lemmas that complete a written proof, if that has lemmas.
+    fn complete(
+        &self,
+        path: &str,
+        written: &str,
+        proof: &Analysis,
+        findings: &Findings,
+        solver: &mut Solver,
+    ) -> Result<Option<String>, Stop> {
+        let names = |is_wanted: fn(&Verdict) -> bool| -> Vec<String> {
+            let wanted = findings.judgements.iter().filter(|it| is_wanted(&it.verdict));
+            wanted.map(|judgement| judgement.name.clone()).collect()
         };
-        evc_prove::learn(&unproved, &analyse, solver).map_err(|error| stop(error, analysis))
+        let failed = names(has_failed);
+        if failed.is_empty() || !findings.judgements.iter().any(|judgement| judgement.is_lemma) {
+            return Ok(None);
+        }
+        let proved = names(|verdict| matches!(verdict, Verdict::Proved));
+        let analyse = self.analyser(proof, path);
+        let analyse = |text: &str| analyse(&format!("{written}\n{text}"));
+        self.host.proving(Some("looking for missing lemmas"));
+        let completion = evc_prove::complete(&failed, &proved, &analyse, solver);
+        self.host.proving(None);
+        match completion {
+            // The verdicts stand, also if there is no time for a guess.
+            Err(ProveError::Solver(error)) if error.kind() == ErrorKind::TimedOut => Ok(None),
+            completion => completion.map_err(|error| stop(error, proof)),
+        }
+    }
+
+    /// The function that analyses the specification with the text of a proof. It has the texts of
+    /// an earlier analysis, because the files may change while a search goes on.
+    fn analyser<'s>(&'s self, earlier: &Analysis, path: &'s str) -> impl Fn(&str) -> Analysis + 's {
+        let ids = [&earlier.file].into_iter().chain(&earlier.included);
+        let sources = ids.map(|id| earlier.sources.source(*id));
+        let texts: Memory = sources.map(|source| (&source.name, &*source.text)).collect();
+        move |text| {
+            evc_driver::analyse_with_proof(&texts, self.specification.path(), path, text)
+                .expect("the text is in memory")
+        }
     }
 
     /// Searches a few states for a run that violates one of some claims.
@@ -231,9 +279,13 @@ impl Prover<'_> {
 /// The names of the claims of the specification whose induction has failed.
 fn unproved(findings: &Findings) -> Vec<String> {
     let claims = findings.judgements.iter().filter(|judgement| !judgement.is_lemma);
-    let failed = claims
-        .filter(|claim| matches!(claim.verdict, Verdict::NotProved(_) | Verdict::Dependent(_)));
+    let failed = claims.filter(|claim| has_failed(&claim.verdict));
     failed.map(|claim| claim.name.clone()).collect()
+}
+
+/// Whether a verdict says that an induction has failed.
+fn has_failed(verdict: &Verdict) -> bool {
+    matches!(verdict, Verdict::NotProved(_) | Verdict::Dependent(_))
 }
 
 fn stop(error: ProveError, analysis: &Analysis) -> Stop {

@@ -152,7 +152,10 @@ fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
         }
         Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
-        Verdict::NotEnsured(function) => format!(
+        Verdict::NotEnsured(None) => {
+            "not proved: the solver cannot show it by induction on the list".to_owned()
+        }
+        Verdict::NotEnsured(Some(function)) => format!(
             "not proved: the solver cannot show it from the body of `{function}`\n  \
              note: it also has to hold of the first argument of the result's type, or else of \
              an empty value"

@@ -82,25 +82,39 @@ pub(crate) struct Method {
     pub(crate) step: &'static [Attempt],
     /// Those to derive such a candidate from the earlier ones, before its steps are tried.
     pub(crate) consequence: &'static [Attempt],
-    /// Those to derive it after a step has failed.
+    /// Those to derive it when the attempts for a step have failed.
+    pub(crate) second_consequence: &'static [Attempt],
+    /// Those for that step if they fail, too.
+    pub(crate) long_step: &'static [Attempt],
+    /// Those to derive it when all of them have failed.
     pub(crate) last_resort: &'static [Attempt],
     /// The method that replaces it once a claim or a lemma has failed.
     pub(crate) after_failure: Option<&'static Method>,
 }
 
+const GUESS: &[Attempt] = &[plain(Premises::Clauses, Effort::GUESS)];
+
+/// Most steps need little work, if the question has the right facts.
+const GLANCES: &[Attempt] = &[
+    lazy(Premises::Section, Effort::GLANCE),
+    plain(Premises::Section, Effort::GLANCE),
+    plain(Premises::Clauses, Effort::GLANCE),
+];
+
 /// The method for lemmas with stable predicates: first triggers, then models.
 pub(crate) const TRIGGERS: Method = Method {
-    guess: &[plain(Premises::Clauses, Effort::GUESS)],
-    view: &[plain(Premises::Clauses, Effort::GUESS)],
-    step: &[
-        lazy(Premises::Section, Effort::GUESS),
+    guess: GUESS,
+    view: GUESS,
+    step: GLANCES,
+    consequence: &[plain(Premises::Clauses, Effort::GLANCE)],
+    second_consequence: &[plain(Premises::Clauses, Effort::GUESS)],
+    long_step: &[
         plain(Premises::Section, Effort::GUESS),
+        lazy(Premises::Section, Effort::GUESS),
         plain(Premises::Clauses, Effort::GUESS),
-        lazy(Premises::Section, Effort::CLAUSES),
         plain(Premises::Section, Effort::CLAUSES),
         plain(Premises::Clauses, Effort::MODELS),
     ],
-    consequence: &[plain(Premises::Clauses, Effort::GUESS)],
     last_resort: &[
         plain(Premises::Clauses, Effort::CLAUSES),
         plain(Premises::Clauses, Effort::MODELS),
@@ -111,27 +125,30 @@ pub(crate) const TRIGGERS: Method = Method {
 /// The method for such lemmas if one has failed. Most of the others then fail, too, and the user
 /// needs only the first.
 const HASTY: Method = Method {
-    guess: &[plain(Premises::Clauses, Effort::GUESS)],
-    view: &[plain(Premises::Clauses, Effort::GUESS)],
-    step: &[lazy(Premises::Section, Effort::GUESS), plain(Premises::Section, Effort::GUESS)],
-    consequence: &[plain(Premises::Clauses, Effort::GUESS)],
+    second_consequence: &[],
+    long_step: &[plain(Premises::Section, Effort::GUESS)],
     last_resort: &[],
     after_failure: None,
+    guess: GUESS,
+    view: GUESS,
+    step: GLANCES,
+    consequence: &[plain(Premises::Clauses, Effort::GLANCE)],
 };
 
 /// The same for a refinement, which compares the counts of two specifications.
 pub(crate) const COMPARISON: Method = Method {
-    step: &[
+    step: &[plain(Premises::Section, Effort::GLANCE), comparing(Premises::Section, Effort::GLANCE)],
+    second_consequence: &[
+        plain(Premises::Clauses, Effort::GUESS),
+        comparing(Premises::Clauses, Effort::GUESS),
+    ],
+    long_step: &[
         plain(Premises::Section, Effort::GUESS),
         comparing(Premises::Section, Effort::GUESS),
         plain(Premises::Clauses, Effort::GUESS),
         comparing(Premises::Section, Effort::DEEP),
         comparing(Premises::Clauses, Effort::DEEP),
         plain(Premises::Clauses, Effort::MODELS),
-    ],
-    consequence: &[
-        plain(Premises::Clauses, Effort::GUESS),
-        comparing(Premises::Clauses, Effort::GUESS),
     ],
     last_resort: &[comparing(Premises::Clauses, Effort::DEEP)],
     ..TRIGGERS
@@ -149,15 +166,18 @@ pub(crate) const SELECTION: Method = Method {
         instantiated(Premises::Near, Effort::QUICK),
         plain(Premises::Ground, Effort::QUICK),
         plain(Premises::Section, Effort::GUESS),
+    ],
+    consequence: &[
+        plain(Premises::Earlier, Effort::QUICK),
+        instantiated(Premises::Preceding, Effort::QUICK),
+    ],
+    second_consequence: &[instantiated(Premises::Preceding, Effort::MEDIUM)],
+    long_step: &[
         plain(Premises::Near, Effort::MODELS),
         plain(Premises::Latest, Effort::LONG),
         plain(Premises::Earlier, Effort::LONG),
         plain(Premises::All, Effort::MODELS),
         instantiated(Premises::All, Effort::LONG),
-    ],
-    consequence: &[
-        plain(Premises::Earlier, Effort::QUICK),
-        instantiated(Premises::Preceding, Effort::QUICK),
     ],
     last_resort: &[
         instantiated(Premises::Preceding, Effort::LONG),

@@ -9,8 +9,9 @@ use evc_hir::LocalId;
 use evc_ir::{Direction, MessageId, Ty};
 
 use crate::claim::{Atom, Claim, Formula, Section};
+use crate::homes::Home;
 use crate::instances::Key;
-use crate::moment::{Moment, Runs};
+use crate::moment::{Moment, Runs, Step};
 use crate::script::Count;
 use crate::statement::{Statement, View, Vocabulary};
 use crate::term::{Term, Variable, names};
@@ -36,6 +37,8 @@ pub(crate) struct Candidate {
     pub(crate) hints: Vec<Term>,
     pub(crate) origin: Origin,
     pub(crate) section: Section,
+    /// The proof that it belongs to, unless it is a guess of the prover.
+    pub(crate) home: Option<Home>,
     /// Whether its claim has an existential quantifier, for which an event may be the witness.
     pub(crate) needs_witness: bool,
     /// The views of the events of its claim, other than the past.
@@ -51,6 +54,11 @@ impl Candidate {
     /// it.
     pub(crate) fn is_about_steps(&self) -> bool {
         self.before.is(true)
+    }
+
+    /// Whether it is about values alone.
+    pub(crate) fn is_timeless(&self) -> bool {
+        self.start == self.before
     }
 
     /// The formula at any moment, with some of its variables left free.
@@ -124,6 +132,7 @@ impl Generator<'_, '_> {
         let clauses = with_triggers(&mut self.theory.script, &Term::forall(variables, &before));
         let candidate = Candidate {
             clauses,
+            home: None,
             needs_witness: false,
             section: match origin {
                 Origin::Place(_) | Origin::Stable(_) => Section::Claims,
@@ -140,6 +149,16 @@ impl Generator<'_, '_> {
             counted,
         };
         self.made.push(candidate);
+    }
+
+    /// Spares the latest guess some steps, which keep it because the rest of it only grows.
+    pub(crate) fn spare(&mut self, is_spared: impl Fn(&Step) -> bool) {
+        let guess = self.made.last_mut().expect("it has just been added");
+        for (step, after) in self.runs.steps.iter().zip(&mut guess.after) {
+            if is_spared(step) {
+                after.clone_from(&guess.before);
+            }
+        }
     }
 
     /// Adds the atom of each stable predicate.
@@ -246,6 +265,8 @@ impl Generator<'_, '_> {
             self.add(Origin::States, from_ref(&loc), |_, moment| {
                 moment.has_begun(&loc.name).or(&moment.variable(index, &loc.name).equals(&first))
             });
+            let before = &self.runs.before;
+            self.spare(|step| step.after.variables[index] == before.variables[index]);
             for (at, first) in
                 parts(&mut self.theory.script, &variable.ty, &first, &Ty::Int).iter().enumerate()
             {
@@ -293,6 +314,8 @@ impl Generator<'_, '_> {
                 let is_spawned = key.at(&moment.instances[id].spawned, &loc.name);
                 is_spawned.implies(&moment.has_begun(&loc.name))
             });
+            let before = &self.runs.before;
+            self.spare(|step| step.after.instances[id].spawned == before.instances[id].spawned);
         }
         let flags = self
             .theory
@@ -334,6 +357,7 @@ impl Generator<'_, '_> {
                     &body.name,
                 ))
             });
+            self.spare(|step| step.message != Some(message));
         }
     }
 

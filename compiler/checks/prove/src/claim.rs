@@ -79,9 +79,9 @@ pub(crate) struct Translation {
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
     /// The meanings of the parameters that stand for parts of the theory, by their names.
     pub(crate) readings: BTreeMap<SmolStr, Reading>,
-    /// The definitions of the words `stable` and `ensures`, if the proof has them.
-    stable: Option<DefId>,
-    ensures: Option<DefId>,
+    /// The definitions of the words `stable` and `ensures`, one for each proof that has them.
+    stable: Vec<DefId>,
+    ensures: Vec<DefId>,
     /// The stable predicates, each after those that it uses.
     pub(crate) predicates: Vec<Predicate>,
     /// Whether an assumption speaks of the moments of a run, so that it may be false of the causal
@@ -112,8 +112,8 @@ impl Translation {
             signatures: BTreeMap::new(),
             locations: BTreeMap::new(),
             readings: BTreeMap::new(),
-            stable: None,
-            ensures: None,
+            stable: Vec::new(),
+            ensures: Vec::new(),
             predicates: Vec::new(),
             assumes_moments: false,
             is_lemma: false,

@@ -52,20 +52,30 @@ pub(crate) struct Effort {
     pub(crate) is_directed: bool,
     /// The length of the chains of instances that it follows at once.
     pub(crate) depth: u32,
+    /// Whether it takes an equation for all arguments of a function as its definition.
+    pub(crate) finds_definitions: bool,
 }
 
 impl Effort {
-    pub(crate) const QUICK: Self =
-        Self { work: 300_000, uses_models: false, is_directed: false, depth: 10 };
-    pub(crate) const MODELS: Self = Self { work: 1_000_000, uses_models: true, ..Self::QUICK };
+    pub(crate) const QUICK: Self = Self {
+        work: 300_000,
+        uses_models: false,
+        is_directed: false,
+        depth: 10,
+        finds_definitions: false,
+    };
+    pub(crate) const MEDIUM: Self = Self { work: 1_000_000, ..Self::QUICK };
+    pub(crate) const MODELS: Self = Self { uses_models: true, ..Self::MEDIUM };
+    pub(crate) const DEFINITIONS: Self = Self { finds_definitions: true, ..Self::MODELS };
     pub(crate) const LONG: Self = Self { work: 5_000_000, ..Self::QUICK };
     pub(crate) const GUESS: Self = Self { is_directed: true, ..Self::QUICK };
+    pub(crate) const GLANCE: Self = Self { work: 50_000, ..Self::GUESS };
     pub(crate) const CLAUSES: Self = Self { is_directed: true, ..Self::LONG };
     pub(crate) const DEEP: Self = Self { depth: 15, ..Self::CLAUSES };
 
     /// The commands that prepare a solver for a question.
     fn options(self, solver: &Solver) -> String {
-        let Self { work, uses_models, is_directed, depth } = self;
+        let Self { work, uses_models, is_directed, depth, finds_definitions } = self;
         let case_split = if is_directed { 3 } else { 1 };
         let seed = solver.seed;
         let specific = match solver.program() {
@@ -74,6 +84,7 @@ impl Effort {
                  (set-option :smt.mbqi {uses_models})\n(set-option :smt.case_split {case_split})\n\
                  (set-option :smt.delay_units {is_directed})\n\
                  (set-option :smt.qi.eager_threshold {depth})\n\
+                 (set-option :smt.macro_finder {finds_definitions})\n\
                  (set-option :smt.random_seed {seed})\n"
             ),
             // The empty map is a constant array, for which cvc5 needs `arrays-exp`.

@@ -3,9 +3,9 @@
 //! A step that faults is no event, so a faulting expression may have any value. Integers have no
 //! bounds here: each step without an overflow has the same result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use evc_ir::{Binary, Expr, ExprKind, Pat, Shape, Ty, Unary};
+use evc_ir::{Binary, Expr, ExprKind, FunctionId, Pat, Shape, Ty, Unary};
 
 use self::calls::Equation;
 use self::folds::Quantifier;
@@ -43,10 +43,15 @@ pub(crate) struct Evaluation<'s, 'a> {
     pub(crate) process: Option<Process<'a>>,
     pub(crate) locals: Locals<'a>,
     equations: Vec<Equation>,
+    /// The functions of these equations that have called themselves so far.
+    recurring: BTreeSet<FunctionId>,
     /// The formulas so far that begin with a quantifier.
     quantifiers: BTreeMap<Term, Quantifier>,
     /// The number of calls so far.
     calls: usize,
+    /// The number of the folds over lists around the current expression. Their steps avoid unknown
+    /// values, so that equal folds have equal terms.
+    folds: usize,
 }
 
 impl<'s, 'a> Evaluation<'s, 'a> {
@@ -56,8 +61,10 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             process,
             locals: Locals::new(),
             equations: Vec::new(),
+            recurring: BTreeSet::new(),
             quantifiers: BTreeMap::new(),
             calls: 0,
+            folds: 0,
         }
     }
 
@@ -298,6 +305,10 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             }
             Binary::Cons => {
                 return elements([vec![Generator::one(a)], self.scope.generators(&b)].concat());
+            }
+            Binary::Append if self.folds > 0 && matches!(a.form, Form::Term(_)) => {
+                let [front, back] = [a, b].map(|list| self.scope.term(&list));
+                self.scope.script.appended(ty, &front, &back)
             }
             Binary::Append => {
                 return elements([self.scope.generators(&a), self.scope.generators(&b)].concat());

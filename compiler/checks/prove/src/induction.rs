@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::mem::take;
 
 use crate::attempts::{self, Attempt, Method, Premises};
 use crate::candidates::{Candidate, Origin};
@@ -63,6 +64,8 @@ pub(crate) struct Induction<'i, 'a> {
     pub(crate) assumptions: &'i Assumptions,
     pub(crate) candidates: &'i [Candidate],
     pub(crate) solver: &'i mut Solver,
+    /// Receives each candidate that is about to be tried.
+    pub(crate) progress: &'i dyn Fn(&Candidate),
     /// The candidates that hold in every run.
     pub(crate) invariants: BTreeSet<usize>,
     /// The conditions that were shown.
@@ -87,6 +90,7 @@ impl<'i, 'a> Induction<'i, 'a> {
             assumptions,
             candidates,
             solver,
+            progress: &|_| (),
             invariants: BTreeSet::new(),
             shown: BTreeMap::new(),
             growth: BTreeMap::new(),
@@ -98,9 +102,11 @@ impl<'i, 'a> Induction<'i, 'a> {
     pub(crate) fn stabilise(&mut self, atom: usize) -> io::Result<Option<Failure>> {
         let Candidate { variables, before, after, .. } = &self.candidates[atom];
         let premises = self.invariants.clone();
+        let mut attempts = [attempts::TRIGGERS.step, attempts::TRIGGERS.long_step].concat();
+        attempts.retain(|attempt| !attempt.is_lazy);
         for (step, after) in after.iter().enumerate().filter(|(_, after)| *after != before) {
             let condition = Condition::Step(step);
-            if !self.show(atom, condition, &premises, attempts::TRIGGERS.step)? {
+            if !self.show(atom, condition, &premises, &attempts)? {
                 return Ok(Some(Failure { candidate: atom, condition, premises }));
             }
             let fact = stable::growth(&mut self.theory.script, variables, before, after);
@@ -133,6 +139,7 @@ impl<'i, 'a> Induction<'i, 'a> {
                 let is_failed = |failure: &Failure| {
                     matches!(self.candidates[failure.candidate].origin, Origin::Claim(_))
                 };
+                (self.progress)(&self.candidates[candidate]);
                 let method = method(&self.candidates[candidate]);
                 let method =
                     if failures.iter().any(is_failed) { method.after_failure } else { None }
@@ -164,7 +171,13 @@ impl<'i, 'a> Induction<'i, 'a> {
         open.retain(|condition| !self.is_shown(candidate, *condition, alive));
         // A refinement is true of each moment, so nothing follows from deriving it.
         let method = &match self.candidates[candidate].is_about_steps() {
-            true => Method { view: &[], consequence: &[], last_resort: &[], ..*method },
+            true => Method {
+                view: &[],
+                consequence: &[],
+                second_consequence: &[],
+                last_resort: &[],
+                ..*method
+            },
             false => *method,
         };
         if open.is_empty() || self.is_shown(candidate, Condition::Consequence, alive) {
@@ -183,10 +196,20 @@ impl<'i, 'a> Induction<'i, 'a> {
         if self.show(candidate, Condition::Consequence, alive, &derivation)? {
             return Ok(None);
         }
+        let mut second_consequence = method.second_consequence;
         for condition in open {
-            if !self.show(candidate, condition, alive, attempts)? {
-                let follows = is_thorough
-                    && self.show(candidate, Condition::Consequence, alive, method.last_resort)?;
+            if self.show(candidate, condition, alive, attempts)? {
+                continue;
+            }
+            if !is_thorough {
+                return Ok(Some(condition));
+            }
+            if self.show(candidate, Condition::Consequence, alive, take(&mut second_consequence))? {
+                break;
+            }
+            if !self.show(candidate, condition, alive, method.long_step)? {
+                let follows =
+                    self.show(candidate, Condition::Consequence, alive, method.last_resort)?;
                 return Ok((!follows).then_some(condition));
             }
         }

@@ -41,12 +41,20 @@ use self::names::Names;
 use self::search::Search;
 use self::session::Session;
 use self::text::{LIBRARY, Writer};
+use crate::claim::{Predicate, Source};
 use crate::problem::{Goal, Problem, Task};
 use crate::process::{Program, Solver};
 use crate::proof::{ProveError, Verdict, prove};
 
 /// The maximum number of predicates.
 const PREDICATES_MAX: usize = 200;
+
+/// The maximum work of a search, in the units of z3. The simulation before it gets a quarter as
+/// much.
+const WORK_MAX: u64 = 80_000_000;
+
+/// The factor by which [`complete`] does less work.
+const SHORTER: u64 = 4;
 
 /// Searches for a proof of the claims with some names; of all guarantees if there are no names.
 /// `analyse` analyses the specification with the text of a proof.
@@ -63,41 +71,85 @@ pub fn learn(
     analyse: &dyn Fn(&str) -> Analysis,
     solver: &mut Solver,
 ) -> Result<Option<String>, ProveError> {
-    if solver.program() != Program::Z3 {
-        return Ok(None);
-    }
-    let plain = analyse("");
-    let problem = Problem::new(&task(&plain, &[])?).map_err(ProveError::NotLowered)?;
-    let claims = claims(&problem.goals, selected)?;
-    let names = &Names::of(&plain.sources);
-    let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
-    let missing = LIBRARY.into_iter().filter(can_import).collect();
-    let Language { predicates, helpers } =
-        language(&plain.hir, names, &problem.translation.classes);
-    let writer = Writer { names, helpers: &helpers, missing };
+    let lesson = Lesson { selected, proved: &[], analyse, work: WORK_MAX };
+    let found = lesson.lemmas(solver)?;
+    Ok(found.map(|(claims, text)| {
+        format!("(* Learned invariants for `{}`. *)\n\n{text}", claims.join("`, `"))
+    }))
+}
 
-    let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
-    if claims.is_empty() || !can_change || predicates.len() > PREDICATES_MAX {
-        return Ok(None);
-    }
-    let stated = analyse(&writer.statements(&predicates));
-    // The specification may hide a name that a predicate needs, or have a state without a theory.
-    let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok()) else {
-        return Ok(None);
-    };
-    let Some(abstraction) = Abstraction::new(&problem, &predicates, &claims, solver)? else {
-        return Ok(None);
-    };
-    let Learned { claims, cubes } = search(&abstraction, solver)?;
-    if cubes.is_empty() {
-        return Ok(None);
-    }
+/// Like [`learn`], but a short search for the lemmas that a proof lacks. `analyse` analyses the
+/// specification with that proof and a further text, and `proved` names the claims that hold
+/// already. There is no text for a proof with stable predicates, which the search does not know.
+///
+/// # Errors
+/// As [`learn`].
+pub fn complete(
+    selected: &[String],
+    proved: &[String],
+    analyse: &dyn Fn(&str) -> Analysis,
+    solver: &mut Solver,
+) -> Result<Option<String>, ProveError> {
+    let lesson = Lesson { selected, proved, analyse, work: WORK_MAX / SHORTER };
+    Ok(lesson.lemmas(solver)?.map(|(_, text)| text))
+}
 
-    let text = writer.proof(&claims, &abstraction.predicates, &cubes);
-    let findings = prove(&task(&analyse(&text), &claims)?, solver)?;
-    let is_proved =
-        findings.judgements.iter().all(|judgement| matches!(judgement.verdict, Verdict::Proved));
-    Ok(is_proved.then_some(text))
+/// A search for lemmas.
+struct Lesson<'l> {
+    selected: &'l [String],
+    /// The names of the claims that it may assume.
+    proved: &'l [String],
+    analyse: &'l dyn Fn(&str) -> Analysis,
+    /// The work that it may spend, in the units of z3.
+    work: u64,
+}
+
+impl Lesson<'_> {
+    /// The names of the claims that are proved in the end, and the text of the lemmas.
+    fn lemmas(&self, solver: &mut Solver) -> Result<Option<(Vec<String>, String)>, ProveError> {
+        let Self { selected, proved, analyse, work } = *self;
+        if solver.program() != Program::Z3 {
+            return Ok(None);
+        }
+        let plain = analyse("");
+        let problem = Problem::new(&task(&plain, &[])?).map_err(ProveError::NotLowered)?;
+        let is_defined = |it: &Predicate| matches!(it.source, Source::Definition(_));
+        if problem.translation.predicates.iter().any(is_defined) {
+            return Ok(None);
+        }
+        let claims = claims(&problem.goals, selected)?;
+        let names = &Names::of(&plain.sources);
+        let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
+        let missing = LIBRARY.into_iter().filter(can_import).collect();
+        let Language { predicates, helpers } =
+            language(&plain.hir, names, &problem.translation.classes);
+        let writer = Writer { names, helpers: &helpers, missing };
+
+        let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
+        if claims.is_empty() || !can_change || predicates.len() > PREDICATES_MAX {
+            return Ok(None);
+        }
+        let stated = analyse(&writer.statements(&predicates));
+        // The specification may hide a name that a predicate needs, or have a state without a
+        // theory.
+        let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok())
+        else {
+            return Ok(None);
+        };
+        let Some(abstraction) = Abstraction::new(&problem, &predicates, &claims, proved, solver)?
+        else {
+            return Ok(None);
+        };
+        let Learned { claims, cubes } = search(&abstraction, work, solver)?;
+        if cubes.is_empty() {
+            return Ok(None);
+        }
+
+        let text = writer.lemmas(&abstraction.predicates, &cubes);
+        let findings = prove(&task(&analyse(&text), &claims)?, solver, &|_| ())?;
+        let is_proved = findings.judgements.iter().all(|it| matches!(it.verdict, Verdict::Proved));
+        Ok(is_proved.then_some((claims, text)))
+    }
 }
 
 /// The task for a specification with a proof.
@@ -134,10 +186,10 @@ struct Learned {
 }
 
 /// Searches for the lemmas of one claim after the other.
-fn search(abstraction: &Abstraction, solver: &mut Solver) -> io::Result<Learned> {
-    let samples = simulation::simulate(abstraction, solver)?;
+fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
+    let samples = simulation::simulate(abstraction, work / 4, solver)?;
     let mut session = Session::open(solver, &abstraction.background, false)?;
-    let mut search = Search::new(abstraction, &mut session, samples);
+    let mut search = Search::new(abstraction, &mut session, samples, work);
     let mut established = Vec::new();
     for claim in 0..abstraction.claims.len() {
         if search.establish(claim)? {

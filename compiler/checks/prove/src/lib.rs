@@ -24,9 +24,9 @@
 //! | contract | a fact about the result of a fold or a recursive function |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
-//! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`
-//! and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary; `tree`,
-//! `triggers`, `stable` and `postcondition` give formulas the form that a solver needs;
+//! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`,
+//! `homes` and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary;
+//! `tree`, `triggers`, `stable` and `promise` give formulas the form that a solver needs;
 //! `evaluation` and `execution` run the IR on unknown values, which gives `effects`; `theory` makes
 //! each `moment` and step, with `instances` and `reaction` for spawned machines, and `refinement`
 //! for a refined specification; `statement` states a claim about a moment; `contracts` proves facts
@@ -53,6 +53,7 @@ mod effects;
 mod evaluation;
 mod execution;
 mod heard;
+mod homes;
 mod induction;
 mod instances;
 mod learn;
@@ -60,9 +61,9 @@ mod mention;
 mod model;
 mod moment;
 mod places;
-mod postcondition;
 mod problem;
 mod process;
+mod promise;
 mod proof;
 mod reaction;
 mod refinement;
@@ -87,7 +88,7 @@ mod value;
 pub use assumption::Assumption;
 pub use claim::Refusal;
 pub use counterexample::{Change, Counterexample, Row};
-pub use learn::learn;
+pub use learn::{complete, learn};
 pub use problem::Task;
 pub use process::{Program, Solver};
 pub use proof::{Findings, Judgement, ProveError, Verdict, prove};

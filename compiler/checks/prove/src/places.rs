@@ -9,7 +9,7 @@ use evc_ir::{MachineId, MessageId, Ty};
 use crate::candidates::{Generator, Origin};
 use crate::instances::Key;
 use crate::moment::Moment;
-use crate::postcondition;
+use crate::promise::Promise;
 use crate::script::{Loop, Recursive, Script, entry};
 use crate::symbols::Costly;
 use crate::term::{Term, Variable, names};
@@ -110,18 +110,9 @@ impl Generator<'_, '_> {
                         let (exists, values) = root.at(moment, &loc.name);
                         exists.implies(&place.guard.implies(&holds).with(&changing, &values))
                     });
-                    self.keep_where_unchanged(root, &loc.name);
+                    let before = root.at(&self.runs.before, &loc.name);
+                    self.spare(|step| root.at(&step.after, &loc.name) == before);
                 }
-            }
-        }
-    }
-
-    /// Spares the latest guess the steps that leave its place alone: its predicate is stable.
-    fn keep_where_unchanged(&mut self, root: &Root, loc: &Term) {
-        let guess = self.made.last_mut().expect("it has just been added");
-        for (step, after) in self.runs.steps.iter().zip(&mut guess.after) {
-            if root.at(&step.after, loc) == root.at(&self.runs.before, loc) {
-                after.clone_from(&guess.before);
             }
         }
     }
@@ -162,7 +153,7 @@ fn carry(script: &mut Script<'_>, predicate: &str, types: &[Ty]) {
             let given: Vec<Term> =
                 function.params.iter().map(|it| everywhere(script, &it.ty, &it.name)).collect();
             let passes = Term::all(given).implies(&everywhere(script, &result.ty, &result.name));
-            let contract = postcondition::contract(script, &function, &result, &passes);
+            let contract = Promise::plain(result, passes).by_calls(script, &function);
             script.contracts.push(contract);
         }
     }

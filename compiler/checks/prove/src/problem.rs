@@ -13,6 +13,7 @@ use crate::claim::{
 };
 use crate::clients::{Comparison, Differences};
 use crate::counting::Sets;
+use crate::homes::{Home, Homes};
 use crate::mention::{Mention, RefinedPart};
 use crate::moment::Runs;
 use crate::refinement::Refined;
@@ -45,6 +46,7 @@ pub(crate) struct Goal {
     pub(crate) name: String,
     /// Whether it belongs to the proof.
     pub(crate) is_lemma: bool,
+    pub(crate) home: Home,
     /// Whether it is a short form, which speaks of one process.
     pub(crate) is_local: bool,
     /// Whether it uses none of the words of proofs, so that it has a truth value on a run.
@@ -67,6 +69,7 @@ impl Goal {
 pub(crate) struct WrittenContract {
     pub(crate) name: String,
     pub(crate) span: Span,
+    pub(crate) home: Home,
     pub(crate) postcondition: Built<Postcondition>,
 }
 
@@ -107,7 +110,8 @@ impl Problem {
     fn translated(task: &Task<'_>, lowering: Lowering<'_>) -> Result<Self, Vec<Diagnostic>> {
         let Task { hir, sources, proof, .. } = *task;
         let file = lowering.file;
-        let is_in_proof = |span: Span| Some(span.file) == proof;
+        let homes = Homes::new(hir, sources, task.file, proof);
+        let is_in_proof = |span: Span| homes.is_in_proof(span);
         let mut translation = Translation::new(hir);
         let is_vocabulary =
             |span: Span| sources.is_library(span) && sources.source(span.file).name == "proof.evml";
@@ -144,12 +148,14 @@ impl Problem {
         let is_own = |expr: &&Expr| !is_in_proof(expr.span);
         let mut goals = Vec::new();
         for property in &hir.properties {
+            let Some(home) = homes.of(property.span) else { continue };
             translation.is_lemma = is_in_proof(property.span);
             let own: Vec<Expr> = property.assumptions.iter().filter(is_own).cloned().collect();
             let goal = Goal {
                 kind: property.kind.keyword(),
                 name: qualified(hir, property.include, &property.name),
                 is_lemma: translation.is_lemma,
+                home,
                 is_local: !translation.is_lemma,
                 is_about_runs: translation.is_about_runs(&property.body),
                 claim: restricted(&mut translation, lowering, &own, |translation, own| {
@@ -160,6 +166,7 @@ impl Problem {
         }
         let mut contracts = Vec::new();
         for Guarantee { proposition: expr, assumptions } in &hir.guarantees {
+            let Some(home) = homes.of_guarantee(expr) else { continue };
             translation.is_lemma = is_in_proof(expr.span);
             if translation.is_contract(expr) {
                 let postcondition =
@@ -167,6 +174,7 @@ impl Problem {
                 contracts.push(WrittenContract {
                     name: name(hir, expr),
                     span: expr.span,
+                    home,
                     postcondition,
                 });
                 continue;
@@ -176,6 +184,7 @@ impl Problem {
                 kind: "guarantee",
                 name: name(hir, expr),
                 is_lemma: translation.is_lemma,
+                home,
                 is_local: false,
                 is_about_runs: translation.is_about_runs(expr),
                 claim: restricted(&mut translation, lowering, &own, |translation, own| {
@@ -210,13 +219,16 @@ impl Problem {
                     kind: REFINES,
                     name,
                     is_lemma: false,
+                    home: Home::default(),
                     is_local: false,
                     is_about_runs: true,
                     claim,
                 },
             ));
         }
-        goals.sort_by_key(|(span, goal)| (!goal.is_lemma, goal.is_lemma.then_some(*span)));
+        goals.sort_by_key(|(span, goal)| {
+            (!goal.is_lemma, !goal.home.is_included(), goal.is_lemma.then_some(*span))
+        });
         let goals = goals.into_iter().map(|(_, goal)| goal).collect();
         let hosts =
             |main| attempt(&mut translation, lowering, |translation| translation.hosts(main)).ok();
@@ -255,22 +267,23 @@ impl Problem {
         if let Some(refined) = &self.refined {
             theory.script.add_refined(&refined.system);
         }
-        if let Some(ty) = self.subsets() {
+        for ty in self.subsets() {
             let sort = Sets::of_locations(&mut theory.script).sort;
             theory.script.assign(ty, sort);
         }
         theory
     }
 
-    /// The type `Subset`, if the proof uses one of its words.
-    fn subsets(&self) -> Option<&Ty> {
-        self.system.params.iter().find_map(|param| {
+    /// The type `Subset` of each proof that uses one of its words.
+    fn subsets(&self) -> BTreeSet<&Ty> {
+        let types = self.system.params.iter().filter_map(|param| {
             match (self.translation.readings.get(&param.name)?, &param.ty) {
                 (Reading::SubsetSize | Reading::IsSubset, Ty::Function(set, _)) => Some(&**set),
                 (Reading::SubsetHas, Ty::Function(_, rest)) => rest.parts().first().copied(),
                 _ => None,
             }
-        })
+        });
+        types.collect()
     }
 
     /// The assumptions that are built into a theory, once it has all its symbols.
@@ -322,6 +335,7 @@ impl Problem {
         }
         let mut runs = theory.runs();
         let conditions = self.refined.as_ref().map(|refined| refined.follow(theory, &mut runs));
+        theory.script.has_all_code = true;
         (runs, conditions.unwrap_or_default())
     }
 }

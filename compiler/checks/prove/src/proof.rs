@@ -13,6 +13,7 @@ use crate::candidates::{Candidate, Generator, Origin};
 use crate::claim::{Claim, Formula, Predicate, Reading, Refusal, Relation};
 use crate::contracts;
 use crate::counterexample::{Counterexample, Named};
+use crate::dialogue::Effort;
 use crate::induction::{Assumptions, Condition, Failure, Induction};
 use crate::moment::{Moment, Runs, Step};
 use crate::problem::{Goal, Problem, REFINES, Task, declared, name};
@@ -33,8 +34,9 @@ pub enum Verdict {
     /// Its induction fails, but it may need the claim with this name, whose induction failed
     /// earlier.
     Dependent(String),
-    /// It is a contract that does not follow from the body of the function with this name.
-    NotEnsured(String),
+    /// It is a contract that does not follow from the body of the function with this name, or
+    /// else from its fold.
+    NotEnsured(Option<String>),
     /// Its assumptions contradict each other.
     Vacuous,
     /// It holds only because no message can be received.
@@ -123,10 +125,15 @@ impl From<io::Error> for ProveError {
 }
 
 /// Tries to prove the selected claims of a specification, each with the help of the others.
+/// `progress` receives what the prover is working on, in a few words.
 ///
 /// # Errors
 /// If the specification cannot be compiled, has no such claim, or the solver fails.
-pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
+pub fn prove(
+    task: &Task<'_>,
+    solver: &mut Solver,
+    progress: &dyn Fn(&str),
+) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let goals = &problem.goals;
     let contracts = problem.contracts.iter().map(|contract| contract.name.clone());
@@ -166,9 +173,23 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
         generator.claim(index, claim);
     }
     generator.silence();
+    for candidate in &mut generator.made {
+        if let Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) = candidate.origin
+        {
+            candidate.home = Some(goals[goal].home);
+        }
+    }
     let candidates = &generator.made;
+    progress("proving contracts");
     let contracts = judged_contracts(&problem, theory, runs, solver)?;
     let mut induction = Induction::new(theory, runs, assumptions, candidates, solver);
+    let show = |candidate: &Candidate| match candidate.origin {
+        Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) => {
+            progress(&format!("proving `{}`, {} of {}", goals[goal].name, goal + 1, goals.len()));
+        }
+        _ => progress("guessing lemmas"),
+    };
+    induction.progress = &show;
     let search = search(&mut induction, &problem, &is_selected)?;
 
     let mut judgements = BTreeMap::new();
@@ -194,6 +215,8 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
             judgements.insert(index, judgement);
         }
     }
+    progress("looking for contradictions");
+    induction.progress = &|_| ();
     let mut findings = confirmed(&mut induction, &problem, judgements)?;
     for failure in search.unstable.iter().rev() {
         findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
@@ -212,20 +235,27 @@ fn judged_contracts(
     let state = |written| contracts::stated(written, theory, problem.vocabulary(), &runs.before);
     let stated: Vec<_> = problem.contracts.iter().map(state).collect();
     for proposed in std::mem::take(&mut theory.script.contracts) {
-        contracts::establish(proposed, &mut theory.script, solver)?;
+        contracts::establish(proposed, &mut theory.script, solver, &[Effort::GUESS])?;
     }
     let mut judgements = Vec::new();
     for (written, stated) in problem.contracts.iter().zip(stated) {
         let verdict = match stated {
             Err(refusal) => Verdict::NotEvaluated(refusal),
-            Ok((contract, function)) => {
-                match contracts::establish(contract, &mut theory.script, solver)? {
-                    true => Verdict::Proved,
-                    false => Verdict::NotEnsured(function.name.to_string()),
+            Ok((ways, function)) => {
+                let mut verdict = Verdict::NotEnsured(function);
+                for contract in ways {
+                    let efforts = [Effort::GUESS, Effort::CLAUSES];
+                    if contracts::establish(contract, &mut theory.script, solver, &efforts)? {
+                        verdict = Verdict::Proved;
+                        break;
+                    }
                 }
+                verdict
             }
         };
-        judgements.push(Judgement::auxiliary(written.name.clone(), verdict));
+        if !written.home.is_private || !matches!(verdict, Verdict::Proved) {
+            judgements.push(Judgement::auxiliary(written.name.clone(), verdict));
+        }
     }
     Ok(judgements)
 }
@@ -320,6 +350,9 @@ fn confirmed(
     findings.assumed.extend(own.into_values().chain(problem.implicit(induction.theory)));
     let is_refined = |index: &usize| goals[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
+    judgements.retain(|index, own| {
+        !goals[*index].home.is_private || !matches!(own.verdict, Verdict::Proved)
+    });
     findings.judgements = judgements.into_values().collect();
     Ok(findings)
 }

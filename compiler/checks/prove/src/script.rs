@@ -5,6 +5,7 @@
 //! uninterpreted sort.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use evc_ir::recursion::Recursion;
 use evc_ir::{FunctionId, Message, MessageId, ParamId, System, Ty, TypeKind};
@@ -13,8 +14,8 @@ use smol_str::SmolStr;
 use crate::symbols::{Costly, Symbols};
 use crate::term::{Term, Variable, names};
 
-/// The length from which a term gets a name, so that its uses do not repeat it.
-const SHORT: usize = 60;
+/// The size from which a term gets a name, so that its uses do not repeat it.
+const SHORT: usize = 5;
 
 /// A constructor of a datatype.
 #[derive(Clone)]
@@ -46,6 +47,8 @@ pub(crate) enum Meaning {
     Decider,
     /// It is a symbol with that number of arguments, and another one at another moment.
     Momentary { symbol: String, arity: usize },
+    /// It is this symbol with one argument, at each moment.
+    Timeless(String),
     /// `instances`, for some machine.
     Instances(Population),
     /// It is this function of the refined system.
@@ -58,6 +61,9 @@ pub(crate) enum Meaning {
     IsSubset,
 }
 
+/// The meanings of parameters at a moment.
+pub(crate) type Meanings = Rc<BTreeMap<ParamId, Meaning>>;
+
 /// The instances of a machine at a moment, as a proof describes them.
 #[derive(Clone)]
 pub(crate) struct Population {
@@ -69,23 +75,27 @@ pub(crate) struct Population {
     pub(crate) fields: Vec<String>,
 }
 
-/// A fact about a symbol that holds if a condition does for all values of some constants.
+/// Facts that hold if a condition does for all values of some constants.
 pub(crate) struct Contract {
-    pub(crate) symbol: String,
     pub(crate) constants: Vec<Variable>,
     pub(crate) condition: Term,
-    pub(crate) fact: Term,
+    /// The facts, each with the symbol whose axiom it becomes.
+    pub(crate) facts: Vec<(String, Term)>,
 }
 
 /// A recursive function of the theory.
 #[derive(Clone)]
 pub(crate) struct Recursive {
     pub(crate) name: SmolStr,
-    /// Its symbol, and another one for the calls in its body that are not known to terminate.
-    pub(crate) symbols: [String; 2],
+    pub(crate) symbol: String,
     pub(crate) params: Vec<Variable>,
     pub(crate) result: Ty,
+    /// Its body, in which the symbol `inner` stands for its own calls. Only contracts speak of that
+    /// symbol, so no other fact can contradict the hypothesis of their induction.
     pub(crate) body: Term,
+    pub(crate) inner: String,
+    /// Its defining equation for these parameters, if the theory has one.
+    pub(crate) equation: Option<Term>,
     /// The value that counts as the result of a call that does not end: its first argument of the
     /// right type, or else an empty value.
     pub(crate) default: Term,
@@ -103,6 +113,29 @@ pub(crate) struct Loop {
     /// For each generator of its list: the variables, the condition that there is an element, and
     /// the state after the step for this element.
     pub(crate) steps: Vec<(Vec<Variable>, Term, Term)>,
+}
+
+/// A fold over a list, as a function of the free variables of its step, its start and the list.
+#[derive(Clone)]
+pub(crate) struct ListFold {
+    pub(crate) symbol: String,
+    pub(crate) free: Vec<Variable>,
+    pub(crate) state: Variable,
+    pub(crate) list: Variable,
+    pub(crate) element: Variable,
+    /// The state after the step for the element.
+    pub(crate) next: Term,
+}
+
+impl ListFold {
+    pub(crate) fn params(&self) -> Vec<Variable> {
+        self.free.iter().chain([&self.state, &self.list]).cloned().collect()
+    }
+
+    /// Its result for a start and a list.
+    pub(crate) fn of(&self, start: &Term, list: &Term) -> Term {
+        Term::apply(&self.symbol, names(&self.free).chain([start, list]))
+    }
 }
 
 /// A cardinality.
@@ -136,13 +169,17 @@ pub(crate) struct Script<'a> {
     explained: BTreeSet<Ty>,
     /// The strings and tokens. Each is the integer of its index.
     pub(crate) texts: Vec<String>,
-    pub(crate) meanings: BTreeMap<ParamId, Meaning>,
+    pub(crate) meanings: Meanings,
     /// How often a meaning was used that depends on the moment.
     pub(crate) momentary_uses: usize,
     /// The types of the values of which conclusions speak together.
     pub(crate) concluded: Vec<Vec<Ty>>,
     /// The unknown folds whose states have such values, inner ones first.
     pub(crate) loops: Vec<Loop>,
+    /// The unknown folds over lists.
+    pub(crate) list_folds: Vec<ListFold>,
+    /// Whether all code of the system has been evaluated. A later function serves only claims.
+    pub(crate) has_all_code: bool,
     /// The contracts that are proposed, and not yet established.
     pub(crate) contracts: Vec<Contract>,
     pub(crate) recursion: Recursion,
@@ -173,10 +210,12 @@ impl<'a> Script<'a> {
             operations: BTreeMap::new(),
             explained: BTreeSet::new(),
             texts: Vec::new(),
-            meanings: BTreeMap::new(),
+            meanings: Meanings::default(),
             momentary_uses: 0,
             concluded: Vec::new(),
             loops: Vec::new(),
+            list_folds: Vec::new(),
+            has_all_code: false,
             contracts: Vec::new(),
             recursion: Recursion::of(&system.functions),
             recursive: BTreeMap::new(),
@@ -380,6 +419,30 @@ impl<'a> Script<'a> {
                 .axiom(&member, Term::triggered(&[head, tail, sought], &[&in_cons], &of_cons));
         }
         [nil, cons]
+    }
+
+    /// The concatenation of two lists, of which the solver knows the members.
+    pub(crate) fn appended(&mut self, ty: &Ty, front: &Term, back: &Term) -> Term {
+        let description = format!("append {}", self.sort(ty));
+        if let Some(symbol) = self.symbols.shared(&description) {
+            return Term::apply(symbol, [front, back]);
+        }
+        let [nil, cons] = self.list(ty);
+        let lists = ["front", "back"].map(|hint| self.variable(hint, ty));
+        let sought = self.variable("sought", &cons.fields[0]);
+        let symbol = self.skolem("append", &lists, ty);
+        let whole = Term::apply(&symbol, names(&lists));
+        let is_empty = Term::all(names(&lists).map(|list| nil.test(list)));
+        let fact = nil.test(&whole).equals(&is_empty);
+        self.symbols.axiom(&symbol, Term::triggered(&lists, &[&whole], &fact));
+        let [in_whole, in_front, in_back] =
+            [&whole, &lists[0].name, &lists[1].name].map(|it| self.member(ty, it, &sought.name));
+        let fact = in_whole.equals(&in_front.or(&in_back));
+        let variables = [&lists[..], &[sought]].concat();
+        for trigger in [&[&in_whole][..], &[&whole, &in_front], &[&whole, &in_back]] {
+            self.symbols.axiom(&symbol, Term::triggered(&variables, trigger, &fact));
+        }
+        Term::apply(self.symbols.share(&description, |_| symbol), [front, back])
     }
 
     /// The constructors of a type; none if its sort is no datatype.

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::fs;
+use std::rc::Rc;
 
 use evc_deployment::Deployment;
 use evc_driver::Disk;
@@ -20,6 +21,7 @@ use expect_test::expect;
 use self::literals::Literals;
 use crate::Solver;
 use crate::contracts::establish;
+use crate::dialogue::Effort;
 use crate::moment::Runs;
 use crate::reply::Satisfiability;
 use crate::script::Meaning;
@@ -177,11 +179,9 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
     let receipts = simulate(&deployment, system, count);
     let theory = &mut Theory::new(system, system.messages.len());
     let hir = &deployment.analysis.hir;
-    for (param, id) in hir.params.iter().zip((0..).map(ParamId)) {
-        if matches!(hir.types.view(param.ty), View::Con(Con::Deq, _)) {
-            theory.script.meanings.insert(id, Meaning::Decider);
-        }
-    }
+    let params = hir.params.iter().zip((0..).map(ParamId));
+    let deciders = params.filter(|(it, _)| matches!(hir.types.view(it.ty), View::Con(Con::Deq, _)));
+    theory.script.meanings = Rc::new(deciders.map(|(_, id)| (id, Meaning::Decider)).collect());
     let runs = &theory.runs();
     let mut literals = Literals::default();
     let comparisons: Vec<Comparison> =
@@ -189,7 +189,8 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
     let background = literals.background(&mut theory.script, &deployment.values);
 
     for contract in std::mem::take(&mut theory.script.contracts) {
-        establish(contract, &mut theory.script, solver).expect("the solver answers");
+        establish(contract, &mut theory.script, solver, &[Effort::GUESS])
+            .expect("the solver answers");
     }
 
     let terms: Vec<&Term> =
@@ -264,7 +265,7 @@ fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
         examples/leader-ring/leader-ring: 96 different steps, 0 not determined
         examples/ring-automaton/automaton: 35 different steps, 0 not determined
         examples/ring-automaton/election: 31 different steps, 0 not determined
-        tests/specs/bakery: 304 different steps, 122 not determined
+        tests/specs/bakery: 304 different steps, 123 not determined
         tests/specs/paxos_synod: 254 different steps, 91 not determined
         tests/specs/ping_pong: 89 different steps, 38 not determined
         tests/specs/raft_election: 750 different steps, 47 not determined

@@ -4,6 +4,9 @@
 //! 2. Claims about one process, with guesses about states.
 //! 3. The stability of the predicates of the proof, and guesses about locations.
 //! 4. The lemmas, and all claims that are left.
+//!
+//! Places take many questions. So if other claims need the lemmas anyway, the first stage waits for
+//! them, and is left out for the claims that follow from them.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -77,23 +80,16 @@ pub(crate) fn search(
     let mut unstable = Vec::new();
     let is_defined =
         |predicate: usize| matches!(predicates[predicate].source, Source::Definition(_));
-    let has_places = |predicate| candidates.iter().any(|it| it.origin == Origin::Place(predicate));
-    let mut stable = BTreeSet::new();
-    for atom in
-        those(&|origin| matches!(origin, Origin::Stable(predicate) if !is_defined(predicate)))
-    {
-        // The atoms are the first candidates.
-        stable.extend((has_places(atom) && induction.stabilise(atom)?.is_none()).then_some(atom));
+    let placed: Vec<usize> = (0..predicates.len())
+        .filter(|predicate| candidates.iter().any(|it| it.origin == Origin::Place(*predicate)))
+        .collect();
+    let has_places =
+        |number: &usize| placed.iter().any(|it| concludes(goals, &candidates[*number], it));
+    let needs_lemmas = |number: &usize| !has_places(number) && !local.contains(number);
+    let waits = goals.iter().any(|goal| goal.is_lemma) && wanted.iter().any(needs_lemmas);
+    if !waits {
+        try_places(induction, goals, &placed)?;
     }
-    let concluded = those(&|origin| match origin {
-        Origin::Place(predicate) => stable.contains(&predicate),
-        Origin::Claim(goal) | Origin::View(goal) => {
-            let mut conclusions = goals[goal].claim.iter().flat_map(|claim| &claim.conclusions);
-            conclusions.any(|predicate| stable.contains(predicate))
-        }
-        _ => false,
-    });
-    induction.extend(&concluded, &|_| &attempts::TRIGGERS, false)?;
     if !wanted.is_subset(&induction.invariants) {
         induction.extend(&local, method, false)?;
     }
@@ -114,6 +110,44 @@ pub(crate) fn search(
         }
         _ => false,
     });
+    if waits && !placed.is_empty() {
+        let (waiting, others): (BTreeSet<usize>, _) = rest.iter().copied().partition(has_places);
+        induction.extend(&others, method, true)?;
+        induction.extend(&waiting, method, false)?;
+        let is_open = |predicate: &usize| {
+            let mut open = waiting.difference(&induction.invariants);
+            open.any(|number| concludes(goals, &candidates[*number], predicate))
+        };
+        let open: Vec<usize> = placed.iter().copied().filter(is_open).collect();
+        try_places(induction, goals, &open)?;
+    }
     let failures = induction.extend(&rest, method, true)?;
     Ok(Search { failures, unstable, has_used_lemmas: true })
+}
+
+/// Extends the invariants by the places of some conclusions, and by their claims.
+fn try_places(
+    induction: &mut Induction<'_, '_>,
+    goals: &[Goal],
+    predicates: &[usize],
+) -> io::Result<()> {
+    let mut stable = Vec::new();
+    for predicate in predicates {
+        // The atoms are the first candidates.
+        stable.extend(induction.stabilise(*predicate)?.is_none().then_some(*predicate));
+    }
+    let is_wanted = |candidate: &Candidate| {
+        stable.iter().any(|predicate| {
+            candidate.origin == Origin::Place(*predicate) || concludes(goals, candidate, predicate)
+        })
+    };
+    let numbers = 0..induction.candidates.len();
+    let wanted = numbers.filter(|number| is_wanted(&induction.candidates[*number])).collect();
+    induction.extend(&wanted, &|_| &attempts::TRIGGERS, false).map(drop)
+}
+
+/// Whether a candidate is a view of a claim whose conclusion suggests the predicate with an index.
+fn concludes(goals: &[Goal], candidate: &Candidate, predicate: &usize) -> bool {
+    let (Origin::Claim(goal) | Origin::View(goal)) = candidate.origin else { return false };
+    goals[goal].claim.iter().any(|claim| claim.conclusions.contains(predicate))
 }

@@ -9,7 +9,7 @@ use crate::claim::{Atom, Formula, Predicate, Reading, Relation, Source, Translat
 use crate::evaluation::Evaluation;
 use crate::mention::{Mention, RefinedPart};
 use crate::moment::Moment;
-use crate::script::Meaning;
+use crate::script::{Meaning, Meanings};
 use crate::stable;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
@@ -39,11 +39,24 @@ impl Vocabulary<'_> {
     /// Gives the parameters that have a reading their meaning at `moment`. Without a moment, only
     /// the readings that need no moment get a meaning.
     pub(crate) fn interpret(&self, theory: &mut Theory<'_>, moment: Option<&Moment>) {
+        let when = moment.map(|moment| moment.when);
+        if !theory.meanings.contains_key(&when) {
+            let meanings = self.meanings(theory, moment);
+            theory.meanings.insert(when, meanings);
+        }
+        theory.script.meanings = theory.meanings[&when].clone();
+    }
+
+    fn meanings(&self, theory: &mut Theory<'_>, moment: Option<&Moment>) -> Meanings {
+        let mut meanings = BTreeMap::new();
         for (param, id) in theory.script.system.params.iter().zip(0..) {
             let is_exact =
                 |ty: &Ty| matches!(ty, Ty::Function(of, _) if theory.script.is_exact(of));
             let meaning = match (self.translation.readings.get(&param.name), moment) {
                 (Some(Reading::Decider), _) if is_exact(&param.ty) => Meaning::Decider,
+                (Some(Reading::First { class }), _) => {
+                    Meaning::Timeless(theory.first_observed(*class))
+                }
                 (Some(Reading::SubsetSize), _) => Meaning::SubsetSize,
                 (Some(Reading::SubsetHas), _) => Meaning::SubsetHas,
                 (Some(Reading::IsSubset), _) => Meaning::IsSubset,
@@ -71,8 +84,9 @@ impl Vocabulary<'_> {
                 },
                 _ => continue,
             };
-            theory.script.meanings.insert(ParamId(id), meaning);
+            meanings.insert(ParamId(id), meaning);
         }
+        meanings.into()
     }
 
     /// The solver's variables for the variables of a claim. A past event needs no variable for its

@@ -9,12 +9,12 @@ use std::fmt::Write;
 
 use evc_base::Span;
 
-use crate::term::{SEPARATORS, Term, Variable, binders, names, words};
+use crate::term::{Term, Variable, binders, index, names, pieces};
 
 /// A symbol. Its name is `_hint_index`.
 #[derive(Default)]
 struct Entry {
-    declaration: String,
+    declaration: Option<Term>,
     /// Its parameters and its body, if it has a definition.
     definition: Option<(Vec<Term>, Term)>,
     axioms: Vec<Term>,
@@ -24,6 +24,16 @@ struct Entry {
     unexplained: Option<Span>,
 }
 
+impl Entry {
+    fn costly(&self, kind: Costly) -> impl Iterator<Item = Term> {
+        self.costly.iter().filter(move |(other, _)| *other == kind).map(|(_, fact)| fact.clone())
+    }
+
+    fn declaration(&self) -> &Term {
+        self.declaration.as_ref().expect("a symbol is declared before a question has it")
+    }
+}
+
 /// The kinds of axioms that have very many instances.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Costly {
@@ -31,6 +41,9 @@ pub(crate) enum Costly {
     Equation,
     /// The same with triggers by rule.
     Clauses,
+    /// The equation of a function that is no predicate, and that only claims call. Questions
+    /// about steps lack it.
+    Unfolding,
     /// A fact that compares the size of a set with its elements, or with the size of another.
     Sizes,
     /// The fact that the larger of two subsets has an element that the other lacks.
@@ -57,12 +70,12 @@ pub(crate) struct Symbols {
 
 /// The symbols that a solver knows.
 #[derive(Clone, Default)]
-pub(crate) struct Declared(BTreeSet<usize>);
+pub(crate) struct Declared(Vec<bool>);
 
 impl Declared {
     /// Whether it has the symbol that a term applies.
     pub(crate) fn has(&self, term: &Term) -> bool {
-        words(term.text()).next().and_then(index).is_some_and(|index| self.0.contains(&index))
+        term.symbols().first().is_some_and(|index| self.0.get(*index) == Some(&true))
     }
 }
 
@@ -84,7 +97,7 @@ impl Symbols {
     }
 
     pub(crate) fn declare(&mut self, symbol: &str, declaration: String) {
-        self.entry(symbol).declaration = declaration;
+        self.entry(symbol).declaration = Some(Term::new(declaration));
     }
 
     /// Adds a fact that every question with a symbol assumes.
@@ -104,8 +117,7 @@ impl Symbols {
         terms: impl IntoIterator<Item = &'t Term>,
     ) -> Vec<Term> {
         let reached = self.reached(terms, &mut Declared::default());
-        let facts = reached.iter().flat_map(|entry| &entry.costly);
-        facts.filter(|(other, _)| *other == kind).map(|(_, fact)| fact.clone()).collect()
+        reached.iter().flat_map(|entry| entry.costly(kind)).collect()
     }
 
     /// Notes that a symbol stands for an expression whose value is not known.
@@ -185,7 +197,7 @@ impl Symbols {
         let reached = self.reached(terms, declared);
         let mut commands = String::new();
         for entry in &reached {
-            writeln!(commands, "{}", entry.declaration).expect("a string takes any text");
+            writeln!(commands, "{}", entry.declaration()).expect("a string takes any text");
         }
         for axiom in reached.iter().flat_map(|entry| &entry.axioms) {
             writeln!(commands, "(assert {axiom})").expect("a string takes any text");
@@ -216,28 +228,24 @@ impl Symbols {
         declared: &mut Declared,
     ) -> Vec<&Entry> {
         let mut reached = Vec::new();
-        terms.into_iter().for_each(|term| self.visit(term.text(), declared, &mut reached));
+        declared.0.resize(self.entries.len(), false);
+        terms.into_iter().for_each(|term| self.visit(term, declared, &mut reached));
         let mut next = 0;
         while let Some(entry) = reached.get(next).copied() {
-            entry.axioms.iter().for_each(|axiom| self.visit(axiom.text(), declared, &mut reached));
+            entry.axioms.iter().for_each(|axiom| self.visit(axiom, declared, &mut reached));
             next += 1;
         }
         reached
     }
 
-    fn visit<'s>(&'s self, text: &str, declared: &mut Declared, reached: &mut Vec<&'s Entry>) {
-        for index in words(text).filter_map(index) {
-            if declared.0.insert(index) {
-                self.visit(&self.entries[index].declaration, declared, reached);
+    fn visit<'s>(&'s self, term: &Term, declared: &mut Declared, reached: &mut Vec<&'s Entry>) {
+        for &index in term.symbols() {
+            if !std::mem::replace(&mut declared.0[index], true) {
+                self.visit(self.entries[index].declaration(), declared, reached);
                 reached.push(&self.entries[index]);
             }
         }
     }
-}
-
-/// The index of a word that is a symbol.
-fn index(word: &str) -> Option<usize> {
-    word.strip_prefix('_')?.rsplit_once('_')?.1.parse().ok()
 }
 
 fn letters(hint: &str) -> String {
@@ -248,15 +256,15 @@ fn letters(hint: &str) -> String {
 fn canonical(text: &str) -> String {
     let mut numbers = BTreeMap::new();
     let mut renamed = String::new();
-    for piece in text.split_inclusive(SEPARATORS) {
-        let word = piece.trim_end_matches(SEPARATORS);
+    for (word, separators) in pieces(text) {
         if word.len() > 1 && word.contains('!') {
             let next = numbers.len();
             let number = numbers.entry(word).or_insert(next);
-            write!(renamed, "!{number}{}", &piece[word.len()..]).expect("a string takes any text");
+            write!(renamed, "!{number}").expect("a string takes any text");
         } else {
-            renamed += piece;
+            renamed += word;
         }
+        renamed += separators;
     }
     renamed
 }

@@ -1,13 +1,22 @@
 //! Terms of SMT-LIB, as text.
 
+use std::cell::OnceCell;
+use std::cmp::Ordering;
 use std::fmt::{self, Display, Write};
 use std::rc::Rc;
 
 use evc_ir::Ty;
 
 /// A term or a sort.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Term(Rc<str>);
+#[derive(Clone, Debug)]
+pub(crate) struct Term(Rc<Text>);
+
+/// The text of a term. A premise is a part of many questions, so it remembers its symbols.
+#[derive(Debug)]
+struct Text {
+    text: String,
+    symbols: OnceCell<Vec<usize>>,
+}
 
 /// A variable of a quantifier.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,14 +28,34 @@ pub(crate) struct Variable {
 
 impl Display for Term {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(self.text())
+    }
+}
+
+impl PartialEq for Term {
+    fn eq(&self, other: &Self) -> bool {
+        self.text() == other.text()
+    }
+}
+
+impl Eq for Term {}
+
+impl PartialOrd for Term {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Term {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.text().cmp(other.text())
     }
 }
 
 impl Term {
     /// A symbol or a literal.
     pub(crate) fn new(text: impl Display) -> Self {
-        Self(text.to_string().into())
+        Self(Rc::new(Text { text: text.to_string(), symbols: OnceCell::new() }))
     }
 
     pub(crate) fn int(value: i64) -> Self {
@@ -52,28 +81,34 @@ impl Term {
         }
     }
 
-    /// The length of its text.
+    /// The number of the arguments in it. It does not depend on names, so terms that differ only
+    /// in their variables are treated alike.
     pub(crate) fn size(&self) -> usize {
-        self.0.len()
+        self.text().bytes().filter(|byte| *byte == b' ').count()
     }
 
     /// Whether it is a symbol whose arguments, if any, are symbols or variables.
     pub(crate) fn is_flat(&self) -> bool {
-        self.0.rfind('(').is_none_or(|at| at == 0)
+        self.text().rfind('(').is_none_or(|at| at == 0)
     }
 
     pub(crate) fn has_quantifier(&self) -> bool {
-        words(&self.0).any(|word| matches!(word, "forall" | "exists"))
+        words(self.text()).any(|word| matches!(word, "forall" | "exists"))
     }
 
     pub(crate) fn text(&self) -> &str {
-        &self.0
+        &self.0.text
+    }
+
+    /// The indices of its symbols, in the order in which they occur.
+    pub(crate) fn symbols(&self) -> &[usize] {
+        self.0.symbols.get_or_init(|| words(self.text()).filter_map(index).collect())
     }
 
     /// The members of `variables` that occur in the term, in the order of `variables`.
     pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
         let mut found = Vec::new();
-        for word in words(&self.0) {
+        for word in words(self.text()) {
             if let Some(variable) = variables.iter().find(|variable| variable.name.text() == word)
                 && !found.contains(variable)
             {
@@ -97,7 +132,7 @@ impl Term {
 
     /// Whether it is this boolean literal.
     pub(crate) fn is(&self, truth: bool) -> bool {
-        &*self.0 == if truth { "true" } else { "false" }
+        self.text() == if truth { "true" } else { "false" }
     }
 
     pub(crate) fn not(&self) -> Self {
@@ -199,10 +234,41 @@ pub(crate) fn names(variables: &[Variable]) -> impl Iterator<Item = &Term> {
     variables.iter().map(|variable| &variable.name)
 }
 
-/// The symbols, variables and literals of a text.
-pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(SEPARATORS).filter(|word| !word.is_empty())
+/// The index of a word that is a symbol.
+pub(crate) fn index(word: &str) -> Option<usize> {
+    let [b'_', rest @ ..] = word.as_bytes() else { return None };
+    let mut index = None;
+    for byte in rest {
+        index = match (byte, index) {
+            (b'_', _) => Some(0),
+            (b'0'..=b'9', Some(high)) => Some(high * 10 + usize::from(byte - b'0')),
+            _ => None,
+        };
+    }
+    index
 }
 
-/// The characters between words. A dot separates a datatype from its constructors and fields.
-pub(crate) const SEPARATORS: [char; 4] = ['(', ')', ' ', '.'];
+/// The symbols, variables and literals of a text.
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
+    pieces(text).map(|(word, _)| word).filter(|word| !word.is_empty())
+}
+
+/// The words of a text, each with the separators after it. A dot separates a datatype from its
+/// constructors and fields. Most of the prover's own time is spent here, so it reads bytes.
+pub(crate) fn pieces(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    let mut rest = text;
+    std::iter::from_fn(move || {
+        let bytes = rest.as_bytes();
+        let mut word_end = 0;
+        while word_end < bytes.len() && !matches!(bytes[word_end], b'(' | b')' | b' ' | b'.') {
+            word_end += 1;
+        }
+        let mut end = word_end;
+        while end < bytes.len() && matches!(bytes[end], b'(' | b')' | b' ' | b'.') {
+            end += 1;
+        }
+        let piece;
+        (piece, rest) = rest.split_at(end);
+        (end > 0).then(|| piece.split_at(word_end))
+    })
+}

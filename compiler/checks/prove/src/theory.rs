@@ -20,7 +20,7 @@ use crate::execution::execute;
 use crate::instances::{self, Instances};
 use crate::moment::{Moment, Runs, Step, When};
 use crate::reaction::{Event, Reactions};
-use crate::script::Script;
+use crate::script::{Meanings, Script};
 use crate::term::{Term, Variable};
 use crate::value::{Form, Scope, Value, parts};
 
@@ -36,6 +36,8 @@ pub(crate) struct Theory<'a> {
     pub(crate) differences: Differences,
     /// The observed classes of whose values at events no claim speaks.
     pub(crate) timeless: BTreeSet<usize>,
+    /// The meanings of the words of proofs at the moments so far, and at none.
+    pub(crate) meanings: BTreeMap<Option<When>, Meanings>,
     /// The symbols of the stable predicates so far, by their indices.
     pub(crate) predicates: BTreeMap<(usize, When), String>,
 }
@@ -50,6 +52,7 @@ impl<'a> Theory<'a> {
             inputs: messages.filter(|id| system[*id].direction == Direction::Input).collect(),
             differences: Differences::new(),
             timeless: BTreeSet::new(),
+            meanings: BTreeMap::new(),
             predicates: BTreeMap::new(),
         }
     }
@@ -87,6 +90,38 @@ impl<'a> Theory<'a> {
         let types = [&Ty::Int, self.classes()[class]];
         let relation = self.script.operation(&format!("observes {class}"), &types, &Ty::Bool);
         Term::apply(relation, [event, value])
+    }
+
+    /// The function from a key to the rest of the value that a class produces at the first event
+    /// with this key. Each run has such a function, because its events are well ordered.
+    pub(crate) fn first_observed(&mut self, class: usize) -> String {
+        let description = format!("first observed {class}");
+        if let Some(known) = self.script.symbols.shared(&description) {
+            return known;
+        }
+        let ty = self.classes()[class];
+        let Some([key, rest @ ..]) = ty.components() else { panic!("`{ty}` is no pair") };
+        let rest = Ty::product(rest.to_vec());
+        let first_value = self.script.function("first", &[key], &rest);
+        let first_event = self.script.function("first", &[key], &Ty::Int);
+        let variables =
+            [self.script.variable("event", &Ty::Int), self.script.variable("value", ty)];
+        let [event, value] = variables.each_ref().map(|variable| &variable.name);
+        let pair = self.script.constructors(ty).remove(0);
+        let key = pair.field(0, value);
+        let earliest = Term::apply(first_event, [&key]);
+        let rest = Value::term(&rest, Term::apply(&first_value, [&key]));
+        let scope = &mut self.scope(&variables);
+        let rest = if pair.fields.len() == 2 { [rest].into() } else { scope.components(&rest) };
+        let rest: Vec<Term> = rest.iter().map(|part| scope.term(part)).collect();
+        let observes = self.observes(class, event, value);
+        let fact = Term::int(0).at_most(event).and(&observes).implies(&Term::all([
+            Term::int(0).at_most(&earliest),
+            earliest.at_most(event),
+            self.observes(class, &earliest, &pair.build([&key].into_iter().chain(&rest))),
+        ]));
+        self.script.symbols.axiom(&first_value, Term::triggered(&variables, &[&observes], &fact));
+        self.script.symbols.share(&description, |_| first_value)
     }
 
     pub(crate) fn runs(&mut self) -> Runs {

@@ -126,8 +126,8 @@ impl Induction<'_, '_> {
         };
         let with_all = Question { facts: with(|_| true), ..Question::default() };
         let with_few = with(|origin| origin == Origin::Silence);
-        Ok(self.is_refuted(&with_all, Effort::GUESS)?
-            || group.has_assumptions && self.is_contradictory(with_few, true)?
+        Ok(self.is_refuted(&with_all, Effort::GLANCE)?
+            || group.has_assumptions && self.is_contradictory(with_few, self.assumes_events())?
             || self.is_idle(Condition::Step(step), group)?)
     }
 

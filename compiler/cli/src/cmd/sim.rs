@@ -35,7 +35,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 
     if let Some(attack) = &arguments.attack() {
         let report = sim::attack(deployment, settings, attack, host);
-        host.runs.clear();
+        host.status.clear();
         let report = report?;
         report.run.iter().try_for_each(|run| write_files(run, arguments))?;
         if arguments.json {
@@ -55,7 +55,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     if let Some(share) = share {
         let report = sim::survey(deployment, settings, share, host);
-        host.runs.clear();
+        host.status.clear();
         let report = report?;
         print(&report.survey.text())?;
         report.survey.notes().lines().for_each(|note| host.note(note));

@@ -2,12 +2,14 @@
 
 use std::fs;
 use std::path::PathBuf;
+use std::process::Command;
 
 use expect_test::expect;
 
 use crate::command::{Ended, end_of, evc, folder, root, run_in};
 use crate::solver::has_solver;
 
+mod includes;
 mod mistakes;
 #[cfg(unix)]
 mod solvers;
@@ -124,6 +126,54 @@ fn a_missing_lemma_shows_the_step() {
     assert!(text.contains("  receives     ● token "), "{text}");
     assert!(text.contains("\n               p1\n"), "one process is enough: {text}");
     assert!(text.ends_with("not proved: 1 of 5 claims\n"), "{text}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_guessed_lemma_completes_the_proof() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("guessed lemma", "compiler/cli/tests/unaided/lock_server");
+    files.text("prove p.evml", 0);
+    let learned = files.read("proof");
+    let (others, _) = learned.rsplit_once("let lemma_").expect("it has lemmas");
+    files.write("proof", others);
+    let text = files.text("prove p.evml", 3);
+    assert!(text.contains("\n  Sent so far:\n"), "{text}");
+    assert_eq!(files.read("proof"), others);
+
+    let (_, guess) = text.split_once("at the end of `p.proof`, evc proves more:\n").expect(&text);
+    let (guess, _) = guess.rsplit_once("not proved").expect("the last line follows");
+    files.write("proof", &format!("{others}{guess}"));
+    files.text("prove p.evml", 0);
+}
+
+/// The archive has the examples at the commit in its name. Their Paxos violates agreement.
+#[test]
+#[ignore = "slow"]
+fn the_released_paxos_is_not_proved() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("released paxos", "examples/paxos/paxos");
+    let archive = root().join("compiler/cli/tests/released/examples-0fb90244.tar.gz");
+    let mut unpack = Command::new("tar");
+    let text = unpack.arg("-xzOf").arg(archive).arg("examples/paxos/paxos.evml").output().unwrap();
+    files.write("evml", &String::from_utf8(text.stdout).unwrap());
+    let lacking = "import assert bag-inject\n\
+                   let is_learned slot s = is_decided slot s ;;\n\
+                   let sound = bag-inject ::Loc leaders ::Int rank /\\ history >= 0 ;;\n\
+                   assume sound";
+    files.edit("proof", "import assert", lacking);
+    files.edit(
+        "proof",
+        "is_decided slot (log p)",
+        "slot < (log p).first or is_learned slot (log p)",
+    );
+    let text = files.text("prove p.evml --check agreement", 3);
+    assert!(text.contains("lemma one_adoption: proved") && !text.contains("is stable"), "{text}");
+    assert!(text.contains("guarantee agreement: not proved"), "{text}");
 }
 
 #[test]

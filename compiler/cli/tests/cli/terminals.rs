@@ -5,6 +5,7 @@ use std::process::Command;
 use crate::CONFIG;
 use crate::command::{SPEC, end_of, evc, folder, root, run};
 use crate::kit::terminal::{answered, shown};
+use crate::solver::has_solver;
 
 /// A run of the ring example.
 const SIMULATED: [&str; 4] = ["sim", SPEC, "--config", CONFIG];
@@ -48,6 +49,27 @@ fn only_terminals_have_colours_unless_somebody_says_otherwise() {
         let coloured = run(&[arguments, &["--color", "always"]].concat());
         assert!(format!("{}{}", coloured.out, coloured.err).contains('\u{1b}'), "{coloured:?}");
     }
+}
+
+/// The solver hesitates before it starts, so the first update of the line is due.
+#[cfg(unix)]
+#[test]
+fn a_proof_shows_its_progress_on_a_terminal() {
+    use std::os::unix::fs::PermissionsExt;
+
+    if !has_solver() {
+        return;
+    }
+    let folder = folder("terminals/progress");
+    let path = std::env::var("PATH").expect("there is a PATH");
+    let script = folder.join("z3");
+    std::fs::write(&script, format!("#!/bin/sh\nsleep 1\nPATH='{path}' exec z3 \"$@\"\n")).unwrap();
+    std::fs::set_permissions(&script, PermissionsExt::from_mode(0o755)).unwrap();
+    let path = format!("{}:{path}", folder.display());
+    let arguments = ["prove", SPEC, "--check", "leaders_vote", "--color", "never"];
+    let text = shown(with(&arguments, &[("PATH", &path)]), 100);
+    assert!(text.contains("\rproving contracts\u{1b}[K\r"), "{text:?}");
+    assert!(text.contains("invariant leaders_vote: proved"), "{text:?}");
 }
 
 #[test]

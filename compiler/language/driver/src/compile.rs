@@ -6,12 +6,12 @@
 use evc_base::{Diagnostic, FileId, Severity, SourceMap, codes};
 use evc_sema::Others;
 use evc_spec::{Analysis, lower};
-use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 use crate::include::{self, Included};
+use crate::library;
 use crate::loader::{LoadError, Loader};
-use crate::{library, proof};
+use crate::proof::Reader;
 
 /// Loads, parses and analyses a specification with all that it includes.
 ///
@@ -22,7 +22,7 @@ pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
 }
 
 /// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
-/// is the last of the included files.
+/// is the last of the included files, after the proofs that it includes.
 ///
 /// # Errors
 /// As [`analyse`].
@@ -63,16 +63,16 @@ fn analyse_with(
     let file = sources.add(path, text);
     let first = library::add(&mut sources);
     let (mut program, mut included) = include::parse(loader, &mut sources, file);
+    let mut reader =
+        Reader { loader, sources: &mut sources, included: &mut included, proofs: Vec::new() };
+    if let Some(Source { name, text }) = proof {
+        let proof = reader.sources.add(name, text);
+        reader.append(proof, &mut program, file);
+    }
+    let Reader { proofs, .. } = reader;
     let mut diagnostics = included.diagnostics;
-    let proof = proof.map(|Source { name, text }| {
-        let file = sources.add(name, text);
-        included.files.push(file);
-        let fields = Fields::of(included.texts.programs().chain([&program]));
-        proof::parse(&mut sources, file, &program, &fields, &mut diagnostics)
-    });
-    let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proof);
+    let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proofs);
     let library = library(first, programs.collect());
-    program.properties.extend(proof.into_iter().flat_map(|proof| proof.items));
     let others = Others { library: library.as_library(), includes: &included.texts };
     let (hir, found) = evc_sema::analyse_with(&program, others);
     diagnostics.extend(found);

@@ -1,9 +1,14 @@
 //! Reads the text of a proof as a continuation of its specification.
 
+use std::path::Path;
+
 use evc_base::{Diagnostic, FileId, SourceMap, codes};
 use evc_syntax::Fields;
-use evc_syntax::ast::{ItemKind, Pattern, PatternKind, Program};
+use evc_syntax::ast::{ItemKind, Name, Pattern, PatternKind, Program};
 use evc_syntax::parts::Part;
+
+use crate::include::Included;
+use crate::loader::Loader;
 
 /// The declarations that each proof may use, whose meaning comes from `evc_prove`.
 const VOCABULARY: &str = include_str!("proof.evml");
@@ -19,6 +24,7 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
     ("refined", &[]),
     ("stable", &[]),
     ("ensures", &[]),
+    ("first-observed", &[]),
     ("Subset", &SUBSET_WORDS),
     ("is-subset", &[]),
     ("subset-has", &[]),
@@ -27,46 +33,85 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
 
 const SUBSET_WORDS: [&str; 3] = ["is-subset", "subset-has", "subset-size"];
 
-/// Parses the vocabulary and a proof. The proof may use the record fields in `fields`, besides
-/// those that it declares.
-pub(crate) fn parse(
-    sources: &mut SourceMap,
-    file: FileId,
-    specification: &Program,
-    fields: &Fields,
-    diagnostics: &mut Vec<Diagnostic>,
-) -> Program {
-    let vocabulary = sources.add_library("proof.evml", VOCABULARY);
-    let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
-    let (proof, found) = evc_syntax::parse_including(fields, file, &sources.source(file).text);
-    for (word, dependents) in WEAK_WORDS {
-        if specification.parts().chain(proof.parts()).any(|part| declares(part, word)) {
-            for word in [word].into_iter().chain(*dependents) {
-                whole.items.retain(|item| !declares(Part::Item(item), word));
+/// A reader of the proof of a specification, and of the proofs that it includes.
+pub(crate) struct Reader<'r> {
+    pub(crate) loader: &'r dyn Loader,
+    pub(crate) sources: &'r mut SourceMap,
+    /// The included texts. Each gets the declarations of its proof, if that is included, too.
+    pub(crate) included: &'r mut Included,
+    /// The declarations of all proofs so far.
+    pub(crate) proofs: Vec<Program>,
+}
+
+impl Reader<'_> {
+    /// Appends the vocabulary and the proof in a file to the specification of the file `subject`.
+    pub(crate) fn append(&mut self, file: FileId, specification: &mut Program, subject: FileId) {
+        let vocabulary = self.sources.add_library("proof.evml", VOCABULARY);
+        let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
+        let fields = Fields::of(self.included.texts.programs().chain([&*specification]));
+        let text = &self.sources.source(file).text;
+        let (proof, found) = evc_syntax::parse_including(&fields, file, text);
+        for (word, dependents) in WEAK_WORDS {
+            if specification.parts().chain(proof.parts()).any(|part| declares(part, word)) {
+                for word in [word].into_iter().chain(*dependents) {
+                    whole.items.retain(|item| !declares(Part::Item(item), word));
+                }
             }
         }
-    }
-    diagnostics.extend(found);
-    let mut misplaced: Vec<_> = proof.main.iter().map(|main| main.span).collect();
-    for item in proof.items.into_iter().chain(proof.properties) {
-        match item.kind {
-            ItemKind::Message { .. }
-            | ItemKind::Enable { .. }
-            | ItemKind::Carry { .. }
-            | ItemKind::Include { .. }
-            | ItemKind::Refines { .. } => misplaced.push(item.span),
-            _ => whole.items.push(item),
+        self.included.diagnostics.extend(found);
+        let mut misplaced: Vec<_> = proof.main.iter().map(|main| main.span).collect();
+        for item in proof.items.into_iter().chain(proof.properties) {
+            match &item.kind {
+                ItemKind::Include { file: name, args } if args.is_empty() => {
+                    let refusal = self.include(name, subject).err();
+                    self.included.diagnostics.extend(refusal.map(|refusal| *refusal));
+                }
+                ItemKind::Message { .. }
+                | ItemKind::Enable { .. }
+                | ItemKind::Carry { .. }
+                | ItemKind::Include { .. }
+                | ItemKind::Refines { .. } => misplaced.push(item.span),
+                _ => whole.items.push(item),
+            }
         }
+        self.included.diagnostics.extend(misplaced.into_iter().map(|span| {
+            Diagnostic::error(
+                codes::SYNTAX,
+                span,
+                "expected a definition or a claim, found a declaration that changes the system",
+            )
+            .help("move the declaration to the specification: a proof cannot change the system")
+        }));
+        specification.properties.extend(whole.items.iter().cloned());
+        self.included.files.push(file);
+        self.proofs.push(whole);
     }
-    diagnostics.extend(misplaced.into_iter().map(|span| {
-        Diagnostic::error(
-            codes::SYNTAX,
-            span,
-            "expected a definition or a claim, found a declaration that changes the system",
-        )
-        .help("move the declaration to the specification: a proof cannot change the system")
-    }));
-    whole
+
+    /// Appends its proof to the text that the file `by` includes under a name.
+    fn include(&mut self, name: &Name, by: FileId) -> Result<(), Box<Diagnostic>> {
+        let error = |message: String, help: &str| {
+            Diagnostic::error(codes::INCLUDE_NOT_FOUND, name.span, message).help(help)
+        };
+        let Some(&Ok(subject)) = self.included.texts.find(by, &name.text) else {
+            let message = format!("the specification does not include `{}`", name.text);
+            return Err(error(message, "name a text that follows `include` there").into());
+        };
+        let path = Path::new(&self.sources.source(subject).name).with_extension("proof");
+        let path = path.display().to_string();
+        if self.included.files.iter().any(|file| self.sources.source(*file).name == path) {
+            let message = format!("the proof of `{}` is included twice", name.text);
+            return Err(error(message, "remove this line").into());
+        }
+        let text = self.loader.load(&path).map_err(|cause| {
+            error(cause.to_string(), "write that proof beside the included text")
+        })?;
+        let file = self.sources.add(path, text);
+        let tree = self.included.texts.program(subject).expect("a file that was read has a tree");
+        let mut specification = Program::clone(tree);
+        self.append(file, &mut specification, subject);
+        self.included.texts.add(subject, specification);
+        Ok(())
+    }
 }
 
 /// Whether a part of a text declares a name, outside of expressions.

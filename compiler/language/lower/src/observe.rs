@@ -83,7 +83,8 @@ impl<'a> Lowering<'a> {
         all: &'a [Function],
     ) -> Lowered<Vec<ir::FunctionId>> {
         self.scopes.push(Scope::new(Vec::new(), None));
-        let ids = all.iter().map(|function| self.further_function(function)).collect();
+        let numbered = all.iter().zip(1..);
+        let ids = numbered.map(|(it, number)| self.further_function(it, number)).collect();
         self.scopes.pop();
         ids
     }
@@ -91,6 +92,7 @@ impl<'a> Lowering<'a> {
     fn further_function(
         &mut self,
         Function { params, body, own }: &'a Function,
+        number: usize,
     ) -> Lowered<ir::FunctionId> {
         let span = body.span;
         let mut env = Env::default();
@@ -111,7 +113,8 @@ impl<'a> Lowering<'a> {
         let locals = std::mem::replace(&mut self.action, outer).locals;
         let params = params.len();
         Ok(self.add_function(ir::Function {
-            name: "claim".into(),
+            // A proof has thousands, so the search for a free name would take seconds.
+            name: format_smolstr!("claim{number}"),
             params,
             locals,
             body: body?,

@@ -1,4 +1,5 @@
-//! The lemmas that are contracts of recursive functions: `forall x y. ensures (f x y) (\r. P)`.
+//! The lemmas that are contracts of recursive functions or of folds:
+//! `forall x y. ensures (f x y) (\r. P)`.
 
 use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, name, reduced, resolved};
@@ -26,7 +27,7 @@ impl Translation {
             }
             ExprKind::Global(id, _) => self.contract_parts(&self.hir[*id].body),
             _ => match expr.spine() {
-                (Expr { kind: ExprKind::Global(id, _), .. }, args) if Some(*id) == self.ensures => {
+                (Expr { kind: ExprKind::Global(id, _), .. }, args) if self.ensures.contains(id) => {
                     let [call, condition] = args[..] else { return None };
                     Some((Vec::new(), [call.clone(), condition.clone()]))
                 }
@@ -39,10 +40,20 @@ impl Translation {
         self.contract_parts(expr).is_some()
     }
 
+    /// Whether a formula speaks of no event.
+    fn is_about_values(&self, formula: &Formula) -> bool {
+        formula.atoms().into_iter().all(|atom| match atom {
+            Atom::Stable { predicate, .. } => {
+                self.is_about_values(&self.predicates[*predicate].body)
+            }
+            _ => matches!(atom, Atom::Holds(_) | Atom::Member { .. }),
+        })
+    }
+
     /// The postcondition that a contract states.
     pub(crate) fn postcondition(&mut self, expr: &Expr) -> Built<Postcondition> {
         let (variables, [call, condition]) = self.contract_parts(expr).expect("it is a contract");
-        if !self.is_about_runs(expr) {
+        if !self.is_timeless(expr) {
             return refuse(
                 expr.span,
                 "a contract speaks of values alone: leave out the words of proofs",
@@ -65,11 +76,8 @@ impl Translation {
         self.is_nested = true;
         let body = self.proposition(&body, true, &inner)?;
         self.is_nested = false;
-        if body.atoms().iter().any(|atom| !matches!(atom, Atom::Holds(_) | Atom::Member { .. })) {
-            return refuse(
-                condition.span,
-                "a contract speaks of values alone: leave out events and stable predicates",
-            );
+        if !self.is_about_values(&body) {
+            return refuse(condition.span, "a contract speaks of values alone: leave out events");
         }
         Ok(Postcondition {
             arguments,

@@ -67,7 +67,7 @@ pub(crate) struct Claim {
 
 impl Formula {
     /// Its operands as a conjunction if `is_all`, and otherwise as a disjunction.
-    pub(super) fn operands(&self, is_all: bool) -> Vec<&Self> {
+    pub(crate) fn operands(&self, is_all: bool) -> Vec<&Self> {
         match (self, is_all) {
             (Self::All(parts), true) | (Self::Any(parts), false) => {
                 parts.iter().flat_map(|part| part.operands(is_all)).collect()

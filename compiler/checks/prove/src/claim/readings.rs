@@ -5,7 +5,7 @@
 
 use evc_hir::semantics::parameters;
 use evc_hir::ty::{Con, View};
-use evc_hir::{Def, DefId, Expr, ExprKind, Param, ParamId};
+use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, TypeDefKind};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::{Built, Translation, refuse};
@@ -18,6 +18,8 @@ pub(crate) enum Reading {
     Decider,
     /// It says something of the observed class with this index, at the current moment.
     Moment { relation: Relation, class: usize, span: Span },
+    /// `first-observed`, for the observed class with this index.
+    First { class: usize },
     /// It says something of an instance of the spawned machine with this name, at that moment.
     Instance { aspect: InstanceAspect, machine: SmolStr, span: Span },
     /// It is the variable or function of the refined specification with this name.
@@ -65,9 +67,16 @@ impl Translation {
                 self.readings.insert(param.name.clone(), Reading::Decider);
             }
         }
+        // So `=` needs no decider, also inside lists and maps.
+        for def in &mut self.hir.type_defs {
+            if let TypeDefKind::Parameter { decider } = &mut def.kind {
+                *decider = None;
+            }
+        }
         let word = |name: &str| {
-            let is_it = |def: &Def| def.name == name && is_vocabulary(def.span);
-            self.hir.defs.iter().position(is_it).map(|at| DefId(at as u32))
+            let defs = (0..).map(DefId).zip(&self.hir.defs);
+            let words = defs.filter(|(_, def)| def.name == name && is_vocabulary(def.span));
+            words.map(|(id, _)| id).collect()
         };
         [self.stable, self.ensures] = ["stable", "ensures"].map(word);
         for at in 0..self.hir.defs.len() {
@@ -120,6 +129,11 @@ impl Translation {
             "was-sent" => self.of_class(Relation::Sent, subject),
             "was-observed" => self.of_class(Relation::Observed, subject),
             "value-at" => self.of_class(Relation::Value, subject),
+            "first-observed" => {
+                let class = self.class(subject, false, false)?;
+                self.classes[class].has_past = true;
+                Ok(Reading::First { class })
+            }
             "refined" => Ok(Reading::Refined { name: quoted(subject)?.into(), span: subject.span }),
             _ => of_instance(word, subject),
         }
@@ -137,9 +151,17 @@ impl Translation {
 
     /// Whether an expression uses none of the words of proofs, once they are replaced.
     pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {
-        let reading = |id: &ParamId| self.readings.get(&self.hir[*id].name);
-        let used = parameters(&self.hir, [expr]);
-        used.iter().filter_map(reading).all(|reading| matches!(reading, Reading::Decider))
+        self.readings_in(expr).all(|reading| matches!(reading, Reading::Decider))
+    }
+
+    /// Whether the words of proofs in an expression mean the same at each moment.
+    pub(super) fn is_timeless(&self, expr: &Expr) -> bool {
+        self.readings_in(expr).all(|it| matches!(it, Reading::Decider | Reading::First { .. }))
+    }
+
+    fn readings_in(&self, expr: &Expr) -> impl Iterator<Item = &Reading> {
+        let used = parameters(&self.hir, [expr]).into_iter();
+        used.filter_map(|id| self.readings.get(&self.hir[id].name))
     }
 
     /// Whether a parameter stands for a word that holds only of values that have occurred.

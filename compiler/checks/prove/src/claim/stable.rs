@@ -55,7 +55,7 @@ impl Translation {
             expr = body;
         }
         let ExprKind::Apply(word, body) = &expr.kind else { return None };
-        matches!(word.kind, ExprKind::Global(id, _) if Some(id) == self.stable)
+        matches!(word.kind, ExprKind::Global(id, _) if self.stable.contains(&id))
             .then_some((patterns, body))
     }
 

@@ -4,7 +4,7 @@
 use evc_ir::{Expr, ExprKind, FunctionId, LocalId, Ty};
 
 use super::Evaluation;
-use crate::postcondition;
+use crate::promise::Promise;
 use crate::script::Recursive;
 use crate::symbols::Costly;
 use crate::term::{Term, Variable, names};
@@ -19,7 +19,7 @@ const CALLS_MAX: usize = 2000;
 pub(super) struct Equation {
     function: FunctionId,
     params: Vec<Variable>,
-    /// Its symbol, and another one for the calls that are not known to terminate.
+    /// The symbols for the calls whose natural number is smaller, and for the others.
     symbols: [String; 2],
 }
 
@@ -38,6 +38,7 @@ impl<'a> Evaluation<'_, 'a> {
         let args: Vec<Term> = args.iter().map(|arg| self.scope.term(arg)).collect();
         let term = match self.equations.iter().find(|equation| equation.function == id) {
             Some(Equation { params, symbols, .. }) => {
+                self.recurring.insert(id);
                 let [smaller, other] = symbols.each_ref().map(|symbol| Term::apply(symbol, &args));
                 descends(params, &args).choose(&smaller, &other)
             }
@@ -46,8 +47,8 @@ impl<'a> Evaluation<'_, 'a> {
         self.scope.value(&body.ty, term)
     }
 
-    /// The symbol of a recursive function. If the function is a predicate, the symbol has the
-    /// defining equation as an axiom.
+    /// The symbol of a recursive function. If the function is a predicate, or only claims call it,
+    /// the symbol has the defining equation as an axiom.
     ///
     /// The equation of a function that does not terminate may be contradictory. So the equation
     /// calls the function itself only where a natural number gets smaller, and an unknown function
@@ -55,58 +56,93 @@ impl<'a> Evaluation<'_, 'a> {
     fn recursive(&mut self, id: FunctionId) -> String {
         let script = &mut *self.scope.script;
         if let Some(known) = script.recursive.get(&id) {
-            return known.symbols[0].clone();
+            return known.symbol.clone();
         }
         let function = &script.system[id];
         let result = &function.body.ty;
         let locals = function.locals[..function.params].iter();
         let params: Vec<Variable> =
             locals.map(|local| script.variable("param", &local.ty)).collect();
-        let symbols = [(); 2].map(|()| script.skolem(&function.name, &params, result));
-        let [symbol, _] = symbols.clone();
+        let [symbol, other, inner] =
+            [(); 3].map(|()| script.skolem(&function.name, &params, result));
         let momentary_uses = script.momentary_uses;
-
-        let mut inner = Evaluation::new(Scope { script, bound: params.clone() }, None);
-        inner.equations.clone_from(&self.equations);
-        inner.equations.push(Equation {
-            function: id,
-            params: params.clone(),
-            symbols: symbols.clone(),
+        let (body, is_closed) = self.body(id, &params, [inner.clone(), inner.clone()]);
+        let has_equation = is_closed && (*result == Ty::Bool || self.scope.script.has_all_code);
+        let call = Term::apply(&symbol, names(&params));
+        let equation = has_equation.then(|| {
+            let (unfolded, _) = self.body(id, &params, [symbol.clone(), other.clone()]);
+            match result {
+                Ty::Bool => self.define_predicate(&symbol, &params, &unfolded),
+                _ => self.define_once(id, &symbol, &params, other),
+            }
+            call.equals(&unfolded)
         });
-        let args = params.iter().map(|param| Value::term(&param.ty, param.name.clone()));
-        inner.locals = (0..).map(LocalId).zip(args).collect();
-        let body = inner.term(&function.body);
-
-        // Inside another recursion, the body has the variables of the outer function.
-        let is_closed = self.equations.is_empty();
-        if *result == Ty::Bool && is_closed {
-            let call = Term::apply(&symbol, names(&params));
-            script.symbols.costly(
-                &symbol,
-                Costly::Equation,
-                Term::triggered(&params, &[&call], &call.equals(&body)),
-            );
-            let clauses = triggers::definition(script, &params, &call, &body);
-            script.symbols.costly(&symbol, Costly::Clauses, clauses);
-        } else {
+        let script = &mut *self.scope.script;
+        if !has_equation {
             script.symbols.unexplained(&symbol, function.span);
         }
         if script.momentary_uses == momentary_uses && is_closed {
-            let name = function.name.clone();
             let same = params.iter().find(|param| param.ty == *result);
-            let default = same.map_or_else(|| script.empty(result), |param| param.name.clone());
-            let recursive =
-                Recursive { name, symbols, params, result: result.clone(), body, default };
+            let recursive = Recursive {
+                name: function.name.clone(),
+                symbol: symbol.clone(),
+                default: same.map_or_else(|| script.empty(result), |param| param.name.clone()),
+                params,
+                result: result.clone(),
+                inner,
+                body,
+                equation,
+            };
             // A number is often searched upward from an argument, or counted from 0.
             if *result == Ty::Int {
                 let value = script.variable("result", result);
                 let grows = recursive.default.at_most(&value.name);
-                let contract = postcondition::contract(script, &recursive, &value, &grows);
+                let contract = Promise::plain(value, grows).by_calls(script, &recursive);
                 script.contracts.push(contract);
             }
             script.recursive.insert(id, recursive);
         }
         symbol
+    }
+
+    /// Adds the equation of a recursive predicate, for each of the two kinds of triggers.
+    fn define_predicate(&mut self, symbol: &str, params: &[Variable], body: &Term) {
+        let script = &mut *self.scope.script;
+        let call = Term::apply(symbol, names(params));
+        let equation = Term::triggered(params, &[&call], &call.equals(body));
+        script.symbols.costly(symbol, Costly::Equation, equation);
+        let clauses = triggers::definition(script, params, &call, body);
+        script.symbols.costly(symbol, Costly::Clauses, clauses);
+    }
+
+    /// Adds the equation of another function. Its body calls a synonym, so the solver unfolds each
+    /// call once (Amin, Leino and Rompf 2014, "Computing with an SMT solver").
+    fn define_once(&mut self, id: FunctionId, symbol: &str, params: &[Variable], other: String) {
+        let function = &self.scope.script.system[id];
+        let synonym = self.scope.script.skolem(&function.name, params, &function.body.ty);
+        let [call, same] = [symbol, &synonym].map(|it| Term::apply(it, names(params)));
+        let (body, _) = self.body(id, params, [synonym, other]);
+        let equation =
+            Term::triggered(params, &[&call], &call.equals(&same).and(&call.equals(&body)));
+        self.scope.script.symbols.costly(symbol, Costly::Unfolding, equation);
+    }
+
+    /// The body of a recursive function, with the [symbols](Equation::symbols) for its own calls.
+    /// Also returns whether it is closed: in a mutual recursion, it has the variables of the outer
+    /// function.
+    fn body(&mut self, id: FunctionId, params: &[Variable], symbols: [String; 2]) -> (Term, bool) {
+        let script = &mut *self.scope.script;
+        let function = &script.system[id];
+        let mut inner = Evaluation::new(Scope { script, bound: params.to_vec() }, None);
+        inner.equations.clone_from(&self.equations);
+        inner.equations.push(Equation { function: id, params: params.to_vec(), symbols });
+        let args = params.iter().map(|param| Value::term(&param.ty, param.name.clone()));
+        inner.locals = (0..).map(LocalId).zip(args).collect();
+        let body = inner.term(&function.body);
+        let recurring = inner.recurring;
+        let is_closed = self.equations.iter().all(|outer| !recurring.contains(&outer.function));
+        self.recurring.extend(recurring);
+        (body, is_closed)
     }
 
     /// The result of a function that is a value.

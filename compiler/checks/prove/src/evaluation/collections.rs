@@ -6,8 +6,8 @@ use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty};
 
 use super::Evaluation;
 use crate::counting::count;
-use crate::script::{Constructor, Contract, entry};
-use crate::term::{Term, Variable, binders, names};
+use crate::script::{Constructor, entry};
+use crate::term::Term;
 use crate::value::{Form, Generator, Value};
 
 /// The vocabulary of a type of maps, which are arrays of optional values.
@@ -29,9 +29,6 @@ impl<'a> Evaluation<'_, 'a> {
         args: &'a [Expr],
     ) -> Value<'a> {
         let ty = &whole.ty;
-        if let Some(same) = self.same_maps(whole, primitive, args) {
-            return same;
-        }
         let args: Vec<Value<'a>> = args.iter().map(|arg| self.expr(arg)).collect();
         if primitive == Primitive::Length {
             let length = self.scope.length(&args[0]);
@@ -81,56 +78,6 @@ impl<'a> Evaluation<'_, 'a> {
             }
         };
         self.scope.value(ty, term)
-    }
-
-    /// The comparison of the entries of two maps by a decider. It proposes the contract that this
-    /// is their equality.
-    fn same_maps(
-        &mut self,
-        whole: &Expr,
-        primitive: Primitive,
-        args: &'a [Expr],
-    ) -> Option<Value<'a>> {
-        let map = |list: &'a Expr| match &list.kind {
-            ExprKind::Primitive(Primitive::MapEntries, map) => map.first(),
-            _ => None,
-        };
-        let (Primitive::SameLists, [decider, one, other]) = (primitive, args) else { return None };
-        let maps = [map(one)?, map(other)?];
-        let ty = &maps[0].ty;
-        self.scope.script.is_exact(ty).then_some(())?;
-        let entry = one.ty.element().expect("the entries are a list");
-        let entries = ["one", "other"].map(|hint| self.scope.script.variable(hint, entry));
-        let outer = self.scope.bound.clone();
-        self.scope.bound.extend(entries.clone());
-        let mut decided = self.expr(decider);
-        for Variable { name, .. } in &entries {
-            decided = self.apply(whole, decided, Value::term(entry, name.clone()));
-        }
-        let decided = self.scope.term(&decided);
-        self.scope.bound.truncate(outer.len());
-        decided.occurring(&outer).is_empty().then_some(())?;
-
-        let maps = maps.map(|map| self.term(map));
-        let script = &mut *self.scope.script;
-        let description = format!("same {} {decided}", binders(&entries));
-        let symbol = script.symbols.shared(&description).unwrap_or_else(|| {
-            let params = ["one", "other"].map(|hint| script.variable(hint, ty));
-            let symbol = script.skolem("same", &params, &Ty::Bool);
-            let same = Term::apply(&symbol, names(&params));
-            script.contracts.push(Contract {
-                symbol: symbol.clone(),
-                condition: decided.equals(&entries[0].name.equals(&entries[1].name)),
-                constants: entries.to_vec(),
-                fact: Term::triggered(
-                    &params,
-                    &[&same],
-                    &same.equals(&params[0].name.equals(&params[1].name)),
-                ),
-            });
-            script.symbols.share(&description, |_| symbol)
-        });
-        Some(self.scope.value(&Ty::Bool, Term::apply(symbol, &maps)))
     }
 
     pub(super) fn map(&mut self, whole: &Ty, key: &Ty, value: &Ty) -> Array {

@@ -8,7 +8,7 @@ use evc_ir::{Expr, ExprKind, Fold, FoldKind, LocalId, Pat, Primitive, Ty, visit}
 
 use super::Evaluation;
 use crate::counting::Sets;
-use crate::script::{Contract, Loop};
+use crate::script::{Contract, ListFold, Loop};
 use crate::term::{Term, Variable, binders, names};
 use crate::tree::Tree;
 use crate::value::{Form, Generator, Value};
@@ -46,6 +46,12 @@ impl<'a> Evaluation<'_, 'a> {
         if let Some(term) = known {
             return self.scope.value(&whole.ty, term);
         }
+        if let (Form::Term(list), [Generator { is_once: false, .. }]) =
+            (&list.form, &generators[..])
+        {
+            let result = self.list_fold(whole, fold).of(&start, list);
+            return self.scope.value(&whole.ty, result);
+        }
         let symbol = self.unexplained_symbol(whole);
         if let [generator] = &generators[..] {
             self.propose_majority(fold, &symbol, &state, generator);
@@ -54,6 +60,47 @@ impl<'a> Evaluation<'_, 'a> {
             self.record_loop(fold, &symbol, start, &generators);
         }
         Value::term(&whole.ty, Term::apply(symbol, names(&self.scope.bound)))
+    }
+
+    /// A fold over a list as a function. Folds with equal steps have the same symbol, so a contract
+    /// of a proof applies to the fold in the code.
+    fn list_fold(&mut self, whole: &Expr, fold: &'a Fold) -> ListFold {
+        let outer = self.scope.bound.clone();
+        let script = &mut *self.scope.script;
+        let state = script.variable("state", &whole.ty);
+        let list = script.variable("list", &fold.list.ty);
+        let element = script.variable("element", list.ty.element().expect("a fold has a list"));
+        self.scope.bound.extend([state.clone(), element.clone()]);
+        self.bind(&fold.state, Value::term(&state.ty, state.name.clone()));
+        self.bind(&fold.element, Value::term(&element.ty, element.name.clone()));
+        self.folds += 1;
+        let next = self.term(&fold.step);
+        self.folds -= 1;
+        self.scope.bound.truncate(outer.len());
+
+        let free = next.occurring(&outer);
+        let mut fold = ListFold { symbol: String::new(), free, state, list, element, next };
+        let variables = [fold.params(), vec![fold.element.clone()]].concat();
+        let description = format!("fold {} {}", binders(&variables), fold.next);
+        let script = &mut *self.scope.script;
+        if let Some(symbol) = script.symbols.shared(&description) {
+            return ListFold { symbol, ..fold };
+        }
+        fold.symbol = script.skolem("fold", &fold.params(), &whole.ty);
+        script.symbols.share(&description, |_| fold.symbol.clone());
+        script.symbols.unexplained(&fold.symbol, whole.span);
+        if script.is_concluded(&whole.ty) {
+            let guard = script.member(&fold.list.ty, &fold.list.name, &fold.element.name);
+            script.loops.push(Loop {
+                symbol: fold.symbol.clone(),
+                outer: fold.params(),
+                start: fold.state.name.clone(),
+                state: fold.state.clone(),
+                steps: vec![(vec![fold.element.clone()], guard, fold.next.clone())],
+            });
+        }
+        script.list_folds.push(fold.clone());
+        fold
     }
 
     /// Records the steps of a fold with an unknown result, for an induction over them.
@@ -209,7 +256,8 @@ impl<'a> Evaluation<'_, 'a> {
         let fact = Term::triggered(&outer, &[&whole], &has_origin)
             .and(&Term::triggered(&inner, trigger, &wins));
         let constants = [outer, vec![state, next, sought, seen, times]].concat();
-        script.contracts.push(Contract { symbol: symbol.to_owned(), constants, condition, fact });
+        let facts = vec![(symbol.to_owned(), fact)];
+        script.contracts.push(Contract { constants, condition, facts });
     }
 
     /// The result of a fold that keeps one truth value once it has it.

@@ -23,6 +23,7 @@ impl<'a> Evaluation<'_, 'a> {
                 }
                 term
             }
+            (Meaning::Timeless(symbol), [_]) => Term::apply(symbol, &args),
             (Meaning::Instances(population), []) => {
                 script.momentary_uses += 1;
                 return self.instances(population, ty);

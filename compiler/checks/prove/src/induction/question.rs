@@ -32,6 +32,10 @@ impl Induction<'_, '_> {
         let has_clauses = attempt.has_clauses();
         let equations = if has_clauses { Costly::Clauses } else { Costly::Equation };
         let mut facts = self.theory.script.symbols.costly_in(equations, [&subject.before]);
+        if subject.is_timeless() || condition == Condition::Start {
+            facts
+                .extend(self.theory.script.symbols.costly_in(Costly::Unfolding, [&subject.before]));
+        }
         let mut values = Vec::new();
         let goal = match condition {
             Condition::Start => {
@@ -74,7 +78,7 @@ impl Induction<'_, '_> {
         }
         for number in self.premises(candidate, condition, alive, attempt) {
             let premise = match has_clauses {
-                true => self.clauses(number, subject, condition, attempt),
+                true => self.clauses(number, candidate, condition, attempt),
                 false => self.selected(number, candidate, attempt, &values),
             };
             question.premises.push((number, premise));
@@ -128,8 +132,9 @@ impl Induction<'_, '_> {
             // The places of a conclusion serve its claim, and only distract from a lemma.
             let distracts =
                 matches!(other.origin, Origin::Place(_)) && subject.section != Section::Claims;
+            let is_hidden = subject.home.zip(other.home).is_some_and(|(own, it)| !own.sees(it));
             match attempt.premises {
-                _ if is_foreign || distracts => false,
+                _ if is_foreign || distracts || is_hidden => false,
                 Premises::Own => false,
                 Premises::Latest => is_near && (!other.is_expected || Some(*number) > latest),
                 Premises::Preceding => is_near || is_earlier && Some(*number) > latest,
@@ -143,17 +148,22 @@ impl Induction<'_, '_> {
         alive.iter().filter(is_allowed).filter(is_useful).copied().collect()
     }
 
-    /// The candidate with a number as a premise with triggers by rule. Nothing rests on a
-    /// refinement, so that may also rest on the lemmas after its step.
+    /// The candidate with a number as a premise with triggers by rule. A lemma may also rest on
+    /// the earlier lemmas of its section after its step. Nothing rests on a refinement, so that may
+    /// rest on all.
     fn clauses(
         &mut self,
         number: usize,
-        subject: &Candidate,
+        candidate: usize,
         condition: Condition,
         attempt: Attempt,
     ) -> Term {
-        let other = &self.candidates[number];
-        let is_wanted = subject.is_about_steps() && attempt.premises == Premises::Clauses;
+        let [subject, other] = [candidate, number].map(|it| &self.candidates[it]);
+        let is_earlier = number < candidate
+            && matches!(subject.section, Section::Stable(_))
+            && other.section == subject.section;
+        let is_wanted =
+            attempt.premises == Premises::Clauses && (is_earlier || subject.is_about_steps());
         match condition {
             Condition::Step(step)
                 if is_wanted

@@ -13,7 +13,7 @@ use crate::candidates::{Candidate, Generator};
 use crate::claim::Claim;
 use crate::induction::Induction;
 use crate::moment::When;
-use crate::problem::Problem;
+use crate::problem::{Goal, Problem};
 use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
 use crate::symbols::{Costly, Declared};
@@ -104,12 +104,14 @@ pub(super) struct Abstraction {
 }
 
 impl Abstraction {
-    /// The abstraction of a problem whose lemmas state some predicates, for the claims with some
-    /// names. `None` if a class in a predicate is not a state.
+    /// The abstraction of a problem whose last lemmas state some predicates, for the claims with
+    /// some names. It assumes the claims with the names `proved`. `None` if a class in a predicate
+    /// is not a state.
     pub(super) fn new(
         problem: &Problem,
         predicates: &[Predicate],
         claims: &[String],
+        proved: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
         let Problem { system, goals, .. } = problem;
@@ -135,7 +137,8 @@ impl Abstraction {
             symbols: Vec::new(),
             claims: Vec::new(),
         };
-        for (goal, predicate) in goals.iter().filter(|goal| goal.is_lemma).zip(predicates) {
+        let lemmas: Vec<&Goal> = goals.iter().filter(|goal| goal.is_lemma).collect();
+        for (goal, predicate) in lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates) {
             // A predicate that the theory cannot state is left out. At worst, the search then fails
             // sooner.
             if let Ok(claim) = &goal.claim {
@@ -152,6 +155,9 @@ impl Abstraction {
                 this.claims.push(NamedTarget { name: goal.name.clone(), target });
             }
         }
+        let proved = goals.iter().filter(|goal| proved.contains(&goal.name));
+        let proved = proved.filter_map(|goal| goal.claim.as_ref().ok());
+        let proved: Vec<Candidate> = proved.map(|claim| stated(&mut generator, claim)).collect();
         for (step, assumed) in runs.steps.iter().zip(&assumptions.after) {
             let mut elements = this.elements(theory, &Ty::Loc, &step.loc);
             if let Some((id, body)) = step.message.zip(step.body.as_ref()) {
@@ -168,7 +174,7 @@ impl Abstraction {
 
         let mut induction = Induction::new(theory, runs, assumptions, guesses, solver);
         induction.extend(&(0..guesses.len()).collect(), &|_| &attempts::SELECTION, false)?;
-        let known = induction.invariants.iter().map(|number| &guesses[*number]);
+        let known = induction.invariants.iter().map(|number| &guesses[*number]).chain(&proved);
         let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
         let terms = this.terms();

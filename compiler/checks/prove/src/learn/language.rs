@@ -254,7 +254,7 @@ impl<'c> Collector<'c> {
 
     /// The predicates about a part of a state.
     fn shapes(&self, whole: &Template, ty: TyId, depth: usize) -> Vec<Predicate> {
-        let name = self.names.fresh("x", depth + 1);
+        let name = self.names.fresh("x", depth);
         let text = &whole.text;
         let has_equality = !self.hir.types.any(ty, &|view| match view {
             View::Con(Con::Named(_, name), _) => name != "Map",
@@ -344,7 +344,7 @@ impl<'c> Collector<'c> {
     }
 
     fn membership(&self, element: &str, collection: &str) -> String {
-        let name = self.names.fresh("x", 0);
+        let name = self.names.fresh("y", 0);
         format!("(exists {name} in {collection} : {name} = {element})")
     }
 
@@ -389,8 +389,8 @@ impl<'c> Collector<'c> {
 
     /// Adds the order of a ring. With successors alone, lemmas would need chains of any length.
     fn order(&mut self, members: &str, next: &str) {
-        let name = self.names.fresh("in_order_", self.helpers.len() + 1);
-        let params = [1, 2, 3].map(|number| self.names.fresh("l", number));
+        let name = self.names.fresh("in_order_", self.helpers.len());
+        let params = [0, 1, 2].map(|index| self.names.fresh("l", index));
         let guards = params.each_ref().map(|param| self.membership(param, members)).join("\n  & ");
         let params = params.join(" ");
         let declaration = format!(

@@ -14,12 +14,9 @@ impl Names {
         Self(words.map(str::to_owned).collect())
     }
 
-    /// A name that begins with a stem and a number.
-    pub(super) fn fresh(&self, stem: &str, number: usize) -> String {
-        let mut name = format!("{stem}{number}");
-        while self.0.contains(&name) {
-            name.push('_');
-        }
-        name
+    /// The new name with an index, among those that are a stem and a number from 1 on.
+    pub(super) fn fresh(&self, stem: &str, index: usize) -> String {
+        let names = (1..).map(|number| format!("{stem}{number}"));
+        names.filter(|name| !self.0.contains(name)).nth(index).expect("numbers do not end")
     }
 }

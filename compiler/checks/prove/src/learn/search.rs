@@ -16,10 +16,7 @@ use super::samples::Samples;
 use super::session::{Session, switch};
 use crate::term::Term;
 
-/// The maximum work of all searches, in the units of z3.
-const WORK_MAX: u64 = 80_000_000;
-
-/// The work of looking at one part of a diagram, in these units.
+/// The work of looking at one part of a diagram, in the units of z3.
 const NODE_WORK: u64 = 3;
 
 /// A statement that a target is never reached.
@@ -57,6 +54,8 @@ pub(super) struct Search<'s, 'z> {
     shown: BTreeMap<Obligation, BTreeSet<usize>>,
     /// The number of the parts of diagrams that were looked at.
     nodes: usize,
+    /// The maximum work of all searches.
+    work_max: u64,
 }
 
 impl<'s, 'z> Search<'s, 'z> {
@@ -64,6 +63,7 @@ impl<'s, 'z> Search<'s, 'z> {
         abstraction: &'s Abstraction,
         session: &'s mut Session<'z>,
         samples: Samples,
+        work_max: u64,
     ) -> Self {
         Self {
             abstraction,
@@ -73,11 +73,12 @@ impl<'s, 'z> Search<'s, 'z> {
             alive: BTreeSet::new(),
             shown: BTreeMap::new(),
             nodes: 0,
+            work_max,
         }
     }
 
     fn has_work_left(&self) -> bool {
-        self.session.work + self.nodes as u64 * NODE_WORK < WORK_MAX
+        self.session.work + self.nodes as u64 * NODE_WORK < self.work_max
     }
 
     /// Searches for lemmas that make the claim with this index inductive. Returns whether it has

@@ -28,11 +28,12 @@ const RUNS: usize = 60;
 /// The number of steps that a run tries.
 const STEPS: usize = 24;
 
-/// The work after which no further run begins.
-const WORK_MAX: u64 = 20_000_000;
-
-/// The states of some random runs.
-pub(super) fn simulate(abstraction: &Abstraction, solver: &mut Solver) -> io::Result<Samples> {
+/// The states of some random runs. No further run begins after some work.
+pub(super) fn simulate(
+    abstraction: &Abstraction,
+    work_max: u64,
+    solver: &mut Solver,
+) -> io::Result<Samples> {
     let Instance { theory, elements } = Instance::of(abstraction);
     let predicates = 0..abstraction.predicates.len();
     let atoms = predicates
@@ -50,7 +51,7 @@ pub(super) fn simulate(abstraction: &Abstraction, solver: &mut Solver) -> io::Re
         samples,
     };
     for _ in 0..RUNS {
-        if simulation.session.work < WORK_MAX {
+        if simulation.session.work < work_max {
             simulation.run()?;
         }
     }

@@ -34,18 +34,12 @@ impl Writer<'_> {
         self.guarantees(&statements.collect::<Vec<_>>())
     }
 
-    /// The proof of the claims with some names by the lemmas for some cubes.
-    pub(super) fn proof(
-        &self,
-        claims: &[String],
-        predicates: &[Predicate],
-        cubes: &[Cube],
-    ) -> String {
+    /// The lemmas for some cubes.
+    pub(super) fn lemmas(&self, predicates: &[Predicate], cubes: &[Cube]) -> String {
         let mut cubes = cubes.to_vec();
         cubes.sort_by(|one, other| one.0.cmp(&other.0));
         let lemmas: Vec<String> = cubes.iter().map(|cube| self.lemma(predicates, cube)).collect();
-        let claims = claims.join("`, `");
-        format!("(* Learned invariants for `{claims}`. *)\n\n{}", self.guarantees(&lemmas))
+        self.guarantees(&lemmas)
     }
 
     /// The declarations that guarantee some propositions.
@@ -61,7 +55,7 @@ impl Writer<'_> {
         }
         text += &helpers;
         for (at, proposition) in propositions.iter().enumerate() {
-            let name = self.names.fresh("lemma_", at + 1);
+            let name = self.names.fresh("lemma_", at);
             text += &format!("let {name} =\n  {proposition} ;;\nguarantee {name}\n\n");
         }
         text.pop();
@@ -96,9 +90,9 @@ impl Writer<'_> {
                 }
                 let alike = binders.entry(ty).or_default();
                 let name = match ty.as_str() {
-                    "Loc" => self.names.fresh("l", alike.len() + 1),
-                    "Int" => self.names.fresh("n", alike.len() + 1),
-                    _ => self.names.fresh("v", args.len() + 1),
+                    "Loc" => self.names.fresh("l", alike.len()),
+                    "Int" => self.names.fresh("n", alike.len()),
+                    _ => self.names.fresh("v", args.len()),
                 };
                 alike.push(name.clone());
                 args.insert(*variable, name);

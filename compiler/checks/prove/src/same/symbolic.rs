@@ -149,7 +149,7 @@ impl<'a> Encoder<'a> {
 
     /// A short term for a long one.
     pub(super) fn short(&mut self, ty: &Ty, term: Term) -> Term {
-        if term.size() < SHORT {
+        if term.text().len() < SHORT {
             return term;
         }
         let define = |term: &Term| Term::new(self.script.define("value", &[], ty, term));

@@ -109,10 +109,76 @@ fn a_contract_follows_from_the_body() {
         absent: proved
         further: not proved
         absurd: not proved
-        special: `ensures` needs a recursive function whose arguments are the quantified variables
-        own: a contract cannot call its own function
+        special: `ensures` needs a recursive function or a fold over a list, whose arguments are the quantified variables
+        own: not proved
         upward: proved
         nothing: not proved
+    "#]]
+    .assert_eq(&found);
+}
+
+#[test]
+fn a_contract_of_a_fold_follows_by_induction_on_the_list() {
+    let proof = r"
+        let sum (s : Int) (all : Int List) = list_accum (\s. \n. if n > 0 then s + n else s) s all ;;
+        let early = forall all : Int List. assert (sum 0 all >= 0) ;;
+        let grows = forall s : Int. forall all : Int List. ensures (sum s all) (\r. assert (r >= s)) ;;
+        let rises = forall s : Int. forall all : Int List. ensures (sum s all) (\r. assert (r > s)) ;;
+        let shifts = forall s : Int. forall all : Int List.
+          ensures (sum s all) (\r. forall t : Int. sum t all - t = r - s) ;;
+        let other = forall all : Int List. assert (list_accum (\s. \n. s + n) 0 all >= 0) ;;
+        guarantee early grows rises shifts other
+    ";
+    let Some(found) = verdicts("", Some(proof)) else { return };
+    expect![[r#"
+        grows: proved
+        rises: not proved
+        shifts: proved
+        early: proved
+        other: not proved
+    "#]]
+    .assert_eq(&found);
+}
+
+/// Two true contracts tell the solver all about a function. That must not contradict the hypothesis
+/// of a false one.
+#[test]
+fn a_contract_may_call_its_function_for_smaller_numbers() {
+    let proof = r"
+        letrec double n = if n <= 0 then 0 else double (n - 1) + 2 ;;
+        let rises = forall n : Int.
+          ensures (double n) (\r. forall k : Int. 0 <= k /\ k < n => double k < r) ;;
+        let exact = forall n : Int. ensures (double n) (\r. n >= 0 => r = 2 * n) ;;
+        let small = forall n : Int. ensures (double n) (\r. assert (r <= n)) ;;
+        let falls = forall n : Int. ensures (double n) (\r. assert (double (n + 1) <= r)) ;;
+        guarantee rises exact small falls
+    ";
+    let Some(found) = verdicts("", Some(proof)) else { return };
+    expect![[r#"
+        rises: proved
+        exact: proved
+        small: not proved
+        falls: not proved
+    "#]]
+    .assert_eq(&found);
+}
+
+#[test]
+fn the_first_value_of_a_key_is_observed_no_later_than_any() {
+    let proof = r"
+        let is_first key e = put'base observes (key, first-observed put'base key) @ e ;;
+        let was_put = forall e : Event. forall key n : Int.
+          put'base observes (key, n) @ e => exists f : Event. is_first key f ;;
+        let always = forall e : Event. forall key n : Int.
+          put'base observes (key, n) @ e => is_first key e ;;
+        let ever = forall key : Int. exists e : Event. is_first key e ;;
+        guarantee was_put always ever
+    ";
+    let Some(found) = verdicts("", Some(proof)) else { return };
+    expect![[r#"
+        was_put: proved
+        always: not proved
+        ever: not proved
     "#]]
     .assert_eq(&found);
 }

@@ -2,12 +2,16 @@
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use crate::{Program, Solver};
 
 /// A solver; `None` if there is none and the test may be skipped.
+#[expect(clippy::disallowed_methods, reason = "a deadline is a time of the clock")]
 pub fn solver() -> Option<Solver> {
-    match Solver::start(Program::Z3) {
+    // The limits of work decide the tests, however busy the machine is.
+    let deadline = Instant::now() + Duration::from_hours(2);
+    match Solver::start_until(Program::Z3, Some(deadline)) {
         Ok(solver) => Some(solver),
         Err(error)
             if error.kind() == ErrorKind::NotFound

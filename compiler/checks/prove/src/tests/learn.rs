@@ -46,7 +46,8 @@ fn proved(spec: &str, proof: &str, claims: &[&str], solver: &mut Solver) -> Vec<
         proof: analysis.included.last().copied(),
         selected: &names(claims),
     };
-    let judgements = prove(&task, solver).expect("the solver works").judgements.into_iter();
+    let judgements =
+        prove(&task, solver, &|_| ()).expect("the solver works").judgements.into_iter();
     let proved = judgements.filter(|own| !own.is_lemma && matches!(own.verdict, Verdict::Proved));
     proved.map(|own| own.name).collect()
 }

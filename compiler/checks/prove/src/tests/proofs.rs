@@ -6,7 +6,7 @@ use expect_test::expect;
 
 use super::kit::solver;
 use super::texts::Texts;
-use crate::Verdict;
+use crate::{Judgement, Verdict};
 
 /// The properties of one class that need no proof text.
 const LOCAL: [(&str, &str); 7] = [
@@ -25,17 +25,23 @@ fn properties_of_one_class_are_proved_and_their_opposites_are_not() {
     let mut count = 0;
     for (path, names) in LOCAL {
         let texts = Texts { proof: None, ..Texts::read(path) };
+        let mut opposites = texts.clone();
         for name in names.split(' ') {
-            assert!(texts.is_proved(name, solver), "{name} of {path}");
             let declaration = texts.specification.split_once(&format!(" {name} on ")).unwrap().1;
             let (head, rest) = declaration.split_once("==").unwrap();
             let body = rest.split_once(";;").unwrap().0;
-            let opposite = texts.with(
+            opposites = opposites.with(
                 &format!(" {name} on {head}=={body}"),
                 &format!(" {name} on {head}== ({body}) => false"),
             );
-            assert!(!opposite.is_proved(name, solver), "the opposite of {name} of {path}");
             count += 1;
+        }
+        for (texts, is_true) in [(texts, true), (opposites, false)] {
+            let judgements = texts.prove(names, solver).judgements;
+            assert_eq!(judgements.len(), names.split(' ').count());
+            for Judgement { name, verdict, .. } in judgements {
+                assert_eq!(matches!(verdict, Verdict::Proved), is_true, "{name} of {path}");
+            }
         }
     }
     assert_eq!(count, 20);

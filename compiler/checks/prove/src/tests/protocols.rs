@@ -11,22 +11,13 @@ const VOTING: &str = "examples/byzantine-paxos/voting";
 const PCON: &str = "examples/byzantine-paxos/pcon";
 const BYZANTINE: &str = "examples/byzantine-paxos/byzantine";
 
-/// The claims that have proofs, by their specifications. No name stands for all.
-const PROVED: [(&str, &str); 6] = [
-    (TWO_THIRDS, ""),
-    (PAXOS, ""),
-    (ANERIS, "validity"),
-    (VOTING, ""),
-    (PCON, ""),
-    (BYZANTINE, ""),
-];
-
-/// Checks that all proofs succeed with a seed of the solver, and that each step is possible.
-fn check_proofs(seed: u32) {
+/// Checks that all claims of some specifications are proved with five seeds of the solver, and that
+/// each step is possible.
+fn check_proofs(paths: &[&str]) {
     let Some(solver) = &mut solver() else { return };
-    solver.seed = seed;
-    for (path, names) in PROVED {
-        let findings = Texts::read(path).prove(names, solver);
+    for (path, seed) in paths.iter().flat_map(|path| (0..5).map(move |seed| (*path, seed))) {
+        solver.seed = seed;
+        let findings = Texts::read(path).prove("", solver);
         let mut open = findings.judgements.iter();
         let open = open.find(|judgement| !matches!(judgement.verdict, Verdict::Proved));
         assert!(open.is_none(), "{path} with seed {seed}: {open:#?}");
@@ -38,14 +29,20 @@ fn check_proofs(seed: u32) {
 
 #[test]
 #[ignore = "slow"]
-fn the_protocols_are_proved() {
-    check_proofs(0);
+fn both_consensus_protocols_are_proved() {
+    check_proofs(&[TWO_THIRDS, PAXOS]);
 }
 
 #[test]
-#[ignore = "it takes minutes"]
-fn other_seeds_of_the_solver_prove_the_protocols() {
-    (1..5).for_each(check_proofs);
+#[ignore = "slow"]
+fn aneris_is_proved() {
+    check_proofs(&[ANERIS]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_refinements_are_proved() {
+    check_proofs(&[VOTING, PCON, BYZANTINE]);
 }
 
 #[test]
@@ -67,28 +64,9 @@ fn check_mistakes(path: &str, name: &str, mistakes: &[(&str, &str)]) {
 
 #[test]
 #[ignore = "slow"]
-fn the_mistakes_of_the_released_paxos_are_not_proved() {
-    let mistakes = [
-        ("if m.ballot = a.ballot_num then", "if true then"),
-        ("!(is_decided slot log)", "!(is_learned slot log)"),
-    ];
-    check_mistakes(PAXOS, "agreement", &mistakes);
-}
-
-#[test]
-#[ignore = "slow"]
-fn small_quorums_and_wrong_slots_are_not_proved() {
-    let small = ("let quorum = 2 * faults + 1", "let quorum = 2 * faults");
-    check_mistakes(TWO_THIRDS, "agreement", &[small]);
-    let shifted = ("learners) (slot, v.cmd)", "learners) (slot + 1, v.cmd)");
-    check_mistakes(TWO_THIRDS, "validity", &[shifted]);
-    check_mistakes(VOTING, "consensus", &[("2 * bag-size some >", "2 * bag-size some >=")]);
-}
-
-#[test]
-#[ignore = "it takes minutes"]
 fn mistakes_in_two_thirds_are_not_proved() {
     let mistakes = [
+        ("let quorum = 2 * faults + 1", "let quorum = 2 * faults"),
         ("round <= own.round", "round < own.round"),
         ("snd (poss-maj cmdeq cmds v.cmd)", "v.cmd"),
         (" & !(map-has slot s.log) ;;", " ;;"),
@@ -96,12 +74,17 @@ fn mistakes_in_two_thirds_are_not_proved() {
         ("history : Int | (history >= 0)", "history : Int"),
     ];
     check_mistakes(TWO_THIRDS, "agreement", &mistakes);
+    check_mistakes(TWO_THIRDS, "final_choice", &[(" or own.is_last then (own", " then (own")]);
+    let shifted = ("learners) (slot, v.cmd)", "learners) (slot + 1, v.cmd)");
+    check_mistakes(TWO_THIRDS, "validity", &[shifted]);
 }
 
 #[test]
-#[ignore = "it takes minutes"]
+#[ignore = "slow"]
 fn mistakes_in_paxos_are_not_proved() {
     let mistakes = [
+        ("if m.ballot = a.ballot_num then", "if true then"),
+        ("!(is_decided slot log)", "!(is_learned slot log)"),
         ("active_from := m.first", "active_from := 1"),
         ("2 * count > bag-size", "2 * count >= bag-size"),
         (": !(known below b)", ": known below b"),
@@ -111,19 +94,50 @@ fn mistakes_in_paxos_are_not_proved() {
     check_mistakes(PAXOS, "agreement", &mistakes);
 }
 
+/// The mistake that lets a client send decisions.
+const OPEN_DECISIONS: (&str, &str) = ("internal pax_decision :", "input pax_decision :");
+
 #[test]
-#[ignore = "it takes minutes"]
-fn mistakes_in_aneris_are_not_proved() {
-    let mistakes = [
+#[ignore = "slow"]
+fn invented_messages_of_aneris_are_not_proved() {
+    let Some(solver) = &mut solver() else { return };
+    // The lemmas play no part in validity.
+    let texts = Texts { proof: None, ..Texts::read(ANERIS) };
+    for (right, wrong) in [
+        OPEN_DECISIONS,
         ("{(id, inr cmd)}", "{((fst id, snd id + 1), inr cmd)}"),
         ("(order.last + 1, (id, what))", "(order.last + 1, ((monitor, 0), what))"),
+    ] {
+        assert!(!texts.with(right, wrong).is_proved("validity", solver), "with `{wrong}`");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn other_orders_of_aneris_are_not_proved() {
+    let mistakes = [
+        OPEN_DECISIONS,
+        ("map-put protocol (slot + 1)", "map-put protocol (slot + 1 + map-size order.decisions)"),
+        ("(order.last + 1, (id, what))", "(order.last + map-size order.decisions, (id, what))"),
     ];
-    check_mistakes(ANERIS, "validity", &mistakes);
+    check_mistakes(ANERIS, "agreement", &mistakes);
 }
 
 #[test]
 #[ignore = "it takes minutes"]
+fn wrong_handovers_are_not_proved() {
+    let mistakes = [
+        ("of inr () => inr next ;;", "of inr () => handed slot (next + 1) order ;;"),
+        ("its_slot = slot,\n", "its_slot <= slot,\n"),
+        ("map-get {next := 1;", "map-get {next := ~5;"),
+    ];
+    check_mistakes(ANERIS, "agreement", &mistakes);
+}
+
+#[test]
+#[ignore = "slow"]
 fn mistakes_in_refinements_are_not_proved() {
+    check_mistakes(VOTING, "consensus", &[("2 * bag-size some >", "2 * bag-size some >=")]);
     check_mistakes(PCON, "voting", &[("m.vote : d < c or d = c & w = v", "m.vote : true")]);
     let many_liars = ("bag-size liars <= tolerated", "bag-size liars < bag-size acceptors");
     check_mistakes(BYZANTINE, "pcon", &[many_liars]);

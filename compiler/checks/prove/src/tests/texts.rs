@@ -67,7 +67,7 @@ impl Texts {
         let proof = included.last().copied().filter(|_| self.proof.is_some());
         let selected: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
         let task = Task { hir, sources, file: *file, proof, selected: &selected };
-        prove(&task, solver).expect("the texts can be lowered")
+        prove(&task, solver, &|_| ()).expect("the texts can be lowered")
     }
 
     /// A line for each verdict, then those for the assumptions and the impossible steps.

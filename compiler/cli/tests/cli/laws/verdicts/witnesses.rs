@@ -139,7 +139,7 @@ pub fn proofs(case: &Case) -> Compared<Vec<String>> {
     let Analysis { hir, sources, file, .. } = &deployment.analysis;
     let task = Task { hir, sources, file: *file, proof: None, selected: &[] };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
-    let findings = prove(&task, solver).map_err(|error| format!("{error:?}"))?;
+    let findings = prove(&task, solver, &|_| ()).map_err(|error| format!("{error:?}"))?;
 
     let rng = &mut Rng::new(case.seed);
     let runs =

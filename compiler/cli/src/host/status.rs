@@ -1,5 +1,6 @@
-//! Shows the progress of many runs, on one line of a terminal.
+//! Shows the progress of many runs or of a proof, on one line of a terminal.
 
+use std::fmt::Arguments;
 use std::io::Write;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -10,8 +11,8 @@ use crate::terminal;
 /// The interval between updates.
 const PERIOD: Duration = Duration::from_millis(500);
 
-/// The line with the number of runs that have been started.
-pub struct RunCounter {
+/// The line that says what the command is working on.
+pub struct StatusLine {
     /// The state of the line; `None` if standard error is not a terminal.
     line: Option<Mutex<Line>>,
 }
@@ -21,23 +22,22 @@ struct Line {
     is_shown: bool,
 }
 
-impl Default for RunCounter {
+impl Default for StatusLine {
     fn default() -> Self {
         let line = || Mutex::new(Line { updated: now(), is_shown: false });
         Self { line: terminal::rewrites_lines().then(line) }
     }
 }
 
-impl RunCounter {
+impl StatusLine {
     /// Updates the line, if that is due.
-    pub fn show(&self, started: u64, runs: u64) {
+    pub fn show(&self, text: Arguments<'_>) {
         let Some(line) = &self.line else { return };
         let mut line = line.lock().unwrap_or_else(PoisonError::into_inner);
         if now().duration_since(line.updated) >= PERIOD {
             *line = Line { updated: now(), is_shown: true };
-            let percent = u128::from(started) * 100 / u128::from(runs);
-            // If standard error is closed, progress is not shown, but the runs continue.
-            let _ = write!(std::io::stderr(), "\r{started} of {runs} runs ({percent}%)\x1b[K");
+            // If standard error is closed, progress is not shown, but the work continues.
+            let _ = write!(std::io::stderr(), "\r{text}\x1b[K");
         }
     }
 
