@@ -77,6 +77,7 @@ pub fn formulas(rng: &mut Rng) -> Protocol {
         configuration,
         options: Vec::new(),
         truths: Some(truths),
+        proofs: Vec::new(),
     }
 }
 

@@ -7,6 +7,7 @@
 mod bodies;
 mod claims;
 mod formulas;
+mod lemmas;
 mod prelude;
 mod protocols;
 mod signatures;
@@ -18,6 +19,7 @@ mod values;
 pub mod variants;
 
 pub use formulas::formulas;
+pub use lemmas::{lemmas, refinement};
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, specification, specification_of};
 pub use values::{message, parameters, size};

@@ -13,7 +13,7 @@ pub mod reducible;
 pub struct Protocol {
     /// The text of the specification.
     pub specification: String,
-    /// The text of the specification `g` that it refines, or does not, if there is one.
+    /// The text of the specification `g` that it includes or may refine, if there is one.
     pub refined: Option<String>,
     /// The text of the configuration.
     pub configuration: String,
@@ -21,6 +21,8 @@ pub struct Protocol {
     pub options: Vec<String>,
     /// Whether each claim holds in all complete runs, if the generator knows.
     pub truths: Option<Vec<bool>>,
+    /// The texts of its proofs by their files, that of the specification first.
+    pub proofs: Vec<(&'static str, String)>,
 }
 
 /// The messages, in an order in which each leads to later ones if every run is to end.
@@ -48,7 +50,7 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
         specification.insert_str(main, &format!("refines g with step from {step} ;;\n"));
         writer.refined()
     });
-    Protocol { specification, refined, configuration, options, truths: None }
+    Protocol { specification, refined, configuration, options, truths: None, proofs: Vec::new() }
 }
 
 struct Writer<'r> {

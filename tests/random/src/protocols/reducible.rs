@@ -141,6 +141,7 @@ impl<'r> Writer<'r> {
             configuration,
             options,
             truths: None,
+            proofs: Vec::new(),
         }
     }
 

@@ -103,7 +103,14 @@ fn register(rng: &mut Rng) -> Protocol {
         configuration +=
             &format!("[[messages]]\nto = '{to}'\nheader = 'call'\nvalue = '({id}, {new})'\n");
     }
-    Protocol { specification, configuration, refined: None, options: Vec::new(), truths: None }
+    Protocol {
+        specification,
+        configuration,
+        refined: None,
+        options: Vec::new(),
+        truths: None,
+        proofs: Vec::new(),
+    }
 }
 
 /// A random run, in which messages may be duplicated and nodes may restart.

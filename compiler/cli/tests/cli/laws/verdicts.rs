@@ -26,6 +26,7 @@ use crate::solver::has_solver;
 mod case;
 mod fairness;
 mod laws;
+mod lemmas;
 mod mixed;
 mod options;
 mod oracle;
@@ -54,6 +55,7 @@ const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesse
 const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
 const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
+const LEMMAS: Comparison = Comparison { generate: with_proof, compare: lemmas::twins };
 const FAIRNESS: Comparison =
     Comparison { generate: fairness::protocol, compare: fairness::verdicts };
 const UNREACHED: Comparison = Comparison { generate: protocol, compare: unreached::check };
@@ -62,6 +64,11 @@ const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::
 /// A protocol with repeated messages, or with interchangeable replicas.
 fn reducible(rng: &mut Rng) -> Protocol {
     if rng.below(2) == 0 { reducible::repeating(rng) } else { reducible::replicated(rng) }
+}
+
+/// A protocol with lemmas, or with the proof of a refinement.
+fn with_proof(rng: &mut Rng) -> Protocol {
+    if rng.below(3) == 0 { evc_random::refinement(rng) } else { evc_random::lemmas(rng) }
 }
 
 /// How often each verdict was given, and the number of protocols with a difference.
@@ -178,6 +185,7 @@ fn rare_protocols_have_the_verdicts_of_the_definition() {
             configuration: read("f.toml"),
             options: read("options.txt").lines().map(str::to_owned).collect(),
             truths: None,
+            proofs: Vec::new(),
         };
         let case = Case::new(Input { protocol, old: None }, 0, &folder);
         witnesses::verdicts(&case).unwrap_or_else(|wrong| panic!("{}: {wrong}", case.command(&[])));
@@ -227,6 +235,29 @@ fn no_run_violates_a_proved_claim() {
         for verdict in ["proved", "violated"] {
             assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
         }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_run_violates_a_proved_lemma() {
+    if !has_solver() {
+        return;
+    }
+    let tally = compare(0..24, "lemmas", LEMMAS);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in lemmas::WORDS {
+        for result in ["proved", "violated"] {
+            assert!(tally.verdicts.contains_key(&format!("{word}: {result}")), "{tally:#?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn lemmas_for_long() {
+    if has_solver() {
+        compare_for_long("lemmas-for-long", LEMMAS);
     }
 }
 

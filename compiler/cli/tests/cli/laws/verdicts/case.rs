@@ -34,6 +34,7 @@ impl Case {
         write("f.evml", &protocol.specification);
         write("f.toml", &protocol.configuration);
         protocol.refined.iter().for_each(|text| write("g.evml", text));
+        protocol.proofs.iter().for_each(|(name, text)| write(name, text));
         old.iter().for_each(|text| write("old.evml", text));
         self
     }

@@ -116,7 +116,14 @@ impl Table {
             names.join("; ")
         );
         let options = ["--stops", if self.may_stop { "1" } else { "0" }].map(str::to_owned).into();
-        Protocol { specification, refined: None, configuration, options, truths: None }
+        Protocol {
+            specification,
+            refined: None,
+            configuration,
+            options,
+            truths: None,
+            proofs: Vec::new(),
+        }
     }
 
     /// The steps from a state, each with the next state. A stopped node takes none.

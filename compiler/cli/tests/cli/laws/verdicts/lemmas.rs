@@ -1,0 +1,78 @@
+//! Compares the verdicts on random lemmas with those of the definition on their twins.
+
+use evc_driver::{Analysis, Disk};
+use evc_prove::{Program, Solver, Task, Verdict, prove};
+use evc_reference::Run;
+use evc_runtime::rng::Rng;
+use evc_search::Stops;
+use evc_verify::Scope;
+
+use super::case::{Case, Compared};
+use super::oracle::Runs;
+use super::verification::{Verification, told};
+
+/// The words of proofs. A result is counted for each one in its lemma.
+pub const WORDS: [&str; 8] = [
+    "holds_",
+    "workers",
+    "value-at",
+    "Subset",
+    "ensures (down",
+    "ensures (folded",
+    "first-observed",
+    "refines",
+];
+
+/// Checks that no run violates the twin of a proved lemma, nor a proved refinement. Returns the
+/// results.
+pub fn twins(case: &Case) -> Compared<Vec<String>> {
+    let verification = Verification::new(case, &[])?;
+    let Verification { scope: Scope { deployment, bounds, .. }, reference, claims, .. } =
+        &verification;
+    let rng = &mut Rng::new(case.seed);
+    let runs =
+        Runs::new(deployment, &verification.program()?, bounds.network, &Stops::default(), rng);
+    let mut violations = vec![None; claims.len()];
+    for trace in runs.map_err(told)?.traces() {
+        // A lemma holds after each step, and the network may lose all that is in flight.
+        let run = Run::of(&trace).expect("it was simulated").among(deployment.config.internal());
+        let verdicts = reference.judge(&run.ended([]), claims);
+        for (violation, verdict) in violations.iter_mut().zip(verdicts) {
+            if let evc_reference::Verdict::Violated(_) = verdict {
+                violation.get_or_insert_with(|| trace.to_json_lines());
+            }
+        }
+    }
+
+    let names = claims.iter().map(|claim| reference.name(*claim).replace("twin", "lemma"));
+    let selected: &Vec<String> = &names.collect();
+    let (_, proof) = &case.input.protocol.proofs[0];
+    let analysis =
+        evc_driver::analyse_with_proof(&Disk, &case.path("f.evml"), &case.path("f.proof"), proof);
+    let analysis = analysis.expect("the files are there");
+    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    let Analysis { hir, sources, file, included, .. } = &analysis;
+    let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected };
+    let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
+    let findings = prove(&task, solver, &|_| ()).map_err(|error| format!("{error:?}"))?;
+
+    let (_, lemmas) = case.input.protocol.proofs.last().expect("there is a proof");
+    let mut results = Vec::new();
+    for (name, violation) in selected.iter().zip(violations) {
+        let judgement = findings.judgements.iter().find(|own| own.name == *name);
+        let result = match (&judgement.expect("it was selected").verdict, violation) {
+            (Verdict::Proved | Verdict::Vacuous | Verdict::NoStep, Some(run)) => {
+                return Err(format!("{name} is proved, and this run violates its twin:\n{run}"));
+            }
+            (Verdict::Proved, None) => "proved",
+            (Verdict::NotEvaluated(_), _) => "not evaluated",
+            (_, Some(_)) => "violated",
+            (_, None) => "open",
+        };
+        let start = format!("let {} =", name.trim_start_matches("g_"));
+        let text = lemmas.lines().find(|line| line.starts_with(&start)).unwrap_or("refines");
+        let words = WORDS.iter().filter(|word| text.contains(**word));
+        results.extend(words.map(|word| format!("{word}: {result}")));
+    }
+    Ok(results)
+}
