@@ -49,8 +49,8 @@ use crate::proof::{ProveError, Verdict, prove};
 /// The maximum number of predicates.
 const PREDICATES_MAX: usize = 200;
 
-/// The maximum work of a search, in the units of z3. The simulation before it gets a quarter as
-/// much.
+/// The maximum work of the searches, in the units of z3. The simulation before a search gets half
+/// as much as that search.
 const WORK_MAX: u64 = 80_000_000;
 
 /// The factor by which [`complete`] does less work.
@@ -140,7 +140,7 @@ impl Lesson<'_> {
         else {
             return Ok(None);
         };
-        let Learned { claims, cubes } = search(&abstraction, work, solver)?;
+        let Learned { claims, cubes, .. } = search(&abstraction, work, solver)?;
         if cubes.is_empty() {
             return Ok(None);
         }
@@ -183,11 +183,27 @@ struct Learned {
     claims: Vec<String>,
     /// The cubes of the lemmas.
     cubes: Vec<Cube>,
+    /// Whether the limit of work has ended them.
+    has_run_out: bool,
+}
+
+/// Searches for the lemmas of all claims. A search either succeeds soon, or loses itself in wrong
+/// guesses. So after half of the work it begins again, with another seed of the solver (Gomes,
+/// Selman and Kautz 1998, on restarts).
+fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
+    let first = attempt(abstraction, work / 2, solver)?;
+    if !first.has_run_out || first.claims.len() == abstraction.claims.len() {
+        return Ok(first);
+    }
+    solver.seed += 1;
+    let second = attempt(abstraction, work / 2, solver);
+    solver.seed -= 1;
+    second.map(|second| if second.claims.len() > first.claims.len() { second } else { first })
 }
 
 /// Searches for the lemmas of one claim after the other.
-fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
-    let samples = simulation::simulate(abstraction, work / 4, solver)?;
+fn attempt(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
+    let samples = simulation::simulate(abstraction, work / 2, solver)?;
     let mut session = Session::open(solver, &abstraction.background, false)?;
     let mut search = Search::new(abstraction, &mut session, samples, work);
     let mut established = Vec::new();
@@ -196,8 +212,9 @@ fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Resu
             established.push(claim);
         }
     }
+    let has_run_out = !search.has_work_left();
     let claims = established.iter().map(|claim| abstraction.claims[*claim].name.clone()).collect();
     let cubes = search.minimised(&established)?;
     session.close()?;
-    Ok(Learned { claims, cubes })
+    Ok(Learned { claims, cubes, has_run_out })
 }

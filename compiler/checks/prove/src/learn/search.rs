@@ -77,7 +77,7 @@ impl<'s, 'z> Search<'s, 'z> {
         }
     }
 
-    fn has_work_left(&self) -> bool {
+    pub(super) fn has_work_left(&self) -> bool {
         self.session.work + self.nodes as u64 * NODE_WORK < self.work_max
     }
 

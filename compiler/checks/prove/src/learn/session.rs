@@ -54,8 +54,9 @@ impl<'s> Session<'s> {
         is_extensional: bool,
     ) -> io::Result<Self> {
         let maps = if is_extensional { WITH_EXTENSIONALITY } else { WITHOUT_EXTENSIONALITY };
+        let seed = format!("(set-option :smt.random_seed {})\n", solver.seed);
         let commands =
-            format!("{OPTIONS}{maps}(set-logic ALL)\n(push 1)\n{theory}(get-info :rlimit)\n");
+            format!("{OPTIONS}{seed}{maps}(set-logic ALL)\n(push 1)\n{theory}(get-info :rlimit)\n");
         let counted = solver.exchange(&commands)?.work()?;
         Ok(Self { solver, counted, work: 0 })
     }
