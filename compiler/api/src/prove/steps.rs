@@ -148,7 +148,9 @@ impl Prover<'_> {
         if report.search().is_none() && !unproved.is_empty() {
             report.violation = self.violation(&unproved)?;
         }
+        // The search takes seconds, which a user who works on one claim would not want to wait.
         if report.search().is_none()
+            && settings.check.is_empty()
             && let Some((written, proof)) = written.zip(proof)
         {
             let text = self.complete(&path, &written, &proof, &findings, &mut solver)?;

@@ -127,7 +127,10 @@ fn other_orders_of_aneris_are_not_proved() {
 #[ignore = "it takes minutes"]
 fn wrong_handovers_are_not_proved() {
     let mistakes = [
-        ("of inr () => inr next ;;", "of inr () => handed slot (next + 1) order ;;"),
+        (
+            "of inr () => inr next ;;",
+            "of inr () => if next > 9 then inr next else handed slot (next + 1) order ;;",
+        ),
         ("its_slot = slot,\n", "its_slot <= slot,\n"),
         ("map-get {next := 1;", "map-get {next := ~5;"),
     ];
