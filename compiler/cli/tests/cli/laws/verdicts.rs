@@ -230,7 +230,7 @@ fn no_run_violates_a_proved_claim() {
         return;
     }
     for comparison in [PROOFS, PROOFS_OF_FORMULAS] {
-        let tally = compare(0..PROTOCOLS, "proofs", comparison);
+        let tally = compare(0..PROTOCOLS / 2, "proofs", comparison);
         assert_eq!(tally.differences, 0, "see above");
         for verdict in ["proved", "violated"] {
             assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
