@@ -99,10 +99,11 @@ pub fn refinement(rng: &mut Rng) -> Protocol {
     let own_offer = if writer.rng.below(3) == 0 { writer.condition() } else { offer.clone() };
     let value = writer.pick(&["n", "n", "n", "s", "n; n"]);
     let relation = writer.pick(&["=", "=", "=", "<=", ">="]);
+    // No run has a 7. Without it, the compiler may find that the state is not needed.
     let refined = format!(
         "specification g\n{WRAP}action step : Int\n\
-         class T = Memory (\\slf. 0, \\slf. \\n. \\s. {update}, step'base) ;;\n\
-         enable step from (\\slf. \\s. {{n | n in [0; 1; 2], {offer}}}) o T ;;\nmain Null\n"
+         class T = Memory (\\slf. 0, \\slf. \\n. \\s. if n = 7 then n else {update}, step'base) ;;\n\
+         enable step from (\\slf. \\s. {{n | n in [0; 1; 2], s <> 7, {offer}}}) o T ;;\nmain Null\n"
     );
     let specification = format!(
         "specification f\n{WRAP}parameter nodes : Loc Bag\nparameter members : Loc List\n\
