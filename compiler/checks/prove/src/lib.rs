@@ -22,6 +22,8 @@
 //! | stable predicate | a named formula that no step makes false, and which stays an atom |
 //! | place | a message, a variable or an entry of a collection, with the values in it |
 //! | contract | a fact about the result of a fold or a recursive function |
+//! | promise | the formula of a contract, about the parameters and the result |
+//! | home | the proof that a claim belongs to, if one proof includes others |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
 //! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`,
