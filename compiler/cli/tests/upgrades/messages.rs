@@ -129,10 +129,12 @@ fn an_old_node_that_starts_during_a_switch_never_meets_one_that_has_it() {
             b = site.start_anew("b", Old);
             switching.join().expect("the command ends");
         });
-        site.send(Old, "b", &["tell a"]);
-        site.send(New, "a", &["tell b", "ask"]);
+        site.send(New, "a", &["ask"]);
         output(&a, "told");
+        // Otherwise `a` refuses `b` for its lost folder, and `b` closes its connections.
         if a.out().contains("noted 9") {
+            site.send(Old, "b", &["tell a"]);
+            site.send(New, "a", &["tell b"]);
             let refused = "`b` runs an old version of the specification";
             [&a, &b].into_iter().for_each(|node| logs(node, refused));
             assert!(!a.out().contains("noted 2") && !b.out().contains("noted"), "{round}");
