@@ -32,6 +32,10 @@ const UPDATE_MAX: u32 = 600;
 /// changed in place.
 const REPEATED_MAX: u32 = 12;
 
+/// The limit for a step that is applied in several places: a function that gives a state with the
+/// instructions to send. Steps apply each other, so their copies multiply.
+const STEP_MAX: u32 = 200;
+
 /// The name of a function in the program, with its documentation.
 #[derive(Clone, Copy)]
 pub(crate) struct Named<'a> {
@@ -60,6 +64,7 @@ pub(crate) struct Functions {
     all: Vec<Known>,
     by_text: BTreeMap<String, FunctionId>,
     weights: BTreeMap<DefId, u32>,
+    step_weights: BTreeMap<DefId, u32>,
     /// The number of references to each definition; empty until it is needed.
     uses: BTreeMap<DefId, u32>,
 }
@@ -96,17 +101,64 @@ impl Functions {
 }
 
 impl<'a> Lowering<'a> {
-    /// Whether a definition is a function that is too large to be inlined. Functions that return
-    /// instructions are always inlined, because each instruction becomes a statement.
+    /// Whether a definition is a function that is too large to be inlined. Functions with
+    /// instructions are inlined unless they are large steps, because each instruction becomes a
+    /// statement.
     pub(crate) fn is_called(&mut self, id: DefId, env: &Env<'a>) -> bool {
         let hir = self.hir;
         let (body, params) = hir[id].body.under_lambdas();
-        let sends = |view: View<'_>| matches!(view, View::Con(Con::Msg, _));
         params > 0
-            && !hir.types.any(hir[id].body.ty, &sends)
-            && (!self.passes.inline || self.weight(id) > self.written_out_max(id, env))
+            && match self.has_instructions(id) {
+                true => self.is_large_step(id),
+                false => !self.passes.inline || self.weight(id) > self.written_out_max(id, env),
+            }
             && !holds_class(&self.ty(hir[id].body.ty, env))
             && !matches!(self.hir.types.view(body.ty), View::Con(Con::Prop | Con::Type, _))
+    }
+
+    fn has_instructions(&self, id: DefId) -> bool {
+        let sends = |view: View<'_>| matches!(view, View::Con(Con::Msg, _));
+        self.hir.types.any(self.hir[id].body.ty, &sends)
+    }
+
+    /// Whether a function with instructions is a large step, which several places apply to data.
+    fn is_large_step(&mut self, id: DefId) -> bool {
+        let mut ty = self.ty(self.hir[id].body.ty, &Env::default());
+        let mut takes_data = true;
+        for _ in 0..self.hir[id].body.under_lambdas().1 {
+            let Ty::Function(from, to) = ty else { return false };
+            takes_data &= from.is_data();
+            ty = (*to).clone();
+        }
+        takes_data
+            && matches!(ty, Ty::Tuple(_))
+            && self.uses(id) > 1
+            && self.step_weight(id) > STEP_MAX
+    }
+
+    /// The size of a function with instructions, including the others that are inlined into it.
+    fn step_weight(&mut self, id: DefId) -> u32 {
+        if let Some(weight) = self.functions.step_weights.get(&id) {
+            return *weight;
+        }
+        // Recursive definitions are not inlined.
+        self.functions.step_weights.insert(id, 0);
+        let mut applied = Vec::new();
+        self.hir[id].body.each(&mut |part| {
+            if let ExprKind::Global(other, _) = part.kind {
+                applied.push(other);
+            }
+        });
+        let mut weight = self.weight(id);
+        for other in applied {
+            // `weight` has counted the small ones.
+            let is_large = self.has_instructions(other) && self.weight(other) > WRITTEN_OUT_MAX;
+            if is_large && !self.is_large_step(other) {
+                weight = weight.saturating_add(self.step_weight(other));
+            }
+        }
+        self.functions.step_weights.insert(id, weight);
+        weight
     }
 
     /// Whether a definition is a number or truth value that should be computed in only one place,
