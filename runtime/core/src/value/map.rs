@@ -7,7 +7,8 @@
 //!
 //! The entries are in a B-tree (`tree`). Protocols number slots, rounds and requests consecutively
 //! and work on the latest ones, so a large map with such keys has the greatest of them in an array
-//! (`window`).
+//! (`window`). A map that is shared whenever it changes has none: a path of the tree is quicker to
+//! copy.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -98,7 +99,9 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let is_integer = window::is_integer::<K>();
         let before = match &mut self.root {
-            Root::Window(window) if is_integer => unshared(window).insert(key, value),
+            Root::Window(window) if is_integer && Arc::strong_count(window) == 1 => {
+                unshared(window).insert(key, value)
+            }
             Root::Tree(tree) if !is_integer || self.len < WINDOW_FROM => tree.insert(key, value),
             _ => self.insert_into_large(key, value),
         };
@@ -106,12 +109,23 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
         before
     }
 
-    /// Inserts into a large tree with integer keys. The greatest keys move to a window first, if
-    /// they are close to each other.
+    /// Inserts into a large tree with integer keys, or into a shared window, which becomes a tree.
+    /// The greatest keys of an unshared tree move to a window first, if they are close to each
+    /// other.
     #[inline(never)]
     fn insert_into_large(&mut self, key: K, value: V) -> Option<V> {
-        let Root::Tree(tree) = &mut self.root else { unreachable!("the map has no window") };
-        let Some(mut window) = Window::take_from(tree) else { return tree.insert(key, value) };
+        let tree = match &mut self.root {
+            Root::Tree(tree) => tree,
+            Root::Window(window) => {
+                let mut tree = window.to_tree();
+                let before = tree.insert(key, value);
+                self.root = Root::Tree(tree);
+                return before;
+            }
+        };
+        let is_shared = tree.0.as_ref().is_some_and(|root| Arc::strong_count(root) > 1);
+        let window = if is_shared { None } else { Window::take_from(tree) };
+        let Some(mut window) = window else { return tree.insert(key, value) };
         let before = window.insert(key, value);
         self.root = Root::Window(Arc::new(window));
         before

@@ -111,6 +111,15 @@ impl<K: Ord + Clone + 'static, V: Clone> Window<K, V> {
         Some(Self { first, slots, older })
     }
 
+    /// A tree with all its entries.
+    pub fn to_tree(&self) -> Tree<K, V> {
+        let mut tree = self.older.clone();
+        for page in self.slots().into_iter().flat_map(|part| part.chunks(FULL)) {
+            tree.append(page.iter().flatten().cloned().collect());
+        }
+        tree
+    }
+
     /// Sets the value of a key and returns the old one.
     #[inline(always)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
