@@ -91,7 +91,7 @@ module.exports = grammar({
       seq(
         "enable",
         field("name", $._bound),
-        optional(seq("after", $._operand)),
+        optional(seq("after", $._operand, optional(seq("..", $._operand)))),
         "from",
         $._expression,
         ";;",

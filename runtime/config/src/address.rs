@@ -12,6 +12,11 @@ pub fn unix_socket(address: &str) -> Option<&str> {
     address.strip_prefix("unix:").filter(|path| path.starts_with('/'))
 }
 
+/// How to correct a text that is no address; `None` for an address.
+pub fn address_hint(text: &str) -> Option<&'static str> {
+    fault(text).map(|fault| fault.help)
+}
+
 /// Why a text is no address.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Fault {

@@ -52,6 +52,8 @@ pub struct Document {
     pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
+    /// The locations that nodes refuse for good.
+    pub retired: Vec<Word>,
     /// The declared locations.
     pub locations: Vec<Declared>,
     /// The groups. In TOML, only external locations form a group.
@@ -99,6 +101,7 @@ impl Document {
             restart: true,
             only_inputs: None,
             drop: Vec::new(),
+            retired: Vec::new(),
             locations: Vec::new(),
             groups: Vec::new(),
             groups_unread: false,

@@ -9,6 +9,7 @@
 //! restart = true               # default: a node may start again, and has forgotten everything
 //! only-inputs = true           # default: clients may send any message, and nodes warn
 //! drop = []                    # default: no part of an older version's state may be lost
+//! retired = []                 # default: nodes refuse no location for good
 //! keys = "keys/{name}.key"     # default: where the private keys of those that sign are
 //! [locations]                  # name = "host:port"
 //! p = "127.0.0.1:7001"
@@ -63,7 +64,7 @@ mod tables;
 mod text;
 mod verify;
 
-pub use address::{SOCKET_PATH_BYTES_MAX, unix_socket};
+pub use address::{SOCKET_PATH_BYTES_MAX, address_hint, unix_socket};
 pub use document::{
     Client, Connection, Content, Declared, Document, Format, Given, Group, Header, KEYS, Message,
     Parameter, Tls, Word,

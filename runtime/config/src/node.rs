@@ -43,6 +43,8 @@ pub struct Config {
     pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
+    /// The locations that nodes refuse for good.
+    pub retired: Vec<Loc>,
     /// The locations, in the order of the file.
     pub places: Vec<Place>,
     /// The parameters, in the order of the file.

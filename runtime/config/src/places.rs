@@ -64,6 +64,8 @@ impl Places {
             resolver.connections(document);
         }
         resolver.signers(document);
+        let unknown = document.retired.iter().filter_map(|name| resolver.places.undeclared(name));
+        resolver.found.extend(unknown);
         (resolver.places, resolver.found)
     }
 

@@ -39,11 +39,12 @@ pub fn read(reader: Reader, file: FileId, text: &str) -> (Option<Document>, Vec<
 }
 
 /// The keys of the outermost table.
-const SECTIONS: [&str; 14] = [
+const SECTIONS: [&str; 15] = [
     "boot",
     "restart",
     "only-inputs",
     "drop",
+    "retired",
     "keys",
     "locations",
     "groups",
@@ -72,6 +73,7 @@ impl Tables {
             "restart" => self.document.restart = field.boolean()?,
             "only-inputs" => self.document.only_inputs = Some(field.boolean()?),
             "drop" => self.document.drop = dropped(field)?,
+            "retired" => self.document.retired = self.names(field, "retired = [\"s1\"]")?,
             "keys" => {
                 let help = format!("write it as in `keys = {KEYS:?}`");
                 let path = field.as_str().ok_or_else(|| field.wrong_form(PATH, help))?;
@@ -115,14 +117,17 @@ impl Tables {
             let unknown = error(field.key_span, format!("there is no group `{}`", field.key));
             return Err(unknown.here("unknown").help("the only group is `external`").into());
         }
-        let help = "write it as in `external = [\"client\"]`";
-        let members = field.as_array();
-        let members =
-            members.ok_or_else(|| field.wrong_form("an array of location names", help))?;
-        let members = members.into_iter().filter_map(|member| self.found.keep(location(member)));
-        let group = Group { name: key(field), external: true, members: members.collect() };
-        self.document.groups.push(group);
+        let members = self.names(field, "external = [\"client\"]")?;
+        self.document.groups.push(Group { name: key(field), external: true, members });
         Ok(())
+    }
+
+    /// An array of locations, which is written as in `example`.
+    fn names(&mut self, field: Field<'_>, example: &str) -> Read<Vec<Word>> {
+        let help = format!("write it as in `{example}`");
+        let names = field.as_array();
+        let names = names.ok_or_else(|| field.wrong_form("an array of location names", help))?;
+        Ok(names.into_iter().filter_map(|name| self.found.keep(location(name))).collect())
     }
 
     fn parameters(&mut self, table: &Table<'_>) {

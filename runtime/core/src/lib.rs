@@ -40,6 +40,7 @@ pub mod loc;
 pub mod machine;
 pub mod num;
 pub mod ordering;
+pub mod pace;
 pub mod parameter;
 pub mod process;
 pub mod record;

@@ -1,14 +1,19 @@
 //! Locations of processes and clients.
 //!
 //! A [`Loc`] is as cheap as a number, because protocols compare and copy locations all the time.
-//! Names are interned for the life of the program. Only names that the program itself chose are
-//! added (from configurations and literals), never names that a peer sent.
+//! Names are interned for the life of the program. So the names that peers send are either refused
+//! or [limited](Loc::admit).
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::sync::atomic::{self, AtomicUsize};
 use std::sync::{Mutex, OnceLock, PoisonError};
+
+/// How many names a program admits from outside, and the greatest length of each in bytes.
+const ADMITTED_MAX: usize = 1 << 16;
+const ADMITTED_BYTES_MAX: usize = 255;
 
 /// An interned name.
 #[derive(Debug)]
@@ -56,6 +61,17 @@ impl Loc {
     /// looked up here, so that they cannot fill the memory.
     pub fn lookup(name: &str) -> Option<Self> {
         names().lock().unwrap_or_else(PoisonError::into_inner).get(name).copied()
+    }
+
+    /// The location of a name that comes from outside. A program admits 65,536 new names of at most
+    /// 255 bytes.
+    pub fn admit(name: &str) -> Option<Self> {
+        static ADMITTED: AtomicUsize = AtomicUsize::new(0);
+        Self::lookup(name).or_else(|| {
+            let is_admitted = name.len() <= ADMITTED_BYTES_MAX
+                && ADMITTED.fetch_add(1, atomic::Ordering::Relaxed) < ADMITTED_MAX;
+            is_admitted.then(|| Self::new(name))
+        })
     }
 
     /// The hash of its name.

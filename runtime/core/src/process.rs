@@ -28,7 +28,7 @@ pub trait Process: Clone + Eq + Ord + Hash + std::marker::Send + 'static {
     ///
     /// An action is a message without a sender. It happens if the caller chooses it and gives it to
     /// [`step`](Self::step), which does not test whether it was offered. The process may offer an
-    /// action several times; callers keep the first.
+    /// action several times; callers keep the first, unless it has a [range](crate::pace).
     ///
     /// # Errors
     /// A [`Fault`] as in [`step`](Self::step). The caller clears `fx`.

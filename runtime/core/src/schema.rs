@@ -75,6 +75,12 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         false
     }
 
+    /// Whether the message is an action with a range, `after t..u`. A process offers it with both
+    /// paces, and the caller draws its [wait](crate::pace).
+    fn has_range(&self, _msg: &Self::Msg) -> bool {
+        false
+    }
+
     /// Whether a process has signed the message. Engines without signatures can use the default.
     fn authentic(&self, _msg: &Self::Msg) -> bool {
         false

@@ -120,8 +120,8 @@ pub struct Reader<'a> {
     elements_left: usize,
     /// How many levels deeper values may nest.
     levels_left: u32,
-    /// Whether unknown locations are added to the known ones.
-    knows_all: bool,
+    /// The location with a name, if the bytes may mention it.
+    locate: fn(&str) -> Option<Loc>,
     /// Whether signed values were read.
     has_signed: bool,
 }
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
             rest: bytes,
             elements_left: bytes.len().saturating_add(EMPTY_ELEMENTS_MAX),
             levels_left: stack::limit(DEPTH_MAX, AMPLE_DEPTH_MAX),
-            knows_all: false,
+            locate: Loc::lookup,
             has_signed: false,
         }
     }
@@ -143,7 +143,13 @@ impl<'a> Reader<'a> {
     pub fn trusting(bytes: &'a [u8]) -> Self {
         let levels_left = stack::limit(TRUSTED_DEPTH_MAX, AMPLE_DEPTH_MAX);
         let elements_left = usize::MAX;
-        Self { rest: bytes, elements_left, levels_left, knows_all: true, has_signed: false }
+        let locate = |name: &str| Some(Loc::new(name));
+        Self { rest: bytes, elements_left, levels_left, locate, has_signed: false }
+    }
+
+    /// Reads one whole message that may mention new locations, within the [limit](Loc::admit).
+    pub fn admitting(bytes: &'a [u8]) -> Self {
+        Self { locate: Loc::admit, ..Self::new(bytes) }
     }
 
     /// Whether signed values were read. Their proofs have to be verified.
@@ -253,10 +259,7 @@ impl<'a> Reader<'a> {
     /// If the name is not a string, or an unknown location.
     pub fn take_loc(&mut self) -> Result<Loc, WireError> {
         let name = self.take_str()?;
-        if self.knows_all {
-            return Ok(Loc::new(name));
-        }
-        Loc::lookup(name)
+        (self.locate)(name)
             .ok_or_else(|| WireError::UnknownLocation(name.chars().take(NAME_KEPT).collect()))
     }
 

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use evc_runtime::rng::Rng;
-use evc_runtime::{Effects, Fault, Loc, Process};
+use evc_runtime::{Effects, Fault, Loc, Process, Send, pace};
 use tokio::time::Instant;
 
 /// How many actions happen without a pause if no message of another location arrives in between.
@@ -50,6 +50,8 @@ struct Offer {
     place: usize,
     /// When the process began to offer it.
     since: Instant,
+    /// The wait that was drawn then, if it has a range.
+    drawn_ms: Option<u64>,
     /// When it may happen.
     due: Instant,
 }
@@ -66,34 +68,44 @@ impl<M: Clone + Ord> Actions<M> {
     }
 
     /// Replaces the actions by those that the process offers now. If several actions are equal, the
-    /// first counts.
+    /// first counts, unless it `has_range`.
     ///
     /// # Errors
     /// If the process faults. There are no actions then.
     #[inline]
-    pub fn ask<P: Process<Msg = M>>(&mut self, process: &P) -> Result<(), Fault> {
+    pub fn ask<P: Process<Msg = M>>(
+        &mut self,
+        process: &P,
+        has_range: impl Fn(&M) -> bool,
+    ) -> Result<(), Fault> {
         let offered = process.offer(&mut self.fx);
         if offered.is_err() {
             self.fx.clear();
         }
         if !(self.fx.sends().is_empty() && self.offered.is_empty()) {
-            self.replace_offers();
+            self.replace_offers(&has_range);
         }
         offered
     }
 
     #[inline(never)]
-    fn replace_offers(&mut self) {
+    fn replace_offers(&mut self, has_range: &dyn Fn(&M) -> bool) {
         let now = Instant::now();
-        let mut before = std::mem::take(&mut self.offered);
-        for offer in self.fx.drain() {
-            if !self.offered.contains_key(&offer.msg) {
-                let since = before.remove(&offer.msg).map_or(now, |offer| offer.since);
-                let due = after(since, offer.delay_ms);
-                let place = self.offered.len();
-                self.offered.insert(offer.msg, Offer { place, since, due });
+        let before = std::mem::take(&mut self.offered);
+        let sends = self.fx.sends();
+        for Send { delay_ms, msg, .. } in sends {
+            if self.offered.contains_key(msg) {
+                continue;
             }
+            let (since, drawn_ms) = match before.get(msg) {
+                Some(offer) => (offer.since, offer.drawn_ms),
+                None => (now, has_range(msg).then(|| pace::draw(msg, sends, &mut self.rng))),
+            };
+            let due = after(since, drawn_ms.unwrap_or(*delay_ms));
+            let place = self.offered.len();
+            self.offered.insert(msg.clone(), Offer { place, since, drawn_ms, due });
         }
+        self.fx.clear();
     }
 
     /// Notes that a message of another location was received.

@@ -12,11 +12,11 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::addresses::Address;
 use crate::config::{Config, ConfigError};
 use crate::connection::{Connection, LocalDialer};
 use crate::counters::Counters;
 use crate::dialect::Dialect;
+use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Met, RestartGuard, TAKEN};
 use crate::inbox::{Delivery, Inbox, inbox};
@@ -395,6 +395,8 @@ pub(crate) async fn listen<S: Schema>(
             known,
             restart_guard: RestartGuard::default(),
         },
+        directory: Directory::of(config),
+        bulk: None,
         versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
         security: security.clone(),
         signers,

@@ -2,6 +2,7 @@
 
 mod error;
 mod foreground;
+mod open;
 mod reload;
 mod signals;
 mod start;
@@ -13,47 +14,50 @@ use std::sync::Arc;
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Header, Loc, Process, Schema};
-use tokio::sync::mpsc;
+use evc_store::Note;
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tracing::{info, warn};
 
 use self::signals::survive_file_size_limit;
 use self::start::{Forgotten, Start};
 use crate::actions::Actions;
-use crate::addresses::{Address, Addresses};
 use crate::certificates::Certificates;
 use crate::client::{ClientError, client_security};
-use crate::companion::Companion;
-use crate::config::{Config, ConfigError, Place, Problem};
+use crate::companion::{Companion, Outlet};
+use crate::config::{Config, ConfigError, Problem};
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
-use crate::destination::{Destination, Destinations, Shortcut};
+use crate::destination::{Destinations, Shortcut};
+use crate::directory::{Address, Directory};
 use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::gateway::{self, Gateways};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
-use crate::inbox::{LocalClient, inbox};
+use crate::inbox::{Inbox, LocalClient, Slot, inbox};
 use crate::inputs::InputRule;
 use crate::inquiry::inquire;
 use crate::journal::credentials::Credentials;
 use crate::journal::restore::Restorer;
 use crate::journal::{Asked, DataError, Predecessor};
-use crate::link::{Link, Route, Speaker};
+use crate::link::Speaker;
 use crate::listener::Listener;
 use crate::metrics::{self, Gauges};
 use crate::node::Node;
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
+use crate::routes::Routes;
 use crate::security::Security;
 use crate::signing::{self, PublicKeys, Signer, Signers};
 use crate::socket::{Acceptor, bind_tcp};
 use crate::standing::Standing;
-use crate::stop::Stopper;
+use crate::stop::{Stopper, Stopping};
 use crate::streams;
 use crate::unverified::ProcessCopier;
 use crate::versions::Versions;
 
 pub use error::RunError;
 pub use foreground::{block_on, run, run_from, run_with_gateways, run_with_liars};
+pub use open::{Application, OpenNode};
 pub use signals::Signals;
 
 /// Optional features of a run.
@@ -65,7 +69,7 @@ pub struct Options {
     pub observer: Arc<dyn Observer>,
     /// The address, `host:port`, at which the node listens instead of its address in the
     /// configuration. The run must have only one node, which then does not follow
-    /// [changes](Cluster::addresses).
+    /// [changes](Cluster::directory).
     pub listen: Option<String>,
     /// The address for [metrics] over HTTP: `host:port`.
     pub metrics: Option<String>,
@@ -87,7 +91,9 @@ impl Options {
 /// [`Cluster::run`].
 pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     stopper: Stopper,
-    addresses: Addresses,
+    directory: Directory,
+    /// Whether a new folder needs the confirmation of all peers.
+    is_founder: bool,
     certificates: Certificates,
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
@@ -112,10 +118,40 @@ struct Prepared<P: Process, S: Schema<Msg = P::Msg>> {
     node: Node<P, S>,
     listener: Listener<S>,
     local_dialer: LocalDialer,
-    routes: Vec<(Route, bool)>,
     first: Vec<P::Msg>,
     /// The states and messages that clients in this program have to restore.
     forgotten: Forgotten<P::Msg>,
+}
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
+    /// Makes the external location `at` the companion of the node.
+    fn attach(
+        &mut self,
+        at: Loc,
+        outlet: Outlet<S>,
+        (slot, inbox): (Slot<P::Msg>, Inbox<P::Msg>),
+    ) -> Companion<S> {
+        let (ask, requests) = mpsc::unbounded_channel();
+        self.node.companion = Some((Asked { at, ask }, slot));
+        let pause = watch::Sender::new(false);
+        self.node.pause = Some(pause.subscribe());
+        let Forgotten { has_run, sent, states, messages } = &mut self.forgotten;
+        let forgotten = messages.remove(&at).unwrap_or_default();
+        let received = sent.get(&at).copied().unwrap_or(0) - forgotten.len() as u64;
+        let state = states.remove(&at);
+        let has_run = *has_run;
+        let request = None;
+        Companion { outlet, pause, inbox, state, forgotten, has_run, received, requests, request }
+    }
+}
+
+/// The settings of a run that only some ways to bind it have.
+struct Setup<'l> {
+    directory: Directory,
+    is_founder: bool,
+    predecessor: Option<Predecessor>,
+    /// The nodes that lie.
+    liars: &'l [Loc],
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
@@ -157,6 +193,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         predecessor: Option<Predecessor>,
         liars: &[Loc],
     ) -> Result<Self, RunError> {
+        let setup =
+            Setup { directory: Directory::of(config), is_founder: false, predecessor, liars };
+        Self::bind_in(config, schema, nodes, options, setup).await
+    }
+
+    async fn bind_in(
+        config: &Config,
+        schema: S,
+        nodes: Vec<(Loc, Option<P>)>,
+        options: Options,
+        Setup { directory, is_founder, predecessor, liars }: Setup<'_>,
+    ) -> Result<Self, RunError> {
         if nodes.is_empty() {
             return Err(RunError::NoNodes { file: config.file.clone() });
         }
@@ -181,7 +229,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let schema = Arc::new(schema);
         let mut cluster = Self {
             stopper,
-            addresses: Addresses::of(config),
+            directory,
+            is_founder,
             certificates: Certificates::default(),
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
@@ -222,11 +271,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let predecessor = self.predecessor.as_ref();
         let mut start = match (options.data.as_deref(), process) {
             (Some(folder), Some(process)) => {
-                Start::open(folder, Restorer { at, config, schema, process, predecessor }, first)?
+                let restorer = Restorer { at, config, schema, process, predecessor };
+                Start::open(folder, restorer, first, &self.directory, self.is_founder)?
             }
             (_, process) => Start::new(process, first, self.first),
         };
-        let node = upgrade::Node { at, config, table: Table::of(schema), predecessor };
+        let directory = &self.directory;
+        let node = upgrade::Node { at, config, directory, table: Table::of(schema), predecessor };
         let versions = Arc::new(node.versions(&mut start, &self.keys)?);
         self.old = versions.old.as_deref().cloned();
         Ok((start, versions))
@@ -244,12 +295,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if config.named(loc.name())?.external {
             return Err(RunError::External(loc));
         }
-        let security = Security::of(config, loc)?;
+        let security = Security::of(config, self.directory.machine(loc))?;
         let fingerprint = schema.fingerprint();
         let signers = Arc::new(Signers::new(loc, Arc::clone(&self.keys)));
         let signer = Signer::of(config, loc, fingerprint)?.map(Arc::new);
-        let address = options.listen.as_deref().map(Address::fixed);
-        let address = address.unwrap_or_else(|| self.addresses.follow(loc));
+        let own = self.directory.follow(loc).ok_or(RunError::Retired(loc))?;
+        let address = options.listen.as_deref().map_or(own, Address::fixed);
         let socket = listen(loc, address.now()).await?;
         let watch = self.watch(config, loc, options);
         self.certificates.add(&security, &watch.counters);
@@ -269,6 +320,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             address,
             local,
             policy,
+            directory: self.directory.clone(),
+            bulk: None,
             versions,
             security: security.clone(),
             signers: Arc::clone(&signers),
@@ -279,7 +332,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             stopping: self.stopper.stopping(),
             defers_verification: schema.has_signed_values() && !keeps_all,
         };
-        let routes = routes(config, &self.addresses, hello, &security, &speaker, &start, &standing);
+        let routes = Routes {
+            directory: self.directory.clone(),
+            hello,
+            security,
+            speaker,
+            standing: Arc::clone(&standing),
+            is_lasting: !config.restart || start.journal.is_some(),
+            numbers: start.contacts.sent.clone(),
+            local_dialers: BTreeMap::new(),
+        };
         let signs = schema.has_signed_values() || !config.signers.is_empty();
         let is_plain = !signs && options.data.is_none() && options.trace.is_none();
         let node = Node {
@@ -292,6 +354,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             copier: ProcessCopier::default(),
             inbox,
             destinations: Destinations::new(),
+            routes,
+            changes: self.directory.changes(),
+            link_queues: Arc::default(),
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
             stopping: self.stopper.stopping(),
@@ -305,10 +370,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             frame: Vec::new(),
             journal: start.journal,
             companion: None,
+            pause: None,
         };
         let first = start.first;
         let forgotten = start.forgotten;
-        Ok(Prepared { node, listener, local_dialer, routes, first, forgotten })
+        Ok(Prepared { node, listener, local_dialer, first, forgotten })
     }
 
     /// The requirements of the node at `at` on its peers.
@@ -333,9 +399,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.stopper.clone()
     }
 
-    /// The addresses of the locations, which can be changed while the nodes run.
-    pub fn addresses(&self) -> Addresses {
-        self.addresses.clone()
+    /// The locations with their addresses, which can be changed while the nodes run.
+    pub fn directory(&self) -> Directory {
+        self.directory.clone()
+    }
+
+    /// The same as [`Cluster::directory`].
+    pub fn addresses(&self) -> Directory {
+        self.directory()
     }
 
     /// The certificates of the nodes and clients, which can be replaced while the nodes run.
@@ -406,15 +477,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let prepared = prepared.ok_or(ClientError::NotHere(of))?;
         self.certificates.add(&security, &gauges.counters);
         self.client_gauges.insert(at, gauges);
-        let (ask, requests) = mpsc::unbounded_channel();
-        prepared.node.companion = Some((Asked { at, ask }, slot));
-        let Forgotten { has_run, sent, states, messages } = &mut prepared.forgotten;
-        let forgotten = messages.remove(&at).unwrap_or_default();
-        let received = sent.get(&at).copied().unwrap_or(0) - forgotten.len() as u64;
-        let state = states.remove(&at);
-        let has_run = *has_run;
-        let request = None;
-        Ok(Companion { sender, inbox, state, forgotten, has_run, received, requests, request })
+        Ok(prepared.attach(at, Outlet::Links(Box::new(sender)), (slot, inbox)))
     }
 
     /// The data that a client at that location needs to reach the nodes.
@@ -435,10 +498,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let route = move |to| (hello(to), local_dialers.get(&to).cloned());
         let schema = &self.schema;
         let stopping = self.stopper.stopping();
-        let addresses = &self.addresses;
+        let directory = &self.directory;
         let keys = &self.keys;
         let old = self.old.as_ref();
-        Reach { config, schema, keys, old, watch, security, stopping, addresses, route }
+        Reach { config, schema, keys, old, watch, security, stopping, directory, route }
     }
 
     /// How nodes of this program reach each node.
@@ -468,24 +531,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let neighbours: BTreeMap<Loc, _> = plain
             .map(|prepared| (prepared.node.watch.at, prepared.listener.inbox.neighbour()))
             .collect();
-        for Prepared { mut node, listener, routes, first, .. } in self.nodes {
+        for Prepared { mut node, listener, first, .. } in self.nodes {
             let loc = node.watch.at;
-            let mut queues = Vec::new();
-            let mut peers = Vec::new();
-            for (mut route, external) in routes {
-                let to = route.hello.to;
-                route.local_dialer = local_dialers.get(&to).cloned();
-                peers.extend((!external).then(|| route.clone()));
-                let (link, work) = Link::new(route, node.watch.clone(), node.stopping.clone());
-                node.links.spawn(work);
-                queues.push((to, link.waiting()));
-                let companion = node.companion.as_ref().filter(|(asked, _)| asked.at == to);
-                let client = companion.map(|(_, slot)| slot.local());
-                let client = client.or_else(|| self.clients.get(&to).cloned());
+            node.routes.local_dialers.clone_from(&local_dialers);
+            let companion = node.companion.as_ref().map(|(asked, slot)| (asked.at, slot.local()));
+            node.connect(|to| {
+                let companion = companion.as_ref().filter(|(at, _)| *at == to);
+                let client = companion.map(|(_, client)| client).or(self.clients.get(&to));
                 let neighbour = neighbours.get(&to).cloned().map(Shortcut::Node);
-                let shortcut = client.map(Shortcut::Client).or(neighbour);
-                node.destinations.insert(to, Destination { link, shortcut, external });
-            }
+                client.cloned().map(Shortcut::Client).or(neighbour)
+            });
+            let peers = node.routes.all().into_iter().filter(|(peer, _)| !peer.external);
+            let peers = peers.map(|(_, route)| route).collect();
+            let directory = self.directory.clone();
+            let queues = Arc::clone(&node.link_queues);
             let counters = Arc::clone(&node.watch.counters);
             let inbox = listener.waiting();
             let expiries = listener.security.expiries();
@@ -501,7 +560,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                         () = listener.run() => {}
                     }
                 };
-                tokio::join!(listening, inquire(&standing, peers, stopping));
+                let keeping = keep_directory(loc, &directory, &standing, stopping.clone());
+                tokio::join!(listening, keeping, inquire(&standing, peers, stopping));
                 Ok(())
             };
             places.insert(tasks.spawn(listening).id(), loc);
@@ -598,41 +658,29 @@ fn guards<P: Process>(
     (Arc::new(standing), guard)
 }
 
-/// The routes of a node to all other locations, and whether these are external. `hello` introduces
-/// the node.
-fn routes<P: Process>(
-    config: &Config,
-    addresses: &Addresses,
-    hello: Hello,
-    security: &Security,
-    speaker: &Speaker,
-    start: &Start<P>,
-    standing: &Arc<Standing>,
-) -> Vec<(Route, bool)> {
-    // Peers can notice that the node has lost its state only if they have met it before.
-    let is_lasting = !config.restart || start.journal.is_some();
-    let route = |place: &Place| {
-        let number = start.contacts.sent.get(&place.loc).copied().unwrap_or(0);
-        let first = MessageId { number, ..hello.first };
-        let hello = Hello { to: place.loc, first, ..hello };
-        let address = addresses.follow(place.loc);
-        let security = security.clone();
-        let stays_connected = !place.external;
-        let at_once = is_lasting && stays_connected;
-        let speaker = speaker.clone();
-        let route = Route {
-            hello,
-            speaker,
-            address,
-            security,
-            local_dialer: None,
-            at_once,
-            stays_connected,
-            standing: (!place.external).then(|| Arc::clone(standing)),
-        };
-        (route, place.external)
-    };
-    config.places.iter().filter(|place| place.loc != hello.from).map(route).collect()
+/// Writes the changes of the directory to the data folder of the node `at`, if it has one.
+async fn keep_directory(at: Loc, directory: &Directory, standing: &Standing, mut stop: Stopping) {
+    let Some(folder) = standing.folder() else { return };
+    let mut changes = directory.changes();
+    let mut written = None;
+    let mut is_last = false;
+    loop {
+        if let Some(note) = directory.note().filter(|note| written.as_ref() != Some(note)) {
+            match folder.notebook.write(Note::Directory, note.clone()).await {
+                Ok(()) => written = Some(note),
+                Err(error) => {
+                    warn!("{at}: a restart would forget added and retired nodes: {error}")
+                }
+            }
+        }
+        if is_last {
+            return;
+        }
+        tokio::select! {
+            () = stop.wait() => is_last = true,
+            _ = changes.changed() => {}
+        }
+    }
 }
 
 /// Listens for the peers of a node.

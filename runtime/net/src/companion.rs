@@ -9,17 +9,21 @@
 use std::collections::VecDeque;
 
 use evc_runtime::{Loc, Schema};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 
 use crate::embedded::Sender;
-use crate::inbox::{Delivery, Inbox};
+use crate::handshake::MessageId;
+use crate::inbox::{Delivery, Inbox, LocalClient};
 use crate::journal::Request;
 use crate::observe::Loss;
 
 /// A client that belongs to a node; created by
-/// [`Cluster::companion`](crate::Cluster::companion).
+/// [`Cluster::companion`](crate::Cluster::companion) or
+/// [`Cluster::application`](crate::Cluster::application).
 pub struct Companion<S: Schema> {
-    pub(crate) sender: Sender<S>,
+    pub(crate) outlet: Outlet<S>,
+    /// Whether its node has to wait.
+    pub(crate) pause: watch::Sender<bool>,
     pub(crate) inbox: Inbox<S::Msg>,
     /// The last state that it has given in an earlier run.
     pub(crate) state: Option<Vec<u8>>,
@@ -32,6 +36,14 @@ pub struct Companion<S: Schema> {
     pub(crate) requests: mpsc::UnboundedReceiver<Request>,
     /// A request for the state, which waits until the client has received the messages before it.
     pub(crate) request: Option<Request>,
+}
+
+/// The way on which a companion sends.
+pub(crate) enum Outlet<S: Schema> {
+    /// Links to all nodes.
+    Links(Box<Sender<S>>),
+    /// The inbox of its own node. `next` has the companion's location and its next message.
+    Inbox { node: Loc, inbox: LocalClient<S::Msg>, next: (Loc, MessageId) },
 }
 
 /// The next input of a [`Companion`].
@@ -76,7 +88,21 @@ impl<S: Schema> Companion<S> {
     /// If there is no such node, its queue is full, the message is longer than a frame, or
     /// [`only-inputs`](crate::inputs) forbids it.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
-        self.sender.send(to, msg)
+        match &mut self.outlet {
+            Outlet::Links(sender) => sender.send(to, msg),
+            Outlet::Inbox { node, .. } if *node != to => Err(Loss::NoPlace),
+            Outlet::Inbox { inbox, next, .. } => {
+                let delivery = Delivery { from: Some(*next), msg: msg.clone(), unverified: None };
+                next.1.number += 1;
+                inbox.push(delivery).then_some(()).ok_or(Loss::Stopped)
+            }
+        }
+    }
+
+    /// Makes the node handle no events, or go on. A client that is slower than its node does this
+    /// to limit its backlog.
+    pub fn pause(&self, is_paused: bool) {
+        self.pause.send_if_modified(|was| std::mem::replace(was, is_paused) != is_paused);
     }
 
     /// The next input; `None` when the node has stopped. Cancelling the future loses nothing.

@@ -43,7 +43,7 @@ impl LocalDialer {
 }
 
 /// Bytes in both directions.
-trait Stream: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin {}
+pub trait Stream: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin> Stream for T {}
 

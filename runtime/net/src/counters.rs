@@ -84,6 +84,20 @@ pub struct Counters {
     /// The counts of errors by cause, and by the location concerned, if any.
     causes: Mutex<Causes>,
     readiness: Readiness,
+    figures: Mutex<Vec<Figure>>,
+}
+
+/// The current value of a gauge of the application.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Figure {
+    /// The name of the metric after `evc_`.
+    pub name: &'static str,
+    /// Its description.
+    pub help: &'static str,
+    /// The other location that it concerns, if any.
+    pub peer: Option<Loc>,
+    /// The value.
+    pub value: u64,
 }
 
 type Causes = BTreeMap<(&'static str, Option<Loc>), Entry>;
@@ -122,7 +136,16 @@ impl Counters {
         &self.readiness
     }
 
-    /// The same for a client within the program of the nodes.
+    /// Replaces the gauges of the application in the node's metrics.
+    pub fn publish(&self, figures: Vec<Figure>) {
+        *locked(&self.figures) = figures;
+    }
+
+    pub(crate) fn figures(&self) -> Vec<Figure> {
+        locked(&self.figures).clone()
+    }
+
+    /// Counters that start at 0 for a client within the program of the nodes.
     pub(crate) fn of_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
         let counters = Self::from_zero([], others);
         let own = CAUSES.into_iter().filter(|(_, about)| *about == About::Client);

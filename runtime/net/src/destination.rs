@@ -42,6 +42,17 @@ impl<M> Destinations<M> {
         self.all.insert(at, destination);
     }
 
+    /// Removes the destinations of some locations, and returns these locations.
+    pub fn remove(&mut self, is_gone: impl Fn(Loc) -> bool) -> Vec<Loc> {
+        let gone: Vec<Loc> = self.locations.iter().copied().filter(|loc| is_gone(*loc)).collect();
+        for loc in &gone {
+            let at = self.position(*loc).expect("it is one of the locations");
+            self.locations.remove(at);
+            self.all.remove(at);
+        }
+        gone
+    }
+
     #[inline]
     fn position(&self, to: Loc) -> Option<usize> {
         match self.locations.len() {

@@ -9,17 +9,17 @@
 //! apply.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Schema};
 use tokio::task::JoinSet;
 
-use crate::addresses::Addresses;
 use crate::client::{ClientError, listen};
 use crate::config::Config;
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
+use crate::directory::Directory;
 use crate::frame;
 use crate::handshake::Hello;
 use crate::inbox::{Delivery, Inbox, LocalClient};
@@ -70,7 +70,7 @@ pub(crate) struct Reach<'a, S, F> {
     pub watch: Watch,
     pub security: Security,
     pub stopping: Stopping,
-    pub addresses: &'a Addresses,
+    pub directory: &'a Directory,
     /// Its introduction to each location, and the dialers of nodes in this program.
     pub route: F,
 }
@@ -103,8 +103,8 @@ impl<S: Schema> Sender<S> {
         let mut tasks = JoinSet::new();
         let mut links = BTreeMap::new();
         for place in reach.config.places.iter().filter(|place| !place.external) {
+            let Some(address) = reach.directory.follow(place.loc) else { continue };
             let (hello, local_dialer) = (reach.route)(place.loc);
-            let address = reach.addresses.follow(place.loc);
             let security = reach.security.clone();
             let route = Route {
                 hello,
@@ -130,6 +130,7 @@ impl<S: Schema> Sender<S> {
     pub fn gauges<F>(&self, reach: &Reach<'_, S, F>, inbox: Gauge) -> Gauges {
         let counters = Arc::clone(&self.counters);
         let queues = self.links.iter().map(|(to, link)| (*to, link.waiting())).collect();
+        let queues = Arc::new(Mutex::new(queues));
         let expiries = reach.security.expiries();
         Gauges { at: reach.watch.at, counters, inbox, queues, expiries }
     }
@@ -177,6 +178,7 @@ impl<S: Schema> EmbeddedClient<S> {
             listen(reach.config, reach.schema, reach.keys, &reach.security, watch, stopping)
                 .await?;
         listener.versions = Arc::new(reach.versions());
+        listener.directory = reach.directory.clone();
         let local = listener.inbox.local();
         let sender = Sender::open(&reach)?;
         let gauges = sender.gauges(&reach, listener.waiting());

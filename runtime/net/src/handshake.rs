@@ -5,7 +5,8 @@
 //! ```text
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
-//!      4      2  protocol version: 5 from a node with a data folder to a node, otherwise 4
+//!      4      2  protocol version: 6 with an open directory, 5 from a node with a data folder to a
+//!                node, otherwise 4
 //!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
 //!     22      8  run of the dialling side, a number by chance that it keeps until it ends
 //!     30      8  number of the message that comes first, among all from here to there in that run
@@ -13,8 +14,11 @@
 //!     39      n  name of the location that dials, UTF-8
 //!   39+n      1  length m of the next name
 //!   40+n      m  name of the location it wants to reach, UTF-8
-//! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry
+//! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry;
+//!                5 for a [bulk connection](crate::bulk)
 //! 41+n+m     33  introduction
+//! 74+n+m      8  in version 6: the number of its cluster, or 0
+//! 82+n+m    2+k  in version 6: the length k of its address, and the address
 //! ```
 //!
 //! An *introduction* has three parts: one byte for the node's stage in a switch, the digest of its
@@ -39,8 +43,8 @@
 //! connecting side sends its own. Each table is preceded by its length in 4 bytes. Then the
 //! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
-//! In version 5, a challenge follows (`challenge`), which an old copy of a data folder fails. An
-//! inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for
+//! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
+//! An inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for
 //! them. A node tries version 4 if a peer refuses version 5.
 //!
 //! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
@@ -76,12 +80,14 @@ use evc_runtime::wire::Reader;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
+use crate::directory::Directory;
 use crate::lineage::Stage;
 use crate::starts::Starts;
 use crate::versions::{Introduction, Purpose, Versions};
 use error::shown;
 
 pub(crate) use challenge::challenge;
+pub(crate) use error::RETIRED;
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
 pub(crate) use restart_guard::Peers;
 pub use restart_guard::{MessageId, RestartGuard};
@@ -94,6 +100,9 @@ pub const VERSION: u16 = 4;
 
 /// The version with a challenge, which nodes with a data folder speak to other nodes.
 pub(crate) const CHALLENGED: u16 = 5;
+
+/// The version of nodes with an open directory.
+pub(crate) const OPEN: u16 = 6;
 
 /// The version of the plain handshake, which depends on whether messages can contain signed values.
 /// In version 2, each signed value had its own signature.
@@ -166,14 +175,13 @@ impl AcceptPolicy {
 }
 
 /// The peer's authenticated identity.
-#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
     /// Nothing, and no authentication is required: any claim is accepted.
     NotAsked,
     /// Nothing, although a certificate is required.
     Missing,
-    /// Its certificate is for these locations.
-    Of(Vec<Loc>),
+    /// Its certificate is for the locations that pass this test.
+    Of(Box<dyn Fn(Loc) -> bool + Send + Sync>),
 }
 
 /// The peer of a completed handshake.
@@ -230,11 +238,22 @@ pub(crate) async fn introduce(
     starts: Option<&Starts>,
 ) -> Result<Met, HandshakeError> {
     let is_challenged = starts.is_some();
-    let hello = Hello { version: if is_challenged { CHALLENGED } else { VERSION }, ..hello };
+    let open = versions.directory.as_ref().and_then(|it| Some((it, it.cluster()?)));
+    let version = match open {
+        Some(_) => OPEN,
+        None if is_challenged => CHALLENGED,
+        None => VERSION,
+    };
+    let hello = Hello { version, ..hello };
     in_time(async {
         let mut bytes = hello_bytes(hello);
         bytes.push(purpose as u8);
         push_introduction(&mut bytes, versions.introduction());
+        if let Some((directory, cluster)) = open {
+            bytes.extend(cluster.to_be_bytes());
+            // A node that has retired itself has no address.
+            push_text(&mut bytes, &directory.address(hello.from).unwrap_or_default());
+        }
         send(stream, &bytes).await?;
         let mut table = Arc::clone(&versions.table);
         let mut answer = read_answer(stream, hello).await?;
@@ -311,7 +330,9 @@ pub async fn accept(
     proof: &Proof,
 ) -> Result<Hello, HandshakeError> {
     let table = Table::unlisted(policy.fingerprint);
-    let (hello, _) = greet(stream, policy, &Versions::of_client(table, None), proof).await?;
+    let directory = Directory::of_names(&policy.known);
+    let versions = Versions::of_client(table, None);
+    let (hello, _) = greet(stream, policy, &directory, &versions, proof).await?;
     Ok(hello)
 }
 
@@ -319,15 +340,19 @@ pub async fn accept(
 pub(crate) async fn greet(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     policy: &AcceptPolicy,
+    directory: &Directory,
     versions: &Versions,
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
     let judged = in_time(async {
         let spoken = read_start(stream).await;
         // A refusal in an older version would make the peer try that version.
-        let refusing = if matches!(spoken, Ok(CHALLENGED)) { CHALLENGED } else { VERSION };
+        let refusing = match spoken {
+            Ok(spoken @ (CHALLENGED | OPEN)) => spoken,
+            _ => VERSION,
+        };
         let judged = match spoken {
-            Ok(spoken) => check_hello(stream, spoken, policy, versions, proof).await,
+            Ok(spoken) => check_hello(stream, spoken, policy, directory, versions, proof).await,
             Err(error) => Err(error),
         };
         let mut answer = start(judged.as_ref().map_or(refusing, |(hello, _)| hello.version));
@@ -368,41 +393,55 @@ async fn check_hello(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     spoken: u16,
     policy: &AcceptPolicy,
+    directory: &Directory,
     versions: &Versions,
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
     // Before anything else is read from an unauthenticated peer.
-    if *proof == Proof::Missing {
+    if matches!(proof, Proof::Missing) {
         return Err(HandshakeError::WithoutTls);
     }
-    if ![version(false), version(true), VERSION, CHALLENGED].contains(&spoken) {
-        return Err(HandshakeError::Version { theirs: spoken, ours: VERSION });
+    let (understood, ours) = match directory.is_open() {
+        true => (&[OPEN][..], OPEN),
+        false => (&[version(false), version(true), VERSION, CHALLENGED][..], VERSION),
+    };
+    if !understood.contains(&spoken) {
+        return Err(HandshakeError::Version { theirs: spoken, ours });
     }
     let fingerprint = stream.read_u128().await?;
     let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
     let met = match spoken {
-        VERSION | CHALLENGED => {
-            let is_challenged = spoken == CHALLENGED;
-            let purpose = Purpose::numbered(stream.read_u8().await?);
-            let purpose = purpose.filter(|purpose| is_challenged || *purpose != Purpose::Inquiry);
+        VERSION | CHALLENGED | OPEN => {
+            let is_spoken = |purpose: &Purpose| match purpose {
+                Purpose::Inquiry => spoken >= CHALLENGED,
+                Purpose::Bulk => spoken == OPEN,
+                _ => true,
+            };
+            let purpose = Purpose::numbered(stream.read_u8().await?).filter(is_spoken);
             let purpose = purpose.ok_or(HandshakeError::Magic)?;
+            let is_challenged = spoken >= CHALLENGED && purpose != Purpose::Bulk;
             let introduction = read_introduction(stream).await?;
             let table = Arc::clone(&versions.table);
             Met { introduction, table, is_plain: false, is_challenged, purpose }
         }
         _ => Met::plain(plain_table(policy, versions, spoken, fingerprint)?),
     };
-    if wanted != policy.at.name() {
+    let mut opening = None;
+    if spoken == OPEN {
+        opening = Some((stream.read_u64().await?, read_reason(stream).await?));
+    }
+    let is_bulk = met.purpose == Purpose::Bulk;
+    if wanted != policy.at.name() && !(is_bulk && wanted == directory.machine(policy.at).name()) {
         return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
     }
-    let known = policy.known.iter().find(|loc| loc.name() == from);
-    let from = *known.ok_or_else(|| HandshakeError::UnknownPeer(shown(&from)))?;
-    match proof {
-        Proof::NotAsked => {}
-        Proof::Of(locs) if locs.contains(&from) => {}
-        Proof::Of(_) | Proof::Missing => return Err(HandshakeError::NotCertified(from)),
+    let from = identify(&from, directory, proof)?;
+    if let Some(((theirs, _), ours)) = opening.as_ref().zip(directory.cluster())
+        && ![0, ours].contains(theirs)
+        && ours != 0
+    {
+        return Err(HandshakeError::OtherCluster(from));
     }
     if fingerprint != met.table.fingerprint {
         if versions.table.messages.is_empty() {
@@ -415,7 +454,17 @@ async fn check_hello(
             .await?;
         compare(&versions.table, &read_table(stream).await?)?;
     }
+    if opening.is_some_and(|(_, address)| !directory.meet(from, &shown(&address))) {
+        return Err(HandshakeError::UnknownPeer(shown(from.name())));
+    }
     versions.admit(from, met.introduction).map_err(HandshakeError::Incompatible)?;
+    let hello = Hello { version: spoken, fingerprint, from, to: policy.at, first };
+    if is_bulk {
+        return Ok((hello, met));
+    }
+    if versions.directory.is_some() && directory.is_node(from) {
+        policy.restart_guard.watch(from);
+    }
     if met.purpose != Purpose::Inquiry {
         policy.restart_guard.admission().await;
     }
@@ -425,7 +474,23 @@ async fn check_hello(
     }
     let served = versions.serve(met.purpose, from, met.introduction).await;
     served.map_err(HandshakeError::Incompatible)?;
-    Ok((Hello { version: spoken, fingerprint, from, to: policy.at, first }, met))
+    Ok((hello, met))
+}
+
+/// The location that a peer claims to be, if it may connect.
+fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, HandshakeError> {
+    let is_known = |loc: &Loc| directory.peer(*loc).is_some() || directory.is_retired(*loc);
+    let from = match directory.is_open() {
+        true => Some(name).filter(|name| *name == shown(name)).and_then(Loc::admit),
+        false => Loc::lookup(name).filter(is_known),
+    };
+    let from = from.ok_or_else(|| HandshakeError::UnknownPeer(shown(name)))?;
+    match proof {
+        Proof::NotAsked => {}
+        Proof::Of(certifies) if certifies(directory.machine(from)) => {}
+        Proof::Of(_) | Proof::Missing => return Err(HandshakeError::NotCertified(from)),
+    }
+    if directory.is_retired(from) { Err(HandshakeError::Retired(from)) } else { Ok(from) }
 }
 
 /// The table that a plain hello stands for.
@@ -554,9 +619,14 @@ pub(crate) fn push_name(bytes: &mut Vec<u8>, loc: Loc) {
 }
 
 fn push_refusal(bytes: &mut Vec<u8>, reason: &str) {
-    // Reasons are short, but may contain long names: truncated at a character.
-    let reason = reason.get(..reason.floor_char_boundary(REASON_BYTES_MAX)).unwrap_or_default();
     bytes.push(REFUSED);
-    bytes.extend(u16::try_from(reason.len()).unwrap_or_default().to_be_bytes());
-    bytes.extend(reason.as_bytes());
+    push_text(bytes, reason);
+}
+
+/// Appends a reason or an address. Reasons are short, but may contain long names: a longer text is
+/// truncated at a character.
+fn push_text(bytes: &mut Vec<u8>, text: &str) {
+    let text = text.get(..text.floor_char_boundary(REASON_BYTES_MAX)).unwrap_or_default();
+    bytes.extend(u16::try_from(text.len()).unwrap_or_default().to_be_bytes());
+    bytes.extend(text.as_bytes());
 }

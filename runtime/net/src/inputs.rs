@@ -55,7 +55,6 @@ enum Reaction {
 /// The rule at one location.
 pub(crate) struct InputRule {
     reaction: Reaction,
-    external: Vec<Loc>,
     inputs: Vec<Header>,
     naturals: Naturals,
 }
@@ -77,13 +76,12 @@ impl InputRule {
         };
         Ok(Self {
             reaction,
-            external: config.external().collect(),
             inputs: inputs.into_iter().flatten().cloned().collect(),
             naturals: Naturals::of(schema, &config.type_parameters),
         })
     }
 
-    /// Checks a message that the location `at` receives from `from`.
+    /// Checks a message that the location `at` receives from the client `from`.
     #[inline]
     pub fn admit<S: Schema>(
         &self,
@@ -92,9 +90,6 @@ impl InputRule {
         schema: &S,
         msg: &S::Msg,
     ) -> Result<(), InputError> {
-        if !self.external.contains(&from) {
-            return Ok(());
-        }
         if let Reaction::Warn(has_warned) = &self.reaction
             && !has_warned.load(Ordering::Relaxed)
             && let Err(error) = self.check(schema, msg)

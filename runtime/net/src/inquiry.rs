@@ -2,8 +2,8 @@
 //! folder contains everything that they have seen of the node.
 //!
 //! An inquiry changes nothing at a peer, so the newest folder still works after an old copy was
-//! tried. A node does not wait for peers that are down, unless its folder is known to be a copy:
-//! then the missing peer may be the only one that can tell.
+//! tried. A node does not wait for peers that are down, unless its folder is known to be a copy,
+//! or is the new folder of a founder: then the missing peer may be the only one that can tell.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use tracing::warn;
 use crate::link::{BACK_OFF, Route, dial};
 use crate::listener::report_panic;
 use crate::observe::DialError;
-use crate::standing::{OwnFolder, Standing};
+use crate::standing::{Doubt, OwnFolder, Standing};
 use crate::stop::Stopping;
 use crate::versions::Purpose;
 
@@ -27,8 +27,8 @@ pub(crate) async fn inquire(standing: &Standing, peers: Vec<Route>, mut stopping
     let Some(folder) = standing.folder().filter(|_| !standing.is_excluded()) else { return };
     let mut asking = JoinSet::new();
     for route in peers {
-        match folder.copied {
-            Some(_) => asking.spawn(insist(route, origin(folder))),
+        match folder.doubt {
+            Some((doubt, _)) => asking.spawn(insist(route, doubt, origin(folder))),
             None => asking.spawn(async move { drop(timeout(PATIENCE, ask(&route)).await) }),
         };
     }
@@ -57,13 +57,22 @@ async fn ask(route: &Route) -> Result<(), DialError> {
 }
 
 /// Asks a peer until it says what it has seen.
-async fn insist(route: Route, origin: String) {
+async fn insist(route: Route, doubt: Doubt, origin: String) {
     let (mut pause, pause_max) = BACK_OFF;
+    let mut is_told = false;
     while let Err(error) = ask(&route).await {
         if matches!(&error, DialError::Handshake(error) if error.lost_state().is_some()) {
             return;
         }
-        if pause == BACK_OFF.0 {
+        // Founders are rarely started at the same moment.
+        if doubt == Doubt::New && pause == pause_max && !std::mem::replace(&mut is_told, true) {
+            warn!(
+                "{}: waits for the founder {}: {error}. If that node is gone for good, remove it \
+                 from the configuration and start again",
+                route.hello.from, route.hello.to
+            );
+        }
+        if doubt == Doubt::Copy && pause == BACK_OFF.0 {
             warn!(
                 "{}: its data folder is a copy, so the node waits until {} has confirmed the \
                  copy: {error}. If that node is gone for good, and this is the newest copy, \

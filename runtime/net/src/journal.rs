@@ -24,12 +24,13 @@ use std::time::Duration;
 
 use evc_runtime::trace::live::Sent;
 use evc_runtime::{Loc, Process, Schema};
-use evc_store::{Disk, Notes, StoreError, Untouched};
+use evc_store::{Disk, Note, Notes, StoreError, Untouched};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tracing::{info, warn};
 
 use crate::config::file_name;
+use crate::directory::Directory;
 use crate::handshake::MessageId;
 use crate::lineage::Lineage;
 use credentials::Credentials;
@@ -124,6 +125,8 @@ pub(crate) struct Reopened<P: Process> {
 pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     restorer: Restorer<'_, P, S>,
+    directory: &Directory,
+    is_founder: bool,
 ) -> Result<Reopened<P>, DataError> {
     let at = restorer.at;
     let schema = restorer.schema;
@@ -140,6 +143,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         restorer.restore(&shown, &kept, None)?;
     let stored = credentials::Stored::read(&kept);
     let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
+    let restored = kept.notes.get(&Note::Directory).map(|note| directory.restore(note));
+    restored.transpose().map_err(|error| DataError::unreadable(&shown, error))?;
     let mut store = untouched.open(MessageId::restart_guard().run)?;
     kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
     let has_lengths = head.rust_types().is_some();
@@ -150,7 +155,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         info!("{at}: {takeover}");
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
-    let credentials = stored.renew(&folder, &past.contacts.sent, store.notes())?;
+    let credentials = stored.renew(&folder, &past.contacts.sent, store.notes(), is_founder)?;
     let is_new = kept.run.is_none();
     match is_new {
         true => info!("{at}: keeps its state in `{shown}`"),

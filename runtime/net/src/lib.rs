@@ -34,6 +34,8 @@
 //! | verifying signatures only if a message has an effect | `unverified` |
 //! | output, log and trace that never block a node | `spool` |
 //! | refusing what clients must not send | `inputs` |
+//! | adding and retiring locations | [`directory`]; `routes`, `node::peers` |
+//! | data that are too large for messages | [`bulk`] |
 //! | rereading addresses and certificates at SIGHUP | `cluster::reload` |
 //! | warning before certificates expire | `certificates`, `tls::expiry` |
 //! | signals and health pages on a thread of their own | `background` |
@@ -46,6 +48,7 @@
 mod actions;
 pub mod addresses;
 mod background;
+pub mod bulk;
 mod certificates;
 pub mod client;
 pub mod cluster;
@@ -54,6 +57,7 @@ mod connection;
 pub mod counters;
 mod destination;
 mod dialect;
+pub mod directory;
 pub mod embedded;
 pub mod frame;
 pub mod gateway;
@@ -76,6 +80,7 @@ mod queue;
 mod readiness;
 mod recorder;
 mod renumbering;
+mod routes;
 mod security;
 pub mod signing;
 mod socket;
@@ -108,6 +113,7 @@ pub use cluster::{
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
 pub use counters::{Counters, Counters as Tally};
+pub use directory::{Directory, DirectoryError};
 pub use embedded::EmbeddedClient;
 pub use evc_config::node as config;
 pub use evc_runtime::remote;

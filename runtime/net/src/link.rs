@@ -37,9 +37,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::yield_now;
 use tokio::time::{sleep, timeout};
 
-use crate::addresses::Address;
 use crate::connection::{Connection, GONE, LocalDialer};
 use crate::dialect::Dialect;
+use crate::directory::Address;
 use crate::frame::{self, Whole};
 use crate::handshake::{self, HandshakeError, Hello, Met, TAKEN};
 use crate::metrics::Gauge;
@@ -222,7 +222,9 @@ async fn connect(route: &Route) -> Result<Connection, DialError> {
         return local_dialer.dial().map_err(DialError::Connect);
     }
     let stream = socket::connect(&route.address.now()).await.map_err(DialError::Connect)?;
-    let secured = route.security.dial(stream, route.hello.to).await;
+    let to = route.hello.to;
+    let machine = route.speaker.versions.directory.as_ref().map_or(to, |it| it.machine(to));
+    let secured = route.security.dial(stream, machine).await;
     secured.map_err(DialError::Handshake)
 }
 
@@ -251,8 +253,19 @@ enum End {
 impl Worker {
     async fn run(mut self) {
         let mut stopping = self.stopping.clone();
+        let directory = self.route.speaker.versions.directory.clone();
+        let to = self.to();
+        let retirement = async {
+            match &directory {
+                Some(directory) => directory.retirement(to).await,
+                None => std::future::pending().await,
+            }
+        };
         let deadline = async {
-            stopping.wait().await;
+            tokio::select! {
+                () = stopping.wait() => {}
+                () = retirement => {}
+            }
             sleep(FLUSH_TIME_MAX).await;
         };
         let standing = self.route.standing.clone();
@@ -275,7 +288,12 @@ impl Worker {
     fn abandon(self) {
         self.queue.close();
         let pending = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
-        self.watch.left(self.to(), pending.messages + self.queue.messages());
+        let left = pending.messages + self.queue.messages();
+        let directory = self.route.speaker.versions.directory.as_ref();
+        match directory.is_some_and(|directory| directory.is_retired(self.to())) {
+            true => (0..left).for_each(|_| self.watch.lost(self.to(), &Loss::NoPlace)),
+            false => self.watch.left(self.to(), left),
+        }
     }
 
     fn to(&self) -> Loc {

@@ -1,6 +1,6 @@
 //! Listeners receive the messages of other locations for one node.
 //!
-//! Only complete messages of the specification from locations of the configuration reach the node.
+//! Only complete messages of the specification from locations of the directory reach the node.
 //! Anything else is counted and reported with the peer's address, and its connection is closed; the
 //! node and other connections continue.
 //!
@@ -26,8 +26,8 @@ use tracing::{error, info, warn};
 
 use self::order::ConnectionOrder;
 use self::reassembly::{Budget, Reassembly};
-use crate::addresses::Address;
-use crate::connection::Connection;
+use crate::connection::{Connection, Stream};
+use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Met, Proof, TAKEN};
 use crate::inbox::{Delivery, SIZE_MAX, Slot};
@@ -65,6 +65,9 @@ pub(crate) struct Listener<S: Schema> {
     /// Connections from nodes of the same program.
     pub local: mpsc::UnboundedReceiver<Connection>,
     pub policy: AcceptPolicy,
+    pub directory: Directory,
+    /// The application that takes bulk connections, if there is one.
+    pub bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
     pub versions: Arc<Versions>,
     pub security: Security,
     pub signers: Arc<Signers>,
@@ -90,6 +93,8 @@ impl<S: Schema> Listener<S> {
             address,
             mut local,
             policy,
+            directory,
+            bulk,
             versions,
             security,
             signers,
@@ -102,9 +107,11 @@ impl<S: Schema> Listener<S> {
         } = self;
         let connections_max = CONNECTIONS_MAX.max(2 * policy.known.len());
         let connection_order = ConnectionOrder::new(connections_max / policy.known.len().max(1));
-        let budget = Budget::new(&policy.known);
+        let budget = Budget::new();
         let shared = Arc::new(Shared {
             policy,
+            directory,
+            bulk,
             versions,
             security,
             signers,
@@ -155,6 +162,8 @@ impl<S: Schema> Listener<S> {
                 },
             }
         }
+        // The tasks keep the data folder locked.
+        connections.shutdown().await;
     }
 }
 
@@ -216,6 +225,8 @@ pub(crate) fn report_panic(ended: Result<(), JoinError>) {
 /// The shared data of the connections of one listener.
 struct Shared<S: Schema> {
     policy: AcceptPolicy,
+    directory: Directory,
+    bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
     versions: Arc<Versions>,
     security: Security,
     signers: Arc<Signers>,
@@ -252,7 +263,7 @@ struct Decoded<M> {
 impl<S: Schema> Shared<S> {
     /// Serves a connection from another program.
     async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
-        let accepted = match self.security.accept(stream, &self.policy.known).await {
+        let accepted = match self.security.accept(stream).await {
             Ok((connection, proof)) => self.accept(connection, &proof).await,
             Err(error) => Err(error),
         };
@@ -268,7 +279,8 @@ impl<S: Schema> Shared<S> {
 
     async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
         let mut stream = BufReader::new(connection);
-        let greeted = handshake::greet(&mut stream, &self.policy, &self.versions, proof);
+        let Self { policy, directory, versions, .. } = self;
+        let greeted = handshake::greet(&mut stream, policy, directory, versions, proof);
         let (hello, met) = greeted.await?;
         self.signers.keys.scopes.meet(hello.from, met.is_plain.then_some(met.table.fingerprint));
         Ok((stream, hello, met))
@@ -278,6 +290,12 @@ impl<S: Schema> Shared<S> {
     async fn receive(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
         match accepted {
             Err(error) => self.watch.rejected(peer, None, &Rejection::Handshake(error)),
+            Ok((stream, hello, met)) if met.purpose == Purpose::Bulk => {
+                if let Some(bulk) = &self.bulk {
+                    // If the application has ended, closing the connection tells the peer.
+                    drop(bulk.send((hello.from, Box::new(stream))).await);
+                }
+            }
             Ok((stream, hello, met)) => {
                 if let Err(rejection) = self.take_frames(stream, hello, &met, is_local).await {
                     self.watch.rejected(peer, Some(hello.from), &rejection);
@@ -287,7 +305,8 @@ impl<S: Schema> Shared<S> {
     }
 
     /// Challenges a node with a data folder, and returns its start. Records the start, unless the
-    /// node only inquires.
+    /// node only inquires. With an open directory, an inquiry records a new peer: founders rely on
+    /// that.
     async fn challenge(
         &self,
         stream: &mut BufReader<Connection>,
@@ -299,7 +318,7 @@ impl<S: Schema> Shared<S> {
         let witnessed = guard.witnessed(from, run);
         let start = handshake::challenge(stream, witnessed).await?;
         let start = start.ok_or(HandshakeError::StaleFolder(from))?;
-        if purpose != Purpose::Inquiry {
+        if purpose != Purpose::Inquiry || self.directory.is_open() && witnessed.start.is_none() {
             guard.adopt(from, run, start, witnessed).await?;
         }
         Ok(start)
@@ -324,6 +343,7 @@ impl<S: Schema> Shared<S> {
         }
         let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
         let reassembly = Reassembly { budget: &self.budget, from, is_local };
+        let is_client = !self.directory.is_node(from);
         let mut payload = Vec::new();
         let mut batch = Vec::new();
         let mut claims = Vec::new();
@@ -349,7 +369,7 @@ impl<S: Schema> Shared<S> {
                 if duplicates > 0 || gap.is_some() {
                     duplicates = duplicates.saturating_sub(gap.unwrap_or(1));
                 } else {
-                    match self.decode(from, met, numbers.as_ref(), &payload) {
+                    match self.decode(from, is_client, met, numbers.as_ref(), &payload) {
                         Ok(Some(Decoded { msg, claims: carried, size: more })) => {
                             size += more;
                             claims.extend(carried.into_iter().map(|claim| (batch.len(), claim)));
@@ -373,6 +393,11 @@ impl<S: Schema> Shared<S> {
             let verified = self.verify(&mut claims, &mut batch, origin.as_ref()).await;
             let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
             self.versions.admit(from, met.introduction).map_err(refused)?;
+            if self.directory.is_retired(from) {
+                batch.clear();
+                self.inbox.deliver(&mut batch, reservation);
+                return Err(Rejection::Handshake(HandshakeError::Retired(from)));
+            }
             if !self.policy.restart_guard.note(from, start, message_id)
                 || !self.inbox.deliver(&mut batch, reservation)
             {
@@ -422,6 +447,7 @@ impl<S: Schema> Shared<S> {
     fn decode(
         &self,
         from: Loc,
+        is_client: bool,
         met: &Met,
         numbers: Option<&Renumbering>,
         payload: &[u8],
@@ -437,7 +463,11 @@ impl<S: Schema> Shared<S> {
             }
             message = &renumbered;
         }
-        let mut reader = Reader::new(message);
+        let mut reader = if self.directory.is_open() {
+            Reader::admitting(message)
+        } else {
+            Reader::new(message)
+        };
         let elements_max = reader.elements_left();
         let msg = self.schema.decode(&mut reader).map_err(Rejection::Message)?;
         let size = payload.len() + elements_max - reader.elements_left();
@@ -446,8 +476,10 @@ impl<S: Schema> Shared<S> {
         if self.schema.is_action(&msg) {
             return Err(Rejection::Action(self.schema.header(&msg).clone()));
         }
-        let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
-        admitted.map_err(Rejection::Input)?;
+        if is_client {
+            let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
+            admitted.map_err(Rejection::Input)?;
+        }
         let claims = match has_signed {
             true => self.signers.claims(&*self.schema, &msg).map_err(Rejection::Signature)?,
             false => Vec::new(),

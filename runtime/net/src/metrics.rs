@@ -16,6 +16,7 @@
 //! | `evc_certificate_expiry_seconds` | `node`, `certificate` | with TLS: its end, in Unix time |
 //!
 //! A gateway or another client in the program has these metrics, too, with its location as `node`.
+//! An application can [publish](Counters::publish) gauges of its own.
 //!
 //! Counters start at 0, so that the first count is visible as an increase; only locations that are
 //! not in the configuration appear with the first message to them. The page is `/metrics`;
@@ -28,7 +29,8 @@ mod server;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use evc_runtime::Loc;
 
@@ -43,13 +45,15 @@ pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;
 /// The certificates that a location depends on, each with its end in seconds of Unix time.
 pub(crate) type Expiries = Box<dyn Fn() -> Vec<(&'static str, u64)> + Send + Sync>;
 
+/// The queue of each link of a location.
+pub(crate) type Queues = Arc<Mutex<Vec<(Loc, Gauge)>>>;
+
 /// The source of one node's metrics.
 pub(crate) struct Gauges {
     pub at: Loc,
     pub counters: Arc<Counters>,
     pub inbox: Gauge,
-    /// The queue of each link.
-    pub queues: Vec<(Loc, Gauge)>,
+    pub queues: Queues,
     pub expiries: Expiries,
 }
 
@@ -119,7 +123,7 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
     family(&mut text, queued, nodes, |node| {
         let queue =
             |(to, waiting): &(Loc, Gauge)| (vec![("to", to.name().to_owned())], waiting() as u64);
-        node.queues.iter().map(queue).collect()
+        node.queues.lock().unwrap_or_else(PoisonError::into_inner).iter().map(queue).collect()
     });
     let inbox = Metric::gauge("inbox_messages", "Messages waiting to be handled.");
     family(&mut text, inbox, nodes, |node| vec![(Vec::new(), (node.inbox)() as u64)]);
@@ -138,6 +142,14 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
         family(&mut text, Metric::gauge("certificate_expiry_seconds", help), nodes, |node| {
             let sample = |(kind, end): (&str, u64)| (vec![("certificate", kind.to_owned())], end);
             (node.expiries)().into_iter().map(sample).collect()
+        });
+    }
+    let figures = nodes.iter().flat_map(|node| node.counters.figures());
+    for (name, help) in figures.map(|it| (it.name, it.help)).collect::<BTreeMap<_, _>>() {
+        family(&mut text, Metric::gauge(name, help), nodes, |node| {
+            let label = |peer: Loc| ("peer", peer.name().to_owned());
+            let own = node.counters.figures().into_iter().filter(|figure| figure.name == name);
+            own.map(|it| (it.peer.into_iter().map(label).collect(), it.value)).collect()
         });
     }
     text

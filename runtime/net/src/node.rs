@@ -12,15 +12,18 @@
 //! A fault is reported, and the node continues with the state before the step. A process that has
 //! halted, or a location without one, consumes its messages without effect.
 
+mod peers;
+mod record;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_runtime::effects::Send;
-use evc_runtime::trace::SendRecord;
-use evc_runtime::trace::live::{Origin, Sent};
-use evc_runtime::{Effects, Fault, Header, Loc, Process, Record, Schema};
+use evc_runtime::trace::live::Sent;
+use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema};
 use evc_store::StoreError;
+use tokio::sync::watch;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, timeout_at};
 use tracing::{Level, trace, trace_span, warn};
@@ -34,8 +37,9 @@ use crate::journal::entry::Entry;
 use crate::journal::past::{Past, Timer};
 use crate::journal::{Asked, Held, Journal};
 use crate::link::FLUSH_TIME_MAX;
+use crate::metrics;
 use crate::observe::{Loss, Watch};
-use crate::recorder::Recorder;
+use crate::routes::Routes;
 use crate::signing::{Signer, Signers};
 use crate::standing::Standing;
 use crate::stop::{Stopper, Stopping};
@@ -70,6 +74,11 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub copier: ProcessCopier,
     pub inbox: Inbox<P::Msg>,
     pub destinations: Destinations<P::Msg>,
+    pub routes: Routes,
+    /// The signal that the directory has changed.
+    pub changes: watch::Receiver<()>,
+    /// The queues of the links, for metrics.
+    pub link_queues: metrics::Queues,
     /// The tasks of the links, which run until queued messages are written.
     pub links: JoinSet<()>,
     pub stopper: Stopper,
@@ -93,6 +102,8 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub journal: Option<Journal<P::Msg>>,
     /// The client that belongs to it. Its inbox ends with the node.
     pub companion: Option<(Asked, Slot<P::Msg>)>,
+    /// Whether that client wants the node to wait.
+    pub pause: Option<watch::Receiver<bool>>,
 }
 
 /// The cause of an event.
@@ -343,6 +354,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
             if !self.is_plain || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
                 self.queues.events_in_a_row = 0;
+                self.follow_directory();
                 yield_now().await;
             }
         }
@@ -356,7 +368,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if self.journal.as_ref().is_some_and(Journal::is_long) {
                 self.save();
             }
-            let is_full = self.journal.as_ref().is_some_and(Journal::is_full);
+            // A client that has ended does not keep the node waiting.
+            let is_set = |pause: &mut watch::Receiver<bool>| {
+                *pause.borrow_and_update() && pause.has_changed().is_ok()
+            };
+            let is_paused = self.pause.as_mut().is_some_and(is_set);
+            let is_full = is_paused || self.journal.as_ref().is_some_and(Journal::is_full);
             let next = match is_busy {
                 _ if is_full => None,
                 true => self.action().or_else(|| self.waiting()),
@@ -387,8 +404,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let action = self.actions.next_due().filter(|_| !is_full);
             let due = [self.queues.next_due(), action, notes];
             let due = due.into_iter().flatten().min();
+            let resumed = async {
+                match self.pause.as_mut().filter(|_| is_paused) {
+                    Some(pause) => drop(pause.changed().await),
+                    None => std::future::pending().await,
+                }
+            };
             tokio::select! {
                 () = self.stopping.wait() => return None,
+                () = resumed => {}
+                _ = self.changes.changed() => self.connect(|_| None),
                 () = self.queues.wakeup.ring(due) => {}
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
@@ -485,7 +510,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Asks the process which actions may happen now. After a fault, there are none.
     fn offer(&mut self) -> Option<Fault> {
-        let fault = self.actions.ask(self.process.as_ref()?).err()?;
+        let has_range = |action: &P::Msg| self.schema.has_range(action);
+        let fault = self.actions.ask(self.process.as_ref()?, has_range).err()?;
         self.watch.fault(&fault);
         Some(fault)
     }
@@ -539,71 +565,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    fn step_recorded(
-        &mut self,
-        recorder: &Recorder,
-        input: Input<P::Msg>,
-        fx: &mut Effects<P::Msg>,
-    ) {
-        let origin = self.origin(input.cause);
-        let mut record = self.record(recorder, &input.msg);
-        match self.step(input, fx) {
-            Step::Done(fault) => record.offer_fault = fault,
-            Step::Halted => record.halted = true,
-            Step::Refused => unreachable!("listeners verify what is recorded"),
-            Step::Faulted(fault) => record.fault = Some(fault),
-        }
-        record.sends = fx.sends().iter().map(|send| self.send_record(send)).collect();
-        recorder.event(&record, origin);
-    }
-
-    /// The record of an event, with only the received message.
-    fn record(&self, recorder: &Recorder, msg: &P::Msg) -> Record {
-        Record {
-            step: 0,
-            event: 0,
-            time_ms: recorder.time_ms(),
-            message: 0,
-            loc: self.watch.at,
-            cause: None,
-            header: self.schema.header(msg).clone(),
-            value: self.schema.body(msg),
-            signed: self.schema.authentic(msg),
-            sends: Vec::new(),
-            halted: false,
-            fault: None,
-            action: None,
-            liar: None,
-            offer_fault: None,
-        }
-    }
-
-    fn send_record(&self, send: &Send<P::Msg>) -> SendRecord {
-        let destination = self.destinations.get(send.to);
-        SendRecord {
-            to: send.to,
-            delay_ms: send.delay_ms,
-            header: self.schema.header(&send.msg).clone(),
-            value: self.schema.body(&send.msg),
-            signed: self.schema.authentic(&send.msg),
-            external: destination.is_some_and(|destination| destination.external),
-            unknown: destination.is_none() && send.to != self.watch.at,
-        }
-    }
-
-    /// The source of a message, for the record.
-    fn origin(&self, cause: Cause) -> Origin {
-        let from = match cause {
-            Cause::Message(from) => from,
-            Cause::Action(place) => return Origin::Action(place),
-        };
-        match from {
-            None => Origin::Start,
-            Some((from, _)) if self.destinations.is_external(from) => Origin::Client(from),
-            Some((from, MessageId { run, number })) => Origin::Node { from, run, number },
-        }
-    }
-
     async fn send_due(&mut self) {
         if self.queues.delayed.is_empty() {
             return;
@@ -637,9 +598,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             self.queues.own.push_back(msg);
             return Ok(());
         }
-        let Some(destination) = self.destinations.get_mut(to) else {
-            self.lost(to, Some(self.schema.header(&msg)), &Loss::NoPlace, sent);
-            return Ok(());
+        let destination = match self.destinations.get_mut(to) {
+            Some(destination) => destination,
+            None => {
+                self.follow_directory();
+                let Some(destination) = self.destinations.get_mut(to) else {
+                    self.skip_unplaced(to);
+                    self.lost(to, Some(self.schema.header(&msg)), &Loss::NoPlace, sent);
+                    return Ok(());
+                };
+                destination
+            }
         };
         if destination.external {
             self.watch.flush_trace();

@@ -158,7 +158,9 @@ impl Rejection {
                 HandshakeError::Version { .. } => "rejected: protocol version",
                 HandshakeError::Fingerprint { .. } => "rejected: fingerprint",
                 HandshakeError::Incompatible(_) => "rejected: version",
-                HandshakeError::UnknownPeer(_) => "rejected: unknown peer",
+                HandshakeError::UnknownPeer(_)
+                | HandshakeError::Retired(_)
+                | HandshakeError::OtherCluster(_) => "rejected: unknown peer",
                 HandshakeError::WrongPlace { .. } => "rejected: wrong location",
                 HandshakeError::Refused { .. } => "rejected: refused",
                 HandshakeError::Tls(_)

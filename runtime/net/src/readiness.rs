@@ -16,6 +16,10 @@ pub enum Unready {
     LeftBehind,
     /// Its certificate, or that of its authority, has expired.
     CertificateExpired,
+    /// Its peers refuse it for good.
+    Retired,
+    /// Its protocol needs a leader, and it knows none. The application reports this.
+    NoLeader,
 }
 
 impl Unready {
@@ -26,6 +30,8 @@ impl Unready {
         Self::Refused,
         Self::LeftBehind,
         Self::CertificateExpired,
+        Self::Retired,
+        Self::NoLeader,
     ];
 
     /// Its name in metrics and on the page `/ready`.
@@ -37,6 +43,8 @@ impl Unready {
             Self::Refused => "refused",
             Self::LeftBehind => "left behind",
             Self::CertificateExpired => "certificate expired",
+            Self::Retired => "retired",
+            Self::NoLeader => "no leader",
         }
     }
 

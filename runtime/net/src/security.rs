@@ -87,23 +87,15 @@ impl Security {
         }
     }
 
-    /// Secures an incoming connection, and finds out which of the locations `known` the peer may
-    /// act as.
+    /// Secures an incoming connection, and finds out which locations the peer may act as.
     ///
     /// # Errors
     /// If the two ends do not agree on TLS.
-    pub async fn accept(
-        &self,
-        stream: Connection,
-        known: &[Loc],
-    ) -> Result<(Connection, Proof), HandshakeError> {
+    pub async fn accept(&self, stream: Connection) -> Result<(Connection, Proof), HandshakeError> {
         match self {
-            Self::Open => {
-                let _ = known;
-                Ok((stream, Proof::NotAsked))
-            }
+            Self::Open => Ok((stream, Proof::NotAsked)),
             #[cfg(feature = "tls")]
-            Self::Tls(identity) => identity.accept(stream, known).await,
+            Self::Tls(identity) => identity.accept(stream).await,
         }
     }
 }

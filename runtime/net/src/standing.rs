@@ -1,8 +1,8 @@
 //! The standing of a node: whether its peers accept it.
 //!
 //! A node with a data folder is *admitted* after its `inquiry`, and handles nothing before. It is
-//! *excluded* when a peer shows that it has forgotten what it did. Then it marks its folder, and
-//! neither handles nor sends a message again, in this start or a later one.
+//! *excluded* when a peer shows that it has forgotten what it did, or is retired. Then it marks its
+//! folder, and neither handles nor sends a message again, in this start or a later one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -15,6 +15,7 @@ use tracing::{error, warn};
 
 use crate::config::Config;
 use crate::counters::Counters;
+use crate::handshake::RETIRED;
 use crate::notebook::Notebook;
 use crate::observe::{DialError, Watch};
 use crate::readiness::Unready;
@@ -26,10 +27,19 @@ pub(crate) struct OwnFolder {
     pub path: PathBuf,
     pub notebook: Notebook,
     pub starts: Starts,
-    /// The new content of its note `origin`, if the folder is a copy that no inquiry has confirmed.
-    pub copied: Option<Vec<u8>>,
+    /// Why all peers have to confirm the folder, and the new content of its note `origin`.
+    pub doubt: Option<(Doubt, Vec<u8>)>,
     /// The reason for which an earlier start was excluded.
     pub refusal: Option<String>,
+}
+
+/// A reason for which a node waits for all its peers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Doubt {
+    /// The folder is a copy, so it may be an old one.
+    Copy,
+    /// The folder of a founder is new, so it may replace a lost one.
+    New,
 }
 
 /// The standing of one node.
@@ -118,7 +128,7 @@ impl Standing {
         if let Some(reason) = self.answers().verdict.as_deref() {
             return self.exclude(reason);
         }
-        if let Some(OwnFolder { copied: Some(origin), notebook, .. }) = &self.folder
+        if let Some(OwnFolder { doubt: Some((_, origin)), notebook, .. }) = &self.folder
             && let Err(error) = notebook.write(Note::Origin, origin.clone()).await
         {
             warn!(
@@ -144,9 +154,7 @@ impl Standing {
                 true => answers.accepts.insert(peer, result.is_ok()),
                 false => answers.accepts.remove(&peer),
             };
-            // One peer with a wrong configuration refuses all others, which have to stay ready.
-            let accepting = answers.accepts.values().filter(|accepts| **accepts).count();
-            self.counters.readiness().set(Unready::Refused, 2 * accepting < answers.accepts.len());
+            self.count(&answers);
             let Some(lost_state) = lost_state else { return };
             answers.witnesses.insert(peer);
             if answers.witnesses.len() < self.witnesses_needed {
@@ -163,6 +171,20 @@ impl Standing {
         self.exclude(&reason);
     }
 
+    /// Forgets the answer of a peer that is retired.
+    pub fn forget(&self, peer: Loc) {
+        let mut answers = self.answers();
+        answers.accepts.remove(&peer);
+        self.count(&answers);
+    }
+
+    /// Updates the readiness. One peer with a wrong configuration refuses all others, which have to
+    /// stay ready.
+    fn count(&self, answers: &Answers) {
+        let accepting = answers.accepts.values().filter(|accepts| **accepts).count();
+        self.counters.readiness().set(Unready::Refused, 2 * accepting < answers.accepts.len());
+    }
+
     fn answers(&self) -> MutexGuard<'_, Answers> {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -171,9 +193,10 @@ impl Standing {
     fn exclude(&self, reason: &str) {
         if self.exclusion.set(()).is_ok() {
             let readiness = self.counters.readiness();
-            readiness.set(Unready::LostState, true);
+            let is_retired = reason.contains(RETIRED);
+            readiness.set(if is_retired { Unready::Retired } else { Unready::LostState }, true);
             readiness.set(Unready::Unconfirmed, false);
-            let remedy = self.folder.iter().map(|folder| {
+            let remedy = self.folder.iter().filter(|_| !is_retired).map(|folder| {
                 let mark = folder.path.join(Note::Refusal.name());
                 format!(
                     ". If the folder of that peer was the wrong one, remove `{}`",

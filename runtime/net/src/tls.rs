@@ -119,14 +119,9 @@ impl Identity {
         Ok(Connection::over_tls(secured))
     }
 
-    /// Secures a connection from a peer with a certificate, and finds out which of the locations
-    /// `known` it contains. A connection without TLS is left unchanged, so that the handshake can
-    /// send a refusal.
-    pub async fn accept(
-        &self,
-        stream: Connection,
-        known: &[Loc],
-    ) -> Result<(Connection, Proof), HandshakeError> {
+    /// Secures a connection from a peer with a certificate. A connection without TLS is left
+    /// unchanged, so that the handshake can send a refusal.
+    pub async fn accept(&self, stream: Connection) -> Result<(Connection, Proof), HandshakeError> {
         let secure = async {
             // Lets the node see the first byte before TLS reads it. All later bytes bypass the
             // buffer.
@@ -145,8 +140,8 @@ impl Identity {
                 }
             };
             let shown = secured.get_ref().1.peer_certificates().and_then(<[_]>::first);
-            let owned = known.iter().filter(|loc| is_for(shown, **loc).is_ok());
-            let proof = Proof::Of(owned.copied().collect());
+            let shown = shown.cloned();
+            let proof = Proof::Of(Box::new(move |loc| is_for(shown.as_ref(), loc).is_ok()));
             Ok((Connection::over_tls(secured), proof))
         };
         timeout(HANDSHAKE_TIME_MAX, secure).await.unwrap_or(Err(HandshakeError::TimedOut))

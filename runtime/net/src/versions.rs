@@ -5,13 +5,13 @@
 //! once it has agreed to a [switch](crate::switch), it refuses older versions. Clients are never
 //! refused for their version.
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use evc_runtime::upgrade::Table;
 use evc_store::{Disk, Note, Notes};
 
+use crate::directory::Directory;
 use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
 /// The description that one side of a connection gives of its specification.
@@ -35,12 +35,14 @@ pub(crate) enum Purpose {
     Switch,
     /// It shall only say what it has seen of the node that connects.
     Inquiry,
+    /// It shall give the connection to its application.
+    Bulk,
 }
 
 impl Purpose {
     /// The purpose with this number.
     pub fn numbered(number: u8) -> Option<Self> {
-        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch, Self::Inquiry]
+        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch, Self::Inquiry, Self::Bulk]
             .get(usize::from(number))
             .copied()
     }
@@ -53,8 +55,8 @@ pub(crate) struct Versions {
     pub table: Arc<Table>,
     /// The messages of its predecessor, if one is named.
     pub old: Option<Arc<Table>>,
-    /// The locations whose versions count: the other nodes, for a node.
-    nodes: BTreeSet<Loc>,
+    /// The directory of a node. The versions of the nodes in it count.
+    pub directory: Option<Directory>,
     /// Whether it was told its predecessor.
     is_told: bool,
     /// Whether it only asks for the messages of its peers, and sends none.
@@ -71,7 +73,7 @@ pub(crate) struct Knowledge {
     /// The messages of the version after `--from`.
     pub old: Option<Table>,
     pub is_told: bool,
-    pub nodes: BTreeSet<Loc>,
+    pub directory: Option<Directory>,
     pub agreement: Agreement,
     pub notes: Option<Notes<Disk>>,
 }
@@ -79,17 +81,17 @@ pub(crate) struct Knowledge {
 impl Versions {
     /// The versions of a node.
     pub fn new(knowledge: Knowledge) -> Self {
-        let Knowledge { table, old, is_told, nodes, agreement, notes } = knowledge;
+        let Knowledge { table, old, is_told, directory, agreement, notes } = knowledge;
         let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
         let agreement = Mutex::new(agreement);
         let notes = Arc::new(notes.into());
-        Self { table: Arc::new(table), old, nodes, is_told, is_probe: false, agreement, notes }
+        Self { table: Arc::new(table), old, directory, is_told, is_probe: false, agreement, notes }
     }
 
     /// The versions of a client, which may know the messages of the version before.
     pub fn of_client(table: Table, old: Option<Table>) -> Self {
-        let (nodes, agreement) = Default::default();
-        Self::new(Knowledge { table, old, is_told: false, nodes, agreement, notes: None })
+        let agreement = Agreement::default();
+        Self::new(Knowledge { table, old, is_told: false, directory: None, agreement, notes: None })
     }
 
     /// The versions of a client that asks nodes to agree on a version.
@@ -107,6 +109,10 @@ impl Versions {
     /// The table with which it answers that of a peer. A probe fits every peer.
     pub fn answer_to<'t>(&'t self, theirs: &'t Table) -> &'t Table {
         if self.is_probe { theirs } else { &self.table }
+    }
+
+    fn is_node(&self, loc: Loc) -> bool {
+        self.directory.as_ref().is_some_and(|directory| directory.is_node(loc))
     }
 
     fn agreement(&self) -> MutexGuard<'_, Agreement> {
@@ -129,7 +135,7 @@ impl Versions {
         let is_successor = peer.predecessor == own.version;
         let is_neighbour = is_successor || [own.predecessor, UNKNOWN].contains(&peer.version);
         let why = match () {
-            () if !self.nodes.contains(&loc) => return Ok(()),
+            () if !self.is_node(loc) => return Ok(()),
             () if own.refused().contains(&peer.version) => {
                 "runs an old version of the specification, which the nodes have agreed to refuse"
             }
@@ -155,12 +161,12 @@ impl Versions {
         peer: Introduction,
     ) -> Result<(), String> {
         let wanted = match purpose {
-            Purpose::Messages | Purpose::Inquiry => return Ok(()),
+            Purpose::Messages | Purpose::Inquiry | Purpose::Bulk => return Ok(()),
             Purpose::Agree => Stage::Agreed,
             Purpose::Withdraw => Stage::Open,
             Purpose::Switch => Stage::Switched,
         };
-        if self.nodes.contains(&from) {
+        if self.is_node(from) {
             return Err("only a client can ask for a switch".to_owned());
         }
         let mut notes = Arc::clone(&self.notes).lock_owned().await;

@@ -13,11 +13,13 @@ pub enum Note {
     Origin,
     /// The reason for which the node must not use this folder.
     Refusal,
+    /// The locations that were added or retired while it ran.
+    Directory,
 }
 
 impl Note {
-    pub(crate) const ALL: [Self; 5] =
-        [Self::Agreement, Self::Starts, Self::Peers, Self::Origin, Self::Refusal];
+    pub(crate) const ALL: [Self; 6] =
+        [Self::Agreement, Self::Starts, Self::Peers, Self::Origin, Self::Refusal, Self::Directory];
 
     /// The name of its file.
     #[must_use]
@@ -28,6 +30,7 @@ impl Note {
             Self::Peers => "peers",
             Self::Origin => "origin",
             Self::Refusal => "refused",
+            Self::Directory => "directory",
         }
     }
 }

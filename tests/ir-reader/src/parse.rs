@@ -394,7 +394,7 @@ impl<'t> Parser<'t> {
             "input" => Direction::Input,
             "internal" => Direction::Internal,
             "output" => Direction::Output,
-            "action" => Direction::Action,
+            "action" | "timer" => Direction::Action,
             _ => return self.whole(|own| own.expected("a declaration")),
         };
         let message = self.whole(|own| own.message(direction))?;
@@ -428,6 +428,7 @@ impl<'t> Parser<'t> {
     }
 
     fn message(&mut self, direction: Direction) -> Parsed<Message> {
+        let has_range = self.is("timer");
         self.advance();
         let name = self.unique("the name of a message")?;
         let header = match self.peek() {
@@ -443,7 +444,7 @@ impl<'t> Parser<'t> {
             _ => Header::Computed(self.atom()?),
         };
         self.expect(":")?;
-        Ok(Message { name, direction, header, ty: self.ty()? })
+        Ok(Message { name, direction, has_range, header, ty: self.ty()? })
     }
 
     fn function(&mut self) -> Parsed<Function> {

@@ -139,6 +139,7 @@ fn message(
         header,
         ty: own.ty.clone(),
         is_input: own.direction == evc_ir::Direction::Input,
+        has_range: own.has_range,
         naturals: None,
         doc: None,
         span,

@@ -162,6 +162,7 @@ pub(super) struct File {
 pub(super) struct Message {
     pub name: Name,
     pub direction: Direction,
+    pub has_range: bool,
     pub header: Header,
     pub ty: Ty,
 }

@@ -49,6 +49,7 @@ impl Conditions {
                 header: Header::Literal(vec![SmolStr::new("evc"), format_smolstr!("mark {at}")]),
                 ty: Ty::Bool,
                 is_input: false,
+                has_range: false,
                 naturals: None,
                 doc: None,
                 span: system[system.root].placement.span,

@@ -1,6 +1,7 @@
 //! The actions that processes offer: steps that they take by themselves.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
@@ -35,4 +36,19 @@ pub(crate) fn offers<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, F
         msg
     };
     Ok(offered.map(action).collect())
+}
+
+/// The least and the greatest pace of each action that a process offers with a pace above 0.
+///
+/// # Panics
+/// If [`offers`] faults.
+pub(crate) fn paces<P: Process>(process: &P) -> BTreeMap<P::Msg, RangeInclusive<u64>> {
+    let mut fx = Effects::new();
+    process.offer(&mut fx).expect("the process has offered these actions before");
+    let mut paces = BTreeMap::new();
+    for Send { delay_ms, msg, .. } in fx.drain().filter(|offer| offer.delay_ms > 0) {
+        let known = paces.entry(msg).or_insert(delay_ms..=delay_ms);
+        *known = delay_ms.min(*known.start())..=delay_ms.max(*known.end());
+    }
+    paces
 }

@@ -12,7 +12,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::lies::Fact;
 use crate::model::{Delays, Network};
-use crate::offers::offers;
+use crate::offers::{offers, paces};
 use crate::system::{Choice, System};
 
 /// Something that a node can do next, or once its turn has come.
@@ -37,8 +37,10 @@ pub struct Pending<M, T> {
     pub from: Option<usize>,
     /// The work.
     pub work: Work<M>,
-    /// The delay with which a message was sent, in milliseconds.
+    /// The delay with which a message was sent, or the pace of an action, in milliseconds.
     pub delay_ms: u64,
+    /// How much longer an action with a range may wait.
+    pub spread_ms: u64,
     /// The data of the caller. New work has the default.
     pub tag: T,
     /// Whether it waits for time to pass, or for an earlier message on its link.
@@ -404,7 +406,8 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
     }
 
     fn push(&mut self, to: usize, from: Option<usize>, work: Work<P::Msg>, delay_ms: u64) {
-        let mut pending = Pending { to, from, work, delay_ms, tag: T::default(), waits: false };
+        let tag = T::default();
+        let mut pending = Pending { to, from, work, delay_ms, spread_ms: 0, tag, waits: false };
         pending.waits = match pending.flight().map(|flight| flight.turn) {
             Some(DeliveryConstraint::Later(_)) => true,
             Some(DeliveryConstraint::Link(_)) => {
@@ -446,7 +449,17 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
                 old.to != node || !is_offer || is_offered()
             });
         }
-        new.into_iter().for_each(|work| self.push(node, Some(node), work, 0));
+        let has_actions = matches!(new.first(), Some(Work::Action(_)));
+        let process = self.nodes[node].process.as_ref().filter(|_| has_actions);
+        let paces = process.map(paces).unwrap_or_default();
+        for work in new {
+            self.push(node, Some(node), work, 0);
+            let pending = self.pending.last_mut().expect("it has just been added");
+            if let Some(pace) = pending.msg().and_then(|action| paces.get(action)) {
+                pending.delay_ms = *pace.start();
+                pending.spread_ms = pace.end() - pace.start();
+            }
+        }
     }
 
     /// A node as it is in the initial state.

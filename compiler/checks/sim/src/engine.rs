@@ -6,7 +6,7 @@ use evc_ir::System;
 use evc_reference::{Reference, ReferenceProcess};
 use evc_runtime::remote::Remote;
 use evc_runtime::trace::Trace;
-use evc_runtime::{Fault, FaultKind, Record, Site};
+use evc_runtime::{Fault, FaultKind, Header, Record, Site};
 
 use crate::error::{Outcome, SimError};
 use crate::simulation::{Run, Simulation};
@@ -21,7 +21,20 @@ impl Simulation<'_> {
 
     /// Runs the processes of a generated program.
     pub fn generated(&self, program: &Remote) -> Outcome<Run> {
-        self.run(program.schema(), installed(self.places(), |loc| program.at(loc))?)
+        let schema = program.schema().with_ranges(self.ranges()?);
+        self.run(schema, installed(self.places(), |loc| program.at(loc))?)
+    }
+
+    /// The headers of the actions that have a range.
+    fn ranges(&self) -> Outcome<Vec<Header>> {
+        let analysis = &self.deployment.analysis;
+        let ids = analysis.hir.enables.iter().map(|enable| enable.action);
+        let ids: Vec<_> = ids.filter(|id| analysis.hir.has_range(*id)).collect();
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
+        let reference = Reference::new(&analysis.hir, &analysis.sources, &self.deployment.values)?;
+        Ok(ids.into_iter().map(|id| reference.header(id).clone()).collect())
     }
 
     /// Runs the definition of the language.

@@ -26,9 +26,11 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     let is_oldest = !has("saved");
     let rust = if is_oldest { rust.without_storage() } else { rust };
     let rust = if has("upgrade") { rust } else { rust.without_upgrades() };
-    let has_inputs = project_file(out, SCHEMA)?.is_some_and(|text| text.contains("fn inputs("));
-    let rust = if has_inputs { rust } else { rust.without_inputs() };
+    let schema = project_file(out, SCHEMA)?;
+    let schema_has = |method: &str| schema.as_ref().is_some_and(|text| text.contains(method));
+    let rust = if schema_has("fn inputs(") { rust } else { rust.without_inputs() };
     let has_actions = system.messages.iter().any(|message| message.direction == Direction::Action);
+    let has_ranges = system.messages.iter().any(|message| message.has_range);
     let module = rust.module();
     let has_records = module.contains("\nevc_runtime::record!");
     let missing = match imports(&module).find(|item| !has(item)) {
@@ -36,6 +38,7 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
         Some(item) => format!("`{item}`"),
         None if has_records && !runtime.contains("pub mod record;") => "records".to_owned(),
         None if is_oldest && has_actions => "actions".to_owned(),
+        None if has_ranges && !schema_has("fn has_range(") => "`after t..u`".to_owned(),
         None => return Ok(rust),
     };
     let problem = format!(

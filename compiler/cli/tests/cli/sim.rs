@@ -5,4 +5,5 @@ mod excerpts;
 mod pages;
 mod runs;
 mod states;
+mod timers;
 mod verdicts;

@@ -5,6 +5,8 @@ mod blocked;
 #[cfg(unix)]
 mod endurance;
 mod gateways;
+#[cfg(unix)]
+mod growth;
 mod inputs;
 mod liars;
 mod names;

@@ -20,6 +20,7 @@ struct Declared {
     /// Whether its body may contain other messages.
     carries: bool,
     is_action: bool,
+    has_range: bool,
     is_input: bool,
     /// Its declared type as evml text, if that contains a `Nat`.
     naturals: Option<String>,
@@ -59,6 +60,7 @@ impl Messages {
             text: types.text(&message.ty),
             carries: types.holds_messages(&message.ty),
             is_action: message.direction == Direction::Action,
+            has_range: message.has_range,
             is_input: message.is_input,
             naturals: message.naturals.clone(),
         });
@@ -161,6 +163,10 @@ impl Schema for Messages {
 
     fn is_action(&self, msg: &Message) -> bool {
         self.declared(msg).is_some_and(|declared| declared.is_action)
+    }
+
+    fn has_range(&self, msg: &Message) -> bool {
+        self.declared(msg).is_some_and(|declared| declared.has_range)
     }
 
     fn authentic(&self, msg: &Message) -> bool {

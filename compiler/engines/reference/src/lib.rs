@@ -293,7 +293,7 @@ impl Reference {
     }
 
     /// The header of a message.
-    fn header(&self, id: MessageId) -> &Header {
+    pub fn header(&self, id: MessageId) -> &Header {
         self.headers().get(id.0 as usize).expect("an id comes from its own tree")
     }
 

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use evc_hir::Enable;
+use evc_hir::{Enable, Expr};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, FaultKind};
 
@@ -26,12 +26,15 @@ impl Here<'_> {
             let to = self.past.loc;
             let ty = reference.program.hir[id].ty;
             for value in self.class(class, &o, e)?.iter() {
-                let delay_ms = reference.pace(enable)?;
+                let paces = reference.paces(enable)?;
                 let body = reference.leave(value, ty, enable.span);
                 let body = body.ok_or_else(|| reference.ill_typed(enable.span))?;
                 let header = reference.header(id).clone();
                 let content = Msg { header, body, authentic: false };
-                offers.push(Instruction { delay_ms, to, message: id, content });
+                for delay_ms in paces {
+                    let content = content.clone();
+                    offers.push(Instruction { delay_ms, to, message: id, content });
+                }
             }
         }
         Ok(offers)
@@ -96,9 +99,16 @@ impl Reference {
         self.program.offering.get_or_init(evaluate).clone()
     }
 
-    /// How long an action waits after it has become possible, in milliseconds.
-    fn pace(&self, enable: &Enable) -> Result<u64, Fault> {
-        let Some(after) = &enable.after else { return Ok(0) };
+    /// How long an action waits after it has become possible, in milliseconds; for a range, both
+    /// ends.
+    fn paces(&self, enable: &Enable) -> Result<Vec<u64>, Fault> {
+        match &enable.after[..] {
+            [] => Ok(vec![0]),
+            paces => paces.iter().map(|pace| self.pace(pace)).collect(),
+        }
+    }
+
+    fn pace(&self, after: &Expr) -> Result<u64, Fault> {
         let delay = self.eval(after, &Env::default())?.as_int();
         let delay = delay.ok_or_else(|| self.ill_typed(after.span))?;
         u64::try_from(delay).map_err(|_| self.fault(FaultKind::NegativeDelay(delay), after.span))

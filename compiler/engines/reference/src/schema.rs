@@ -54,6 +54,11 @@ impl Schema for Messages {
         msg.body.clone()
     }
 
+    fn has_range(&self, msg: &Message) -> bool {
+        let hir = &self.reference.program.hir;
+        msg.index.is_some_and(|index| hir.has_range(evc_hir::MessageId(index)))
+    }
+
     fn authentic(&self, msg: &Message) -> bool {
         msg.authentic
     }

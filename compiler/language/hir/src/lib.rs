@@ -92,6 +92,11 @@ impl Hir {
         self.enables.iter().any(|enable| enable.action == action)
     }
 
+    /// Whether an `enable` of the action has a range, `after t..u`.
+    pub fn has_range(&self, action: MessageId) -> bool {
+        self.enables.iter().any(|enable| enable.action == action && enable.after.len() > 1)
+    }
+
     /// Which type of the library a type is, with its arguments.
     pub fn library_type(&self, ty: TyId) -> Option<(LibraryType, &[TyId])> {
         let View::Con(Con::Named(id, _), args) = self.types.view(ty) else { return None };
@@ -357,8 +362,9 @@ pub struct Enable {
     pub action: MessageId,
     /// The class of the values with which it may happen, of type `T Class` for `action a : T`.
     pub class: Expr,
-    /// The pace in milliseconds, an `Int`.
-    pub after: Option<Expr>,
+    /// The paces in milliseconds, each an `Int`: none, one, or both ends of `after t..u`. Each
+    /// value is offered once for each pace.
+    pub after: Vec<Expr>,
     /// The class as formatted evml text.
     pub text: String,
     /// The include that declares it, if it is not the specification itself.

@@ -141,6 +141,8 @@ pub struct Message {
     /// Whether clients may send it. An input that an included text sends, too, has the direction
     /// [`Direction::Internal`].
     pub is_input: bool,
+    /// Whether it is an action whose wait is drawn between the paces with which it is offered.
+    pub has_range: bool,
     /// The declared type of its body as evml text, followed by the data types in it, if it contains
     /// a `Nat`. In a [`Ty`], a `Nat` is an integer.
     pub naturals: Option<String>,

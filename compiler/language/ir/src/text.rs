@@ -165,6 +165,7 @@ fn direction(message: &Message) -> &'static str {
         Direction::Input => "input",
         Direction::Internal => "internal",
         Direction::Output => "output",
+        Direction::Action if message.has_range => "timer",
         Direction::Action => "action",
     }
 }

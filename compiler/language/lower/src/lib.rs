@@ -387,6 +387,7 @@ impl<'a> Lowering<'a> {
                 header,
                 ty,
                 is_input: direction == ir::Direction::Input || message.input_of.contains(&None),
+                has_range: hir.has_range(hir::MessageId(index as u32)),
                 naturals: naturals::declared_type(hir, message.ty),
                 doc: message.doc.clone(),
                 span: message.span,

@@ -220,6 +220,7 @@ impl<'a> Lowering<'a> {
                 header: ir::Header::Literal(vec![HEADER.into(), number]),
                 ty: selected_ty(&ty, observation.selection),
                 is_input: false,
+                has_range: false,
                 naturals: None,
                 doc: None,
                 span: *span,

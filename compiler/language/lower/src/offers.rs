@@ -136,17 +136,19 @@ impl<'a> Lowering<'a> {
         Ok(Some(ir::Action { trigger, pattern, guard, key, locals, body: whole }))
     }
 
-    /// Offers an action with a value.
+    /// Offers an action with a value, once for each pace.
     fn offer(&mut self, enable: &'a hir::Enable, value: Value<'a>, out: &mut Block) -> Lowered<()> {
         let span = enable.span;
-        let delay = match &enable.after {
-            None => None,
-            Some(after) => Some(self.eval_expr(after, &Default::default(), out)?),
-        };
-        let body = self.reify(value, span)?;
-        let to = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
-        let message = ir::MessageId(enable.action.0);
-        out.push(Stmt { kind: StmtKind::Send { delay, to, message, body, signed: false }, span });
+        let unpaced = enable.after.is_empty().then_some(None);
+        for pace in enable.after.iter().map(Some).chain(unpaced) {
+            let delay = pace.map(|pace| self.eval_expr(pace, &Default::default(), out));
+            let delay = delay.transpose()?;
+            let body = self.reify(value.clone(), span)?;
+            let to = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
+            let message = ir::MessageId(enable.action.0);
+            let kind = StmtKind::Send { delay, to, message, body, signed: false };
+            out.push(Stmt { kind, span });
+        }
         Ok(())
     }
 }

@@ -30,6 +30,8 @@ pub struct Configuration {
     pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
+    /// The locations that nodes refuse for good.
+    pub retired: Vec<String>,
     /// The locations.
     pub places: Places,
     /// The values of the type parameters, in the order of the file.

@@ -210,8 +210,8 @@ pub enum ItemKind {
     Enable {
         /// The action.
         action: Name,
-        /// The pace in milliseconds, after `after`.
-        after: Option<Expr>,
+        /// The paces in milliseconds: none, the one after `after`, or both ends of `after t..u`.
+        after: Vec<Expr>,
         /// The class of the values with which the action may happen.
         class: Expr,
     },

@@ -267,6 +267,10 @@ impl<'s> Scan<'s> {
             Place::Terminated => Place::Terminated,
             Place::Between => beginning(token).unwrap_or(Place::Between),
             Place::Enable { .. } if token == Token::From => Place::Terminated,
+            // Like `after`, it takes one operand.
+            Place::Enable { is_paced: true, .. } if token == Token::DoubleDot => {
+                Place::Enable { count: 2, is_paced: true }
+            }
             Place::Enable { count, is_paced } => {
                 Place::Enable { count: count + 1, is_paced: is_paced || token == Token::After }
             }

@@ -196,7 +196,7 @@ fn item_kind(kind: &ItemKind) -> Node {
             binding(if *single { "class*" } else { "class" }, b, [])
         }
         ItemKind::ClassRec(b) => binding("classrec", b, []),
-        ItemKind::Enable { action, after, class } => enable(action, after.as_ref(), class),
+        ItemKind::Enable { action, after, class } => enable(action, after, class),
         ItemKind::Carry { part, from, by } => {
             list("carry", [part, from].into_iter().chain(by).map(expr))
         }
@@ -261,8 +261,8 @@ fn quantifier(quantifier: Quantifier) -> &'static str {
     }
 }
 
-fn enable(action: &Name, after: Option<&Expr>, class: &Expr) -> Node {
-    let after = after.map(|pace| list("after", [expr(pace)]));
+fn enable(action: &Name, after: &[Expr], class: &Expr) -> Node {
+    let after = (!after.is_empty()).then(|| list("after", after.iter().map(expr)));
     list("enable", [leaf(action)].into_iter().chain(after).chain([expr(class)]))
 }
 

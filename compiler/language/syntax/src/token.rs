@@ -342,6 +342,9 @@ pub enum Token<'s> {
     /// `.`
     #[token(".")]
     Dot,
+    /// `..`
+    #[token("..")]
+    DoubleDot,
     /// `=`
     #[token("=")]
     Equal,

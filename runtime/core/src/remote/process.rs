@@ -57,6 +57,17 @@ pub struct Msg {
 pub struct Messages {
     remote: Remote,
     boot: Msg,
+    /// The headers of the actions with a range.
+    ranges: Vec<Header>,
+}
+
+impl Messages {
+    /// The same schema, in which the actions with these headers have a range. The other program
+    /// does not say that.
+    #[must_use]
+    pub fn with_ranges(self, ranges: Vec<Header>) -> Self {
+        Self { ranges, ..self }
+    }
 }
 
 impl Link {
@@ -122,7 +133,7 @@ impl Remote {
         let header = Header::boot();
         let body = Value::Unit;
         let boot = Msg { number: 0, header, body, authentic: false, is_action: false };
-        Messages { remote: self.clone(), boot }
+        Messages { remote: self.clone(), boot, ranges: Vec::new() }
     }
 
     /// Why the program can no longer be asked, if that has happened. All later questions have
@@ -255,6 +266,10 @@ impl Schema for Messages {
 
     fn is_action(&self, msg: &Msg) -> bool {
         msg.is_action
+    }
+
+    fn has_range(&self, msg: &Msg) -> bool {
+        self.ranges.contains(&msg.header)
     }
 
     fn authentic(&self, msg: &Msg) -> bool {

@@ -37,9 +37,9 @@ use crate::value::Value;
 ///
 /// After the message type, `foreign` and `signed` name the variants for undeclared and for signed
 /// messages, and `actions(Vote, Tick)` names the variants for actions, which processes take by
-/// themselves. `inputs(play, ping)` names the fields of the messages that clients may send, and
-/// `naturals(ping "Nat * Bool")` gives the declared types that contain a `Nat`. Each clause is
-/// optional.
+/// themselves. `ranges(Tick)` names those whose wait is drawn. `inputs(play, ping)` names the
+/// fields of the messages that clients may send, and `naturals(ping "Nat * Bool")` gives the
+/// declared types that contain a `Nat`. Each clause is optional.
 ///
 /// If headers depend on parameters, `with params: Params` follows. Expressions can then replace
 /// literal headers. The constructor takes the parameters, and reports duplicate headers and headers
@@ -77,7 +77,8 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(inputs($($input:ident),*))?
             $(naturals($($natural:ident $declared:literal),+))?;
         $($number:literal $field:ident [$($token:literal),+] $ty:literal =>
             $Variant:ident $(($($part:ident),+))?,)*
@@ -86,6 +87,7 @@ macro_rules! schema {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
                 $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
+                $(ranges($($Ranged),+))?
                 $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
@@ -119,7 +121,8 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(inputs($($input:ident),*))?
             $(naturals($($natural:ident $declared:literal),+))? with $params:ident: $Params:ty;
         $($number:literal $field:ident $(as $name:literal)? $([$($token:literal),+])?
             $({ $tokens:expr })? $ty:literal =>
@@ -129,6 +132,7 @@ macro_rules! schema {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
                 $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
+                $(ranges($($Ranged),+))?
                 $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
@@ -180,7 +184,8 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(inputs($($input:ident),*))?
             $(naturals($($natural:ident $declared:literal),+))?;
         $($number:literal $field:ident $ty:literal => $Variant:ident $(($($part:ident),+))?,)*
     ) => {
@@ -247,6 +252,10 @@ macro_rules! schema {
                 let _ = msg;
                 false
             }
+
+            $(fn has_range(&self, msg: &Self::Msg) -> bool {
+                matches!(msg, $($Msg::$Ranged { .. })|+)
+            })?
 
             fn authentic(&self, msg: &Self::Msg) -> bool {
                 $(if let $Msg::$Signed(_) = msg {

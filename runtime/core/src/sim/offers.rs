@@ -13,6 +13,7 @@ use crate::effects::Send;
 use crate::fault::Fault;
 use crate::header::Header;
 use crate::loc::Loc;
+use crate::pace;
 use crate::process::Process;
 use crate::rng::Rng;
 use crate::schema::Schema;
@@ -120,13 +121,14 @@ impl<M: Clone + Ord> Offers<M> {
     /// Replaces the actions of a node. Of equal actions, the first counts. `from` is the place in
     /// the schedule that a new action without a delay gets. If the node has `acted`, all its
     /// actions wait for their next turn: at most one happens in a millisecond, and messages are not
-    /// kept waiting.
+    /// kept waiting. `wait` gives the milliseconds for which a new action waits.
     fn replace(
         &mut self,
         node: NodeId,
-        sends: impl Iterator<Item = Send<M>>,
+        sends: &[Send<M>],
         from: Moment,
         acted: bool,
+        mut wait: impl FnMut(&Send<M>) -> u64,
     ) {
         let (turn_ms, turn) = match acted {
             true => (from.due_ms.saturating_add(1), from.messages),
@@ -141,8 +143,8 @@ impl<M: Clone + Ord> Offers<M> {
         let mut known = Known::new(&before);
         let mut is_offered = vec![false; before.len()];
         let mut new = BTreeSet::new();
-        for Send { delay_ms, msg, .. } in sends {
-            let mut moment = match known.find(&msg) {
+        for send @ Send { msg, .. } in sends {
+            let mut moment = match known.find(msg) {
                 // Actions that the node has offered before keep their place in the schedule.
                 Some((index, offer)) => {
                     let is_offered = is_offered.get_mut(index).expect("each action has an entry");
@@ -151,8 +153,8 @@ impl<M: Clone + Ord> Offers<M> {
                     }
                     offer.moment
                 }
-                None if new.insert(msg.clone()) => {
-                    let due_ms = from.due_ms.saturating_add(delay_ms);
+                None if new.insert(msg) => {
+                    let due_ms = from.due_ms.saturating_add(wait(send));
                     self.count += 1;
                     Moment { due_ms, number: self.count, ..from }
                 }
@@ -160,7 +162,7 @@ impl<M: Clone + Ord> Offers<M> {
             };
             moment.due_ms = moment.due_ms.max(turn_ms);
             moment.messages = moment.messages.max(turn);
-            offers.push(Offer { place: offers.len(), moment, msg });
+            offers.push(Offer { place: offers.len(), moment, msg: msg.clone() });
         }
         self.offering += usize::from(!offers.is_empty());
     }
@@ -260,7 +262,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             self.totals.faults += 1;
         }
         let from = Moment { due_ms: self.now_ms, messages: self.in_flight.puts(), number: 0 };
-        self.offers.replace(node, self.fx.drain(), from, acted);
+        let sends = self.fx.sends();
+        let wait = |send: &Send<P::Msg>| match self.schema.has_range(&send.msg) {
+            true => pace::draw(&send.msg, sends, &mut self.rng),
+            false => send.delay_ms,
+        };
+        self.offers.replace(node, sends, from, acted, wait);
+        self.fx.clear();
         done.err()
     }
 

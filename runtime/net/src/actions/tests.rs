@@ -28,8 +28,11 @@ impl Process for Offering {
     }
 }
 
+/// The action that has a range.
+const RANGED: u32 = 1000;
+
 fn offer(actions: &mut Actions<u32>, offers: &[(u64, u32)]) {
-    actions.ask(&Offering(offers.to_vec())).unwrap();
+    actions.ask(&Offering(offers.to_vec()), |action| *action == RANGED).unwrap();
 }
 
 async fn pass(ms: u64) {
@@ -87,4 +90,23 @@ async fn the_number_of_the_run_decides_which_is_first() {
     all.sort_unstable();
     // The second 1 has no place.
     assert_eq!(all, [1, 2, 3, 4, 5, 6, 7, 8].map(|action| (action as usize - 1, action)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_wait_is_drawn_from_its_range_when_the_offer_begins() {
+    let mut actions = Actions::new(Loc::new("a"), 1);
+    let mut waits = std::collections::BTreeSet::new();
+    for _ in 0..60 {
+        let mut waited = 0;
+        loop {
+            offer(&mut actions, &[(5, RANGED), (8, RANGED)]);
+            if actions.take().is_some() {
+                break;
+            }
+            pass(1).await;
+            waited += 1;
+        }
+        waits.insert(waited);
+    }
+    assert_eq!(Vec::from_iter(waits), [5, 6, 7, 8]);
 }

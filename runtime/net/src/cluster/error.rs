@@ -9,6 +9,9 @@ use crate::journal::DataError;
 /// Why nodes cannot run.
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {
+    /// The location of a node is retired.
+    #[error("`{0}` is retired for good; a node that takes its place needs a new name")]
+    Retired(Loc),
     /// The configuration is wrong.
     #[error("{0}")]
     Config(#[from] ConfigError),
@@ -106,6 +109,7 @@ impl RunError {
                 | ConfigError::WithoutSigning { .. },
             )
             | Self::External(_)
+            | Self::Retired(_)
             | Self::Listen(_)
             | Self::Bind { .. }
             | Self::Metrics { .. }

@@ -149,9 +149,9 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
     let hangup = Arc::new(Notify::new());
     // It ends with this function.
     let mut following = JoinSet::new();
-    let addresses = cluster.addresses();
+    let directory = cluster.directory();
     let certificates = cluster.certificates();
-    following.spawn(follow(file.to_owned(), addresses, certificates, check, Arc::clone(&hangup)));
+    following.spawn(follow(file.to_owned(), directory, certificates, check, Arc::clone(&hangup)));
     let stopper = cluster.stopper();
     signals.stop(stopper.clone());
     let mut running = std::pin::pin!(cluster.run());

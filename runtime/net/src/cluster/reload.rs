@@ -1,4 +1,4 @@
-//! Reloads the addresses of a configuration and the certificates while nodes run.
+//! Reloads the locations of a configuration and the certificates while nodes run.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -9,9 +9,9 @@ use tokio::task::spawn_blocking;
 use tracing::{info, warn};
 
 use super::RunError;
-use crate::addresses::{Addresses, Moves};
 use crate::certificates::Certificates;
 use crate::config::Config;
+use crate::directory::{Directory, Moves};
 
 /// A condition on a configuration that is read again.
 pub(super) type Check = fn(&Config) -> Result<(), RunError>;
@@ -19,7 +19,7 @@ pub(super) type Check = fn(&Config) -> Result<(), RunError>;
 /// Reads the files after each notification, on a thread that may block.
 pub(super) async fn follow(
     file: String,
-    addresses: Addresses,
+    directory: Directory,
     certificates: Certificates,
     check: Check,
     hangup: Arc<Notify>,
@@ -27,13 +27,13 @@ pub(super) async fn follow(
     loop {
         hangup.notified().await;
         let file = file.clone();
-        let addresses = addresses.clone();
+        let directory = directory.clone();
         let certificates = certificates.clone();
         let reload = move || {
             for error in certificates.reload() {
                 warn!("the old certificates stay in use: {error}");
             }
-            read_again(&file, &addresses, check);
+            read_again(&file, &directory, check);
         };
         if let Err(error) = spawn_blocking(reload).await {
             warn!("the files are not read again because of a bug in this program: {error}");
@@ -41,12 +41,12 @@ pub(super) async fn follow(
     }
 }
 
-/// Takes over the addresses of a configuration that has changed.
-fn read_again(file: &str, addresses: &Addresses, check: Check) {
+/// Takes over the locations of a configuration that has changed.
+fn read_again(file: &str, directory: &Directory, check: Check) {
     let config = Config::read(Path::new(file)).map_err(RunError::from);
     let config = config.and_then(|config| check(&config).map(|()| config));
-    let Moves { moved, unknown } = match config {
-        Ok(config) => addresses.change(&config),
+    let Moves { moved, unknown, retired } = match config {
+        Ok(config) => directory.change(&config),
         Err(error) => return warn!("the addresses stay as they are: {error}"),
     };
     let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
@@ -55,7 +55,6 @@ fn read_again(file: &str, addresses: &Addresses, check: Check) {
         _ => format!("new addresses of {}", moved.join(", ")),
     };
     info!("`{file}` is read again: {moved}; other changes need a restart");
-    for loc in unknown {
-        warn!("the new location `{loc}` is ignored until the nodes restart");
-    }
+    unknown.iter().for_each(|loc| info!("the location `{loc}` is added"));
+    retired.iter().for_each(|loc| info!("the location `{loc}` is retired"));
 }

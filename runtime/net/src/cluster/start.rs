@@ -9,6 +9,7 @@ use evc_store::{Disk, Notes};
 use tokio::time::Instant;
 
 use crate::actions::after;
+use crate::directory::Directory;
 use crate::handshake::MessageId;
 use crate::journal::credentials::Credentials;
 use crate::journal::past::{Contacts, Timer};
@@ -77,9 +78,11 @@ impl<P: Process> Start<P> {
         folder: &Path,
         restorer: Restorer<'_, P, S>,
         first: Vec<P::Msg>,
+        directory: &Directory,
+        is_founder: bool,
     ) -> Result<Self, DataError> {
         let Reopened { journal, past, run, is_new, lineage, notes, credentials } =
-            journal::open(folder, restorer)?;
+            journal::open(folder, restorer, directory, is_founder)?;
         let now = Instant::now();
         let timers = past.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time in which the node did not run does not count.

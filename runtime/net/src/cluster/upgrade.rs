@@ -5,6 +5,7 @@ use evc_runtime::{Loc, Process};
 
 use super::start::Start;
 use crate::config::Config;
+use crate::directory::Directory;
 use crate::journal::{DataError, Predecessor};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::signing::PublicKeys;
@@ -14,6 +15,7 @@ use crate::versions::{Knowledge, Versions};
 pub(super) struct Node<'n> {
     pub at: Loc,
     pub config: &'n Config,
+    pub directory: &'n Directory,
     /// Its messages.
     pub table: Table,
     pub predecessor: Option<&'n Predecessor>,
@@ -30,7 +32,7 @@ impl Node<'_> {
         start: &mut Start<P>,
         keys: &PublicKeys,
     ) -> Result<Versions, DataError> {
-        let Self { at, config, table, predecessor } = self;
+        let Self { at, config, directory, table, predecessor } = self;
         let version =
             start.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()));
         let (lineage, notes) = start.lineage.take().unzip();
@@ -57,7 +59,7 @@ impl Node<'_> {
                 .for_each(|loc| keys.scopes.meet(loc, older_evc));
         }
         let is_told = named.is_some();
-        let nodes = config.internal().collect();
-        Ok(Versions::new(Knowledge { table, old, is_told, nodes, agreement, notes }))
+        let directory = Some(directory.clone());
+        Ok(Versions::new(Knowledge { table, old, is_told, directory, agreement, notes }))
     }
 }

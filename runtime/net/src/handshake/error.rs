@@ -9,6 +9,9 @@ use crate::connection::GONE;
 /// How long a handshake may take.
 pub const HANDSHAKE_TIME_MAX: Duration = Duration::from_secs(5);
 
+/// The words by which a node recognises that a peer refuses it as retired.
+pub(crate) const RETIRED: &str = "is retired for good, and can come back only under a new name";
+
 /// Why a handshake failed. Names and reasons from the peer are escaped.
 #[derive(Debug, thiserror::Error)]
 pub enum HandshakeError {
@@ -58,6 +61,12 @@ pub enum HandshakeError {
     /// The peer claims to be a location that is not in the configuration.
     #[error("the peer says it is `{0}`, which the configuration does not have")]
     UnknownPeer(String),
+    /// The peer claims to be a location that is retired.
+    #[error("`{0}` {RETIRED}")]
+    Retired(Loc),
+    /// The peer belongs to another cluster.
+    #[error("`{0}` belongs to a cluster with other founders, or from another backup")]
+    OtherCluster(Loc),
     /// The peer wants to reach another location.
     #[error("the peer wants to reach `{wanted}`, but this is `{here}`")]
     WrongPlace {
@@ -124,13 +133,14 @@ impl HandshakeError {
         matches!(self, Self::Cut(_) | Self::TimedOut)
     }
 
-    /// The reason, if the error says that this side has lost its data folder or has an old copy.
-    /// A refusal has only a text, which all released versions word alike.
+    /// The reason, if the error says that this side has lost its data folder, has an old copy, or
+    /// is retired. A refusal has only a text, which all released versions word alike.
     pub(crate) fn lost_state(&self) -> Option<String> {
         match self {
             Self::StaleFolder(_) => Some(self.to_string()),
             Self::Refused { reason, .. }
-                if reason.contains("data folder") && reason.contains("has forgotten") =>
+                if reason.contains("data folder") && reason.contains("has forgotten")
+                    || reason.contains(RETIRED) =>
             {
                 Some(reason.clone())
             }
@@ -145,6 +155,8 @@ impl HandshakeError {
             | Self::Fingerprint { .. }
             | Self::Incompatible(_)
             | Self::UnknownPeer(_)
+            | Self::Retired(_)
+            | Self::OtherCluster(_)
             | Self::WrongPlace { .. }
             | Self::UnwantedTls
             | Self::WithoutTls
@@ -186,6 +198,8 @@ impl HandshakeError {
             | Self::Answer
             | Self::Tls(_)
             | Self::Incompatible(_)
+            | Self::Retired(_)
+            | Self::OtherCluster(_)
             | Self::Restarted(_)
             | Self::FolderLost(_)
             | Self::StaleFolder(_)

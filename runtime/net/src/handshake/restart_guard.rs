@@ -95,7 +95,8 @@ impl Known {
 /// run, the last start and the number of the next message.
 #[derive(Clone, Debug, Default)]
 pub struct RestartGuard {
-    known: Arc<BTreeMap<Loc, Mutex<Option<Known>>>>,
+    /// The locations that the guard watches; it ignores others.
+    known: Arc<Mutex<BTreeMap<Loc, Option<Known>>>>,
     /// Whether nodes without a data folder may restart.
     may_restart: bool,
     /// The starts in the node's data folder. Changes of a peer's start hold this lock.
@@ -108,7 +109,7 @@ pub struct RestartGuard {
 impl RestartGuard {
     /// Creates a guard for the locations `locs`.
     pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
-        let known = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
+        let known = Arc::new(Mutex::new(locs.into_iter().map(|loc| (loc, None)).collect()));
         Self { known, may_restart, ..Self::default() }
     }
 
@@ -121,9 +122,11 @@ impl RestartGuard {
         notebook: Notebook,
         admission: Arc<SetOnce<()>>,
     ) -> Self {
-        for loc in self.known.keys() {
+        let mut all = self.lock();
+        all.extend(peers.0.keys().map(|loc| (*loc, None)));
+        for (loc, known) in all.iter_mut() {
             let next = met.get(loc).copied();
-            let known = match peers.0.get(loc) {
+            *known = match peers.0.get(loc) {
                 Some(&(run, start)) => {
                     let next = next.filter(|next| next.run == run);
                     Some(Known {
@@ -133,15 +136,24 @@ impl RestartGuard {
                 }
                 None => next.map(|next| Known { next, start: None }),
             };
-            *self.of(*loc).expect("it is one of the locations") = known;
         }
+        drop(all);
         let peers = Arc::new(peers.into());
         Self { peers, notebook: Some(notebook), admission: Some(admission), ..self }
     }
 
-    /// The knowledge of a location, unless the guard ignores the location.
-    fn of(&self, loc: Loc) -> Option<MutexGuard<'_, Option<Known>>> {
-        Some(self.known.get(&loc)?.lock().unwrap_or_else(PoisonError::into_inner))
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Loc, Option<Known>>> {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The knowledge of a location, if there is any.
+    fn of(&self, loc: Loc) -> Option<Known> {
+        *self.lock().get(&loc)?
+    }
+
+    /// Watches one more location.
+    pub(super) fn watch(&self, loc: Loc) {
+        self.lock().entry(loc).or_default();
     }
 
     /// Waits until the node accepts messages. Before that, its knowledge may be that of a wrong
@@ -155,7 +167,8 @@ impl RestartGuard {
     /// Notes the next message of a location, unless another run of it has connected since. Returns
     /// `false` if another start of it has connected since: then the messages must be dropped.
     pub(crate) fn note(&self, loc: Loc, start: Option<StartId>, next: MessageId) -> bool {
-        let Some(mut known) = self.of(loc) else { return true };
+        let mut all = self.lock();
+        let Some(known) = all.get_mut(&loc) else { return true };
         let Some(known) = known.as_mut().filter(|known| known.next.run == next.run) else {
             return true;
         };
@@ -173,12 +186,12 @@ impl RestartGuard {
 
     /// Everything that the node has seen of a run of a location.
     pub(crate) fn witnessed(&self, loc: Loc, run: u64) -> Witnessed {
-        Known::of_run(self.of(loc).and_then(|known| *known), run)
+        Known::of_run(self.of(loc), run)
     }
 
     /// Checks that a location has the run that it had, if it has to.
     pub(super) fn check_run(&self, loc: Loc, run: u64) -> Result<(), HandshakeError> {
-        match self.of(loc).and_then(|known| *known).map(|known| known.next.run) {
+        match self.of(loc).map(|known| known.next.run) {
             Some(before) if before == run => Ok(()),
             Some(before) if before & LASTING != 0 => Err(HandshakeError::FolderLost(loc)),
             Some(_) if !self.may_restart => Err(HandshakeError::Restarted(loc)),
@@ -190,7 +203,8 @@ impl RestartGuard {
     /// next one.
     pub(super) fn admit(&self, loc: Loc, next: MessageId) -> Result<(), HandshakeError> {
         self.check_run(loc, next.run)?;
-        let Some(mut known) = self.of(loc) else { return Ok(()) };
+        let mut all = self.lock();
+        let Some(known) = all.get_mut(&loc) else { return Ok(()) };
         match *known {
             Some(before) if before.next.run != next.run => {}
             Some(before) if next.run & LASTING != 0 && before.next.number > next.number => {
@@ -215,7 +229,8 @@ impl RestartGuard {
         let mut peers = self.peers.lock().await;
         self.check_run(loc, run)?;
         {
-            let Some(mut known) = self.of(loc) else { return Ok(()) };
+            let mut all = self.lock();
+            let Some(known) = all.get_mut(&loc) else { return Ok(()) };
             let now = Known::of_run(*known, run);
             if now != witnessed && now.start != Some(start) {
                 let why = format!("another start of `{loc}` has connected in the meantime");

@@ -132,7 +132,6 @@ fn only_the_key_refuses_and_only_external_locations() {
         let rule = InputRule::of(&config(key), &schema).unwrap();
         for msg in [message("reset", &Value::Int(1)), message("count", &Value::Int(-1))] {
             assert_eq!(rule.admit(a, client, &schema, &msg).is_err(), key.ends_with("true"));
-            assert_eq!(rule.admit(a, b, &schema, &msg), Ok(()));
         }
         assert_eq!(rule.admit(a, client, &schema, &message("count", &Value::Int(0))), Ok(()));
     }

@@ -10,7 +10,7 @@ use evc_store::{Disk, Kept, Note, Notes, StoreError};
 
 use crate::handshake::{MessageId, Peers};
 use crate::notebook::Notebook;
-use crate::standing::OwnFolder;
+use crate::standing::{Doubt, OwnFolder};
 use crate::starts::Starts;
 
 /// The notes of a node that has started.
@@ -38,23 +38,26 @@ impl Stored {
         })
     }
 
-    /// Adds the current start to a folder. `sent` counts the messages before it.
+    /// Adds the current start to a folder. `sent` counts the messages before it. The new
+    /// folder of a founder gets its note `origin` only when all peers have recorded it.
     pub fn renew(
         self,
         path: &Path,
         sent: &BTreeMap<Loc, u64>,
         mut notes: Notes<Disk>,
+        is_founder: bool,
     ) -> Result<Credentials, StoreError> {
         let Self { mut starts, peers, origin, refusal } = self;
         starts.begin(MessageId::begin().run, sent.clone());
         notes.write(Note::Starts, &starts.bytes())?;
-        let copied = match (origin, creation(path)) {
-            (Some(origin), Some(created)) if origin != created => Some(created),
+        let doubt = match (origin, creation(path)) {
+            (None, created) if is_founder => Some((Doubt::New, created.unwrap_or_default())),
+            (Some(origin), Some(created)) if origin != created => Some((Doubt::Copy, created)),
             (None, Some(created)) => notes.write(Note::Origin, &created).map(|()| None)?,
             (Some(_), Some(_)) | (_, None) => None,
         };
         let notebook = Notebook::new(notes);
-        let folder = OwnFolder { path: path.to_owned(), notebook, starts, copied, refusal };
+        let folder = OwnFolder { path: path.to_owned(), notebook, starts, doubt, refusal };
         Ok(Credentials { folder, peers })
     }
 }

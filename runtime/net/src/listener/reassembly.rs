@@ -9,10 +9,11 @@ mod tests;
 
 use std::collections::BTreeMap;
 use std::io;
+use std::sync::{Arc, PoisonError};
 
 use evc_runtime::Loc;
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
-use tokio::sync::{Mutex, MutexGuard, Semaphore, SemaphorePermit};
+use tokio::sync::{Mutex, OwnedMutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
 use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
@@ -28,28 +29,30 @@ const PIECE_BYTES: usize = 1 << 16;
 pub(crate) struct Budget {
     bytes: Semaphore,
     /// The lock that a location holds for its long frame.
-    locations: BTreeMap<Loc, Mutex<()>>,
+    locations: std::sync::Mutex<BTreeMap<Loc, Arc<Mutex<()>>>>,
 }
 
 /// The part of a budget that a frame occupies until this is dropped; nothing for a short frame.
 #[derive(Default)]
 pub(crate) struct Share<'b> {
-    _held: Option<(MutexGuard<'b, ()>, SemaphorePermit<'b>)>,
+    _held: Option<(OwnedMutexGuard<()>, SemaphorePermit<'b>)>,
 }
 
 impl Budget {
-    /// Creates the budget for connections from these locations.
-    pub fn new(locations: &[Loc]) -> Self {
-        let locations = locations.iter().map(|loc| (*loc, Mutex::default())).collect();
-        Self { bytes: Semaphore::new(BUDGET_BYTES), locations }
+    pub fn new() -> Self {
+        Self { bytes: Semaphore::new(BUDGET_BYTES), locations: std::sync::Mutex::default() }
+    }
+
+    fn lock_of(&self, loc: Loc) -> Arc<Mutex<()>> {
+        let mut locations = self.locations.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(locations.entry(loc).or_default())
     }
 
     async fn share(&self, from: Loc, length: usize) -> Share<'_> {
         if length <= PIECE_BYTES {
             return Share::default();
         }
-        let location = self.locations.get(&from).expect("the handshake admits known locations");
-        let location = location.lock().await;
+        let location = self.lock_of(from).lock_owned().await;
         let length = u32::try_from(length).expect("the length of a frame has 32 bits");
         let bytes = self.bytes.acquire_many(length).await.expect("a budget is never closed");
         Share { _held: Some((location, bytes)) }

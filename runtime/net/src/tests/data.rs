@@ -20,7 +20,7 @@ use super::kit::{
 use crate::journal::entry::Entry;
 use crate::journal::restore::Restorer;
 use crate::journal::{self, BYTES_MAX, Journal};
-use crate::{Cluster, Config, DataError, Observer, Options, RunError, Silent};
+use crate::{Cluster, Config, DataError, Directory, Observer, Options, RunError, Silent};
 
 /// A folder of a test, which is removed at its end.
 pub struct Folder(pub PathBuf);
@@ -137,7 +137,8 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema: &schema, process, predecessor: None };
-    let mut journal = journal::open(&folder.0, restorer).unwrap().journal;
+    let mut journal =
+        journal::open(&folder.0, restorer, &Directory::of(&config), false).unwrap().journal;
     let long = msg("long", 100_000);
     let note = |journal: &mut Journal<_>| {
         journal.note(&schema, &Entry::Initial(&long));

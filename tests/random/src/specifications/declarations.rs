@@ -278,8 +278,12 @@ impl Writer<'_> {
         let action = self.messages.iter().find(|message| message.direction == Direction::Action);
         let Some(Message { name, ty, .. }) = action.cloned() else { return Vec::new() };
         let enables = (0..self.one_of(&[1, 1, 2])).map(|_| {
-            let pace =
-                if self.one_in(4) { format!("after {} ", self.delay()) } else { String::new() };
+            let pace = match self.one_in(4).then(|| self.delay()) {
+                // The second end may be the smaller one.
+                Some(pace) if pace != "0" && self.one_in(2) => format!("after {pace}..7 "),
+                Some(pace) => format!("after {pace} "),
+                None => String::new(),
+            };
             let depth = self.one_of(&[1, 1, 2]);
             format!("enable {name} {pace}from {} ;;", self.earlier(&ty, depth))
         });

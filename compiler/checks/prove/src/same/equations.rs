@@ -150,12 +150,16 @@ impl<'a> Classes<'a> {
         for offer in &self.graph.offers {
             let this = self.clone();
             let instruction: Function<'a> = Rc::new(move |encoder, body| {
-                let delay = match offer.delay {
-                    Some(delay) => this.apply(encoder, delay, &[])?,
-                    None => Value::int(Term::int(0)),
-                };
+                let paces = offer.paces.iter().map(|pace| this.apply(encoder, *pace, &[]));
+                let paces = paces.collect::<Built<Vec<_>>>()?;
                 let message = encoder.message(offer.action, &body, false)?;
-                Ok(Value::one(Value::Tuple([delay, this.loc(), message].into())))
+                let offered =
+                    |pace| Value::one(Value::Tuple([pace, this.loc(), message.clone()].into()));
+                Ok(match &paces[..] {
+                    [] => offered(Value::int(Term::int(0))),
+                    [pace] => offered(pace.clone()),
+                    _ => Value::Joined(paces.into_iter().map(offered).collect()),
+                })
             });
             all.push(encoder.each(&bags[offer.class], &instruction)?);
         }

@@ -87,7 +87,7 @@ pub(super) struct Node {
 pub(super) struct Offer {
     pub(super) action: MessageId,
     pub(super) class: NodeId,
-    pub(super) delay: Option<Pure>,
+    pub(super) paces: Vec<Pure>,
 }
 
 /// The classes of a specification.
@@ -121,9 +121,10 @@ impl Graph {
         let mut offers = Vec::new();
         for enable in &hir.enables {
             let class = builder.class(&enable.class, &outermost, Vec::new())?;
-            let delay = enable.after.as_ref().map(|after| builder.constant(after, &outermost));
+            let paces = enable.after.iter().map(|pace| builder.constant(pace, &outermost));
+            let paces = paces.collect();
             let action = MessageId(enable.action.0);
-            offers.push(Offer { action, class, delay });
+            offers.push(Offer { action, class, paces });
         }
         let Builder { hir, nodes, functions, .. } = builder;
         Ok(Self { nodes, main, offers, functions, hir })

@@ -128,7 +128,13 @@ impl Calm<'_> {
             }
             if job.tag.due_ms.is_none() && job.from.is_some() && self.is_due(job) {
                 let latency_ms = rng.as_mut().map_or(1, |rng| rng.within(1, LATENCY_MS_MAX));
-                let due_ms = now_ms.saturating_add(job.delay_ms).saturating_add(latency_ms);
+                let jitter_ms = match &mut rng {
+                    Some(rng) if job.spread_ms > 0 => rng.within(0, job.spread_ms),
+                    // Without chance, the timers of two nodes still differ.
+                    _ => job.spread_ms / (job.to as u64 + 1),
+                };
+                let waits = [job.delay_ms, jitter_ms, latency_ms];
+                let due_ms = waits.into_iter().fold(now_ms, u64::saturating_add);
                 runner.walk.tag(index).due_ms = Some(due_ms);
             }
             index += 1;

@@ -157,13 +157,8 @@ impl Context<'_> {
     pub(super) fn schema_table(&self) -> Vec<String> {
         let foreign = if self.facts.has_foreign { " foreign Foreign" } else { "" };
         let signed = if self.facts.authenticates { " signed Signed" } else { "" };
-        let messages = self.system.messages.iter().zip(&self.names.variants);
-        let actions = messages.filter(|(message, _)| message.direction == Direction::Action);
-        let actions: Vec<_> = actions.map(|(_, variant)| variant.to_string()).collect();
-        let actions = match &actions[..] {
-            [] => String::new(),
-            names => format!(" actions({})", names.join(", ")),
-        };
+        let actions = self.clause("actions", |message| message.direction == Direction::Action);
+        let ranges = self.clause("ranges", |message| message.has_range);
         let computed = self.has_computed_headers();
         let given = if computed {
             let params = self.params_table();
@@ -173,7 +168,7 @@ impl Context<'_> {
             String::new()
         };
         let open = self.open_types(self.system.messages.iter().map(|it| &it.ty));
-        let head = format!("pub struct Messages{open} of Msg{foreign}{signed}{actions}");
+        let head = format!("pub struct Messages{open} of Msg{foreign}{signed}{actions}{ranges}");
         let mut rows = vec!["/// What the messages look like from outside.".to_owned()];
         match self.has_inputs {
             true => rows.extend([head, format!("    {}{given};", self.client_clauses())]),
@@ -202,6 +197,17 @@ impl Context<'_> {
             format!("{index} {field} {header} {ty:?} => {variant}{parts},")
         }));
         rows
+    }
+
+    /// A clause of the schema that lists the variants of some messages, if there are any.
+    fn clause(&self, word: &str, is_listed: impl Fn(&evc_ir::Message) -> bool) -> String {
+        let messages = self.system.messages.iter().zip(&self.names.variants);
+        let listed = messages.filter(|(message, _)| is_listed(message));
+        let names: Vec<_> = listed.map(|(_, variant)| variant.to_string()).collect();
+        match &names[..] {
+            [] => String::new(),
+            names => format!(" {word}({})", names.join(", ")),
+        }
     }
 
     /// The clauses of the schema that say what clients may send.

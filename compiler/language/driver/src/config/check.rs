@@ -37,6 +37,7 @@ impl Checker {
             restart: true,
             only_inputs: None,
             drop: Vec::new(),
+            retired: Vec::new(),
             places: Places::default(),
             types: Vec::new(),
             parameters: Vec::new(),
@@ -69,6 +70,7 @@ impl Checker {
         self.configuration.restart = document.restart;
         self.configuration.only_inputs = document.only_inputs;
         self.configuration.drop.clone_from(&document.drop);
+        self.configuration.retired = document.retired.iter().map(|it| it.text.clone()).collect();
         self.configuration.tls.clone_from(&document.tls);
         self.configuration.keys.clone_from(&document.keys);
         self.configuration.verify.clone_from(&document.verify);

@@ -16,7 +16,7 @@ impl Infer {
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
-        after: Option<&ast::Expr>,
+        after: &[ast::Expr],
         class: &ast::Expr,
     ) {
         let action = self.enabled(name);
@@ -28,11 +28,12 @@ impl Infer {
             let declared = self.unit.place(id).unwrap_or(self.hir[id].span);
             (declared, format!("`{}` happens with values of this type", name.text).into())
         });
-        let after = after.map(|pace| {
+        let after = after.iter().map(|pace| {
             let int = self.atom(Con::Int);
             let why = Some((pace.span, "a pace is a number of milliseconds".into()));
             self.check(pace, int, &why)
         });
+        let after = after.collect();
         let expected = self.hir.types.con(Con::Class, vec![body]);
         let text = self.properties.fragments.expr(class);
         let class = self.check(class, expected, &why);

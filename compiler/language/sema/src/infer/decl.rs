@@ -32,7 +32,7 @@ impl Infer {
                 self.message(item, *direction, *fairness, name, header.as_ref(), ty);
             }
             ItemKind::Enable { action, after, class } => {
-                self.enable(item, action, after.as_ref(), class);
+                self.enable(item, action, after, class);
             }
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Variable { names, ty } => {

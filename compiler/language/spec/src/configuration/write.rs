@@ -42,6 +42,10 @@ impl Configuration {
             let names: Vec<_> = self.drop.iter().map(|name| string(name)).collect();
             writeln!(out, "drop = [{}]", names.join(", "))?;
         }
+        if !self.retired.is_empty() {
+            let names: Vec<_> = self.retired.iter().map(|name| string(name)).collect();
+            writeln!(out, "retired = [{}]", names.join(", "))?;
+        }
         if let Some(keys) = &self.keys {
             writeln!(out, "keys = {}", string(keys))?;
         }

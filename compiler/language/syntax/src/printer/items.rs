@@ -94,7 +94,7 @@ impl Printer {
                     Some(Fairness::Strong) => after("strongly", [after("fair", [message])]),
                 }
             }
-            ItemKind::Enable { action, after, class } => self.enable(action, after.as_ref(), class),
+            ItemKind::Enable { action, after, class } => self.enable(action, after, class),
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Import(list) => after("import", [names(list)]),
             ItemKind::ImportType(list) => after("import", [after("type", [names(list)])]),
@@ -155,10 +155,12 @@ impl Printer {
         after(word, docs)
     }
 
-    fn enable(&mut self, action: &Name, pace: Option<&Expr>, class: &Expr) -> Doc {
+    fn enable(&mut self, action: &Name, paces: &[Expr], class: &Expr) -> Doc {
         let mut head = vec![token("enable"), Doc::Space, name(action), Doc::Space];
-        if let Some(pace) = pace {
-            head.extend([token("after"), Doc::Space, self.atom(pace), Doc::Space]);
+        if let Some((least, most)) = paces.split_first() {
+            head.extend([token("after"), Doc::Space, self.atom(least)]);
+            most.iter().for_each(|most| head.extend([token(".."), self.atom(most)]));
+            head.push(Doc::Space);
         }
         let class = self.whole(class);
         group([concat(head), opening("from"), nest(2, [Doc::Line, class])])

@@ -200,6 +200,7 @@ fn enabling() {
             "enable vote after 500 from X || Y ;;",
             "enable vote after (t + 1) from from ;; enable vote after from from from ;;",
             "enable vote after after from X ;;",
+            "enable vote after 150..300 from X ;; enable vote after from..from from from ;;",
         ],
         expect![[r#"
             enable vote from X ;;

@@ -59,7 +59,7 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
                 format!("write `{{{first} := {first}; …}}`"),
             )
         }
-        ([Token::OpenBrace, ..], Token::Dot) if scene.next == Some(Token::Dot) => {
+        ([Token::OpenBrace, ..], Token::DoubleDot) => {
             if has_fields || allowed.has("Null") {
                 Trap::new("`..` does not copy the fields of a record", UPDATE)
             } else {
@@ -73,7 +73,9 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "an update names a field, not a path",
             format!("nest the updates: `{{r with {field} := {{r.{field} with … := …}}}}`"),
         ),
-        ([Token::OpenBrace, ..], Token::Comma) if scene.next == Some(Token::Dot) && !has_fields => {
+        ([Token::OpenBrace, ..], Token::Comma)
+            if matches!(scene.next, Some(Token::Dot | Token::DoubleDot)) && !has_fields =>
+        {
             Trap::new("a pattern names only the fields that it needs", "remove `, ..`")
                 .filter(|_| allowed.has(":=") && !allowed.has("with"))
         }

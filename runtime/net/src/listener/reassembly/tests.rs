@@ -15,7 +15,7 @@ use crate::socket::PEER_TIMEOUT;
 const NAMES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
 fn budget() -> Arc<Budget> {
-    Arc::new(Budget::new(&NAMES.map(Loc::new)))
+    Arc::new(Budget::new())
 }
 
 fn framed(length: usize) -> Vec<u8> {

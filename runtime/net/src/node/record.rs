@@ -1,0 +1,77 @@
+//! The records of a node's events, for a live trace.
+
+use evc_runtime::effects::Send;
+use evc_runtime::trace::SendRecord;
+use evc_runtime::trace::live::Origin;
+use evc_runtime::{Effects, Process, Record, Schema};
+
+use super::{Cause, Input, Node, Step};
+use crate::handshake::MessageId;
+use crate::recorder::Recorder;
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
+    pub(super) fn step_recorded(
+        &mut self,
+        recorder: &Recorder,
+        input: Input<P::Msg>,
+        fx: &mut Effects<P::Msg>,
+    ) {
+        let origin = self.origin(input.cause);
+        let mut record = self.record(recorder, &input.msg);
+        match self.step(input, fx) {
+            Step::Done(fault) => record.offer_fault = fault,
+            Step::Halted => record.halted = true,
+            Step::Refused => unreachable!("listeners verify what is recorded"),
+            Step::Faulted(fault) => record.fault = Some(fault),
+        }
+        record.sends = fx.sends().iter().map(|send| self.send_record(send)).collect();
+        recorder.event(&record, origin);
+    }
+
+    /// The record of an event, with only the received message.
+    fn record(&self, recorder: &Recorder, msg: &P::Msg) -> Record {
+        Record {
+            step: 0,
+            event: 0,
+            time_ms: recorder.time_ms(),
+            message: 0,
+            loc: self.watch.at,
+            cause: None,
+            header: self.schema.header(msg).clone(),
+            value: self.schema.body(msg),
+            signed: self.schema.authentic(msg),
+            sends: Vec::new(),
+            halted: false,
+            fault: None,
+            action: None,
+            liar: None,
+            offer_fault: None,
+        }
+    }
+
+    fn send_record(&self, send: &Send<P::Msg>) -> SendRecord {
+        let destination = self.destinations.get(send.to);
+        SendRecord {
+            to: send.to,
+            delay_ms: send.delay_ms,
+            header: self.schema.header(&send.msg).clone(),
+            value: self.schema.body(&send.msg),
+            signed: self.schema.authentic(&send.msg),
+            external: destination.is_some_and(|destination| destination.external),
+            unknown: destination.is_none() && send.to != self.watch.at,
+        }
+    }
+
+    /// The source of a message, for the record.
+    fn origin(&self, cause: Cause) -> Origin {
+        let from = match cause {
+            Cause::Message(from) => from,
+            Cause::Action(place) => return Origin::Action(place),
+        };
+        match from {
+            None => Origin::Start,
+            Some((from, _)) if self.destinations.is_external(from) => Origin::Client(from),
+            Some((from, MessageId { run, number })) => Origin::Node { from, run, number },
+        }
+    }
+}
