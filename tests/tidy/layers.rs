@@ -61,7 +61,7 @@ const ONLY: &[(&str, &[&str])] = &[
     ("compiler/build", &["evc-base", "evc-driver", "evc-codegen"]),
     ("compiler/macros", &["evc-base", "evc-driver", "evc-codegen"]),
     // Examples show the public crates.
-    ("examples", &["evc-runtime", "evc-net", "evc-build", "evc-macros"]),
+    ("examples", &["evc-runtime", "evc-net", "evc-log", "evc-build", "evc-macros"]),
 ];
 
 /// The greatest number of entries of the folder `compiler`.

@@ -1,17 +1,25 @@
 //! The server on `aneris`: replicas of which some may crash.
 
+use std::path::Path;
 use std::sync::Arc;
 
+use evc_net::config::file_name;
 use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
+use evc_runtime::Loc;
 use tokio::task::JoinSet;
+use tracing::info;
 
+use crate::backend::Backend;
+use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
+use crate::member::table::Table;
 use crate::options::{Request, Swap};
 use crate::predecessor;
 use crate::replica::{REPLICAS_MAX, Replica};
 use crate::script::Script;
 use crate::service::{Service, spec::Messages};
+use crate::store::Store;
 use crate::trouble::{ServiceError, Trouble};
 
 /// Runs the nodes that the command line asks for, until the program is stopped; or acts as the
@@ -34,8 +42,17 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
     let locs = request.locs(&config)?;
     let nodes = locs.iter().map(|loc| Ok((*loc, service.at(*loc)?)));
     let nodes = nodes.collect::<Result<_, ServiceError>>()?;
-    let Request { metrics, data, listen: address, timeout, history_bytes, .. } = request;
-    let limits = Limits::new(&config, locs.len(), timeout);
+    let Request { metrics, data, listen: address, timeout, history_bytes, access, export, .. } =
+        request;
+    let limits = Limits::new(&config, locs.len(), timeout, Gate::new(&access)?);
+    let is_stored = |loc: &Loc| {
+        let folder = data.as_ref().map(|data| data.join(file_name(*loc)));
+        service.replicas().contains(loc) && folder.is_some_and(|folder| folder.exists())
+    };
+    if export.is_some() && !matches!(&locs[..], [loc] if is_stored(loc)) {
+        let usage = "`--export` needs one replica after `--node`, and its folder in `--data`";
+        return Err(Trouble::usage(usage));
+    }
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
     let schema = Messages::<Script>::new();
     let before = own(&config).and(predecessor::of(&config));
@@ -49,12 +66,16 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         if replicas.len() > REPLICAS_MAX {
             return Err(wrong());
         }
-        let socket = listen(&address, tasks.len()).await?;
         let client = cluster.companion(&config, at, loc)?;
         let counters = cluster.tallies().remove(&loc).expect("the node runs here");
         let replica = Replica::new(at, loc, client, counters, replicas.clone(), history_bytes);
-        let (replica, orders) = replica.map_err(|error| Trouble::Replica(error.into()))?;
-        tokio::spawn(listener::serve(socket, orders, limits.clone()));
+        let (mut replica, orders) = replica.map_err(|error| Trouble::Replica(error.into()))?;
+        if let Some(path) = &export {
+            let store = replica.restore().await.map_err(|error| Trouble::Replica(error.into()))?;
+            return write_backup(store, path);
+        }
+        let socket = listen(&address, tasks.len()).await?;
+        tokio::spawn(listener::serve(socket, Backend::Orders(orders), limits.clone()));
         tasks.spawn(replica.run());
     }
     let running = cluster.run_with_signals(&config, signals.expect("only the monitor has none"));
@@ -69,6 +90,16 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         ended = running => Ok(ended?),
         failed = failed => failed,
     }
+}
+
+/// Writes the data of a replica as a backup, from which a cluster on Raft can begin.
+fn write_backup(store: &Store, path: &Path) -> Result<(), Trouble> {
+    let mut table = Table::default();
+    store.entries().for_each(|(key, value)| table.put(key, value, None));
+    let keys = table.len();
+    evc_log::write_backup(path, table).map_err(Trouble::Member)?;
+    info!("`{}` has {keys} keys", path.display());
+    Ok(())
 }
 
 /// This version, with which a killed node repeats its events if parameters have changed.

@@ -10,18 +10,20 @@
 
 use std::time::Duration;
 
+use evc_net::bulk::Stream;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
+use crate::backend::Backend;
 use crate::budget::Share;
 use crate::greeting;
 use crate::limits::Limits;
-use crate::order::{Answer, Failure, Order, Replies};
+use crate::member::machine::Watch;
+use crate::order::{Failure, Replies};
 use crate::resp::{self, ARRAY, REQUEST_BYTES_MAX, Reply, Version};
-use crate::store::{Command, wrong_number};
+use crate::store::wrong_number;
 use crate::transaction::Transaction;
 
 /// How many bytes are read at a time.
@@ -36,6 +38,11 @@ const KEEPALIVE: Duration = Duration::from_secs(300);
 /// The error for a request that does not fit the budget.
 const NO_MEMORY: &str = "OOM the requests of all clients take too much memory; try again later";
 
+/// The memory of watches.
+fn watched_bytes(watches: &[Watch]) -> usize {
+    watches.iter().map(|watch| size_of::<Watch>() + watch.key.len()).sum()
+}
+
 /// Whether a connection goes on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
@@ -49,9 +56,11 @@ pub enum Next {
 
 /// The connection with one client.
 pub struct Session {
-    stream: TcpStream,
-    orders: mpsc::Sender<Order>,
+    stream: Box<dyn Stream>,
+    backend: Backend,
     limits: Limits,
+    /// Whether the client has given the password, or needs none.
+    is_admitted: bool,
     version: Version,
     /// The bytes that have been read and not handled.
     input: Vec<u8>,
@@ -60,18 +69,30 @@ pub struct Session {
     count: usize,
     /// Those between `MULTI` and `EXEC`.
     transaction: Option<Transaction>,
-    /// The memory for the input and the transaction.
+    /// The keys that must not change before the next transaction.
+    watches: Vec<Watch>,
+    /// The memory for the input, the transaction and the watches.
     share: Share,
     /// Replies that are not written.
     output: Vec<u8>,
 }
 
 impl Session {
-    /// The session of a client that has just connected.
-    pub fn new(stream: TcpStream, orders: mpsc::Sender<Order>, limits: Limits) -> Self {
-        Self {
-            stream,
-            orders,
+    /// Answers a client that has just connected, until one of the two sides ends the connection.
+    ///
+    /// # Errors
+    /// If the connection fails, the client does not read, or the replica has stopped.
+    pub async fn serve(
+        stream: TcpStream,
+        backend: Backend,
+        limits: Limits,
+    ) -> std::io::Result<Next> {
+        stream.set_nodelay(true)?;
+        SockRef::from(&stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
+        let session = Self {
+            stream: timeout(limits.timeout, limits.gate.secure(stream)).await??,
+            backend,
+            is_admitted: !limits.gate.is_locked(),
             share: limits.requests.share(),
             limits,
             version: Version::default(),
@@ -79,20 +100,19 @@ impl Session {
             requests: Vec::new(),
             count: 0,
             transaction: None,
+            watches: Vec::new(),
             output: Vec::new(),
-        }
+        };
+        session.run().await
     }
 
-    /// Answers the client until one of the two sides ends the connection.
-    ///
-    /// # Errors
-    /// If the connection fails, the client does not read, or the replica has stopped.
-    pub async fn run(mut self) -> std::io::Result<Next> {
-        self.stream.set_nodelay(true)?;
-        SockRef::from(&self.stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
+    async fn run(mut self) -> std::io::Result<Next> {
         loop {
             let queued = self.transaction.as_ref().map_or(0, |it| it.requests.capacity());
-            if !self.share.resize(self.input.len() + READ_BYTES + queued) {
+            if !self
+                .share
+                .resize(self.input.len() + READ_BYTES + queued + watched_bytes(&self.watches))
+            {
                 self.reply(&Reply::Error(NO_MEMORY.to_owned()));
                 return self.close().await;
             }
@@ -132,7 +152,8 @@ impl Session {
                 return Err(std::io::ErrorKind::WriteZero.into());
             }
         }
-        Ok(())
+        // TLS keeps what the socket has not taken.
+        timeout(self.limits.timeout, self.stream.flush()).await?
     }
 
     /// Handles all requests that have come whole.
@@ -178,22 +199,41 @@ impl Session {
 
     async fn request(&mut self, request: &[&[u8]]) -> std::io::Result<Next> {
         let Some((name, arguments)) = request.split_first() else { return Ok(Next::Read) };
-        let command = Command::read(request);
-        if self.transaction.is_none() && matches!(command, Ok(Some(_))) {
+        let is_on_data = self.backend.is_on_data(request);
+        if self.is_admitted && self.transaction.is_none() && is_on_data == Ok(true) {
             self.gather(request).await?;
             return Ok(Next::Read);
         }
         // Earlier commands are answered first.
         self.order().await?;
         let name = name.to_ascii_lowercase();
+        if self.is_admitted
+            && self.transaction.is_none()
+            && let Some(reply) = self.ask_log(&name, arguments).await
+        {
+            self.reply(&reply);
+            return Ok(Next::Read);
+        }
+        let gate = &self.limits.gate;
         let reply = match (&name[..], arguments, &mut self.transaction) {
             (b"post" | b"host:", ..) => return Ok(Next::Abort),
+            (b"auth", ..) => greeting::auth(arguments, gate, &mut self.is_admitted),
+            (b"hello", ..) => {
+                let (reply, version) =
+                    greeting::hello(arguments, self.version, gate, &mut self.is_admitted);
+                self.version = version;
+                reply
+            }
+            _ if !self.is_admitted && name != b"quit" => {
+                Reply::Error(greeting::NO_PASSWORD.to_owned())
+            }
             (b"exec", [], Some(_)) => {
                 self.execute().await?;
                 return Ok(Next::Read);
             }
             (b"discard", [], Some(_)) => {
                 self.transaction = None;
+                self.watches.clear();
                 Reply::Done("OK")
             }
             (b"multi", [], None) => {
@@ -204,26 +244,52 @@ impl Session {
             (b"exec", [], None) => Reply::Error("ERR EXEC without MULTI".to_owned()),
             (b"discard", [], None) => Reply::Error("ERR DISCARD without MULTI".to_owned()),
             (b"exec" | b"discard" | b"multi", ..) => Reply::Error(wrong_number(&name)),
-            (b"hello", ..) => {
-                let (reply, version) = greeting::hello(arguments, self.version);
-                self.version = version;
-                reply
-            }
-            (_, _, Some(transaction)) if name != b"quit" => match command {
-                Ok(Some(_)) => transaction.add(request),
-                Ok(None) => {
+            (_, _, Some(transaction)) if name != b"quit" => match is_on_data {
+                Ok(true) => transaction.add(request),
+                Ok(false) => {
                     let problem = "ERR a transaction can only have commands on the data here";
                     transaction.refuse(problem.to_owned())
                 }
                 Err(problem) => transaction.refuse(problem),
             },
-            _ => match command {
+            _ => match is_on_data {
                 Ok(_) => greeting::answer(&name, arguments),
                 Err(problem) => Reply::Error(problem),
             },
         };
         self.reply(&reply);
         Ok(if name == b"quit" { Next::Close } else { Next::Read })
+    }
+
+    /// The reply to a command that only a replicated log has, if this is one.
+    async fn ask_log(&mut self, name: &[u8], arguments: &[&[u8]]) -> Option<Reply<'static>> {
+        let Backend::Log(member) = &self.backend else { return None };
+        Some(match (name, arguments) {
+            (b"watch", keys @ [_, ..]) => match member.watch(keys).await {
+                Ok(new)
+                    if watched_bytes(&self.watches) + watched_bytes(&new) > REQUEST_BYTES_MAX =>
+                {
+                    Reply::Error(format!(
+                        "ERR watched keys have at most {} KiB",
+                        REQUEST_BYTES_MAX >> 10
+                    ))
+                }
+                Ok(new) => {
+                    self.watches.extend(new);
+                    Reply::Done("OK")
+                }
+                Err(failure) => Reply::Error(failure.to_string()),
+            },
+            (b"unwatch", []) => {
+                self.watches.clear();
+                Reply::Done("OK")
+            }
+            (b"watch" | b"unwatch", _) => Reply::Error(wrong_number(name)),
+            (b"member", _) => member.administer(arguments).await,
+            (b"save", _) => member.save(arguments).await,
+            (b"info", _) => Reply::Text(format!("{}\r\n{}", greeting::INFO, member.info())),
+            _ => return None,
+        })
     }
 
     fn reply(&mut self, reply: &Reply<'_>) {
@@ -247,17 +313,22 @@ impl Session {
     /// Has the transaction performed, unless one of its commands was refused.
     async fn execute(&mut self) -> std::io::Result<()> {
         let Transaction { requests, count, spoiled } = self.transaction.take().unwrap_or_default();
+        let watches = std::mem::take(&mut self.watches);
         if spoiled {
             let problem = "EXECABORT Transaction discarded because of previous errors.";
             self.reply(&Reply::Error(problem.to_owned()));
             return Ok(());
         }
-        if count == 0 {
+        if count == 0 && watches.is_empty() {
             self.reply(&Reply::Array(Vec::new()));
             return Ok(());
         }
-        match self.ask(requests).await? {
-            Ok(replies) => {
+        match self.backend.perform(requests, watches, self.version, &self.limits).await? {
+            Ok(None) => {
+                self.reply(&Reply::Aborted);
+                Ok(())
+            }
+            Ok(Some(replies)) => {
                 resp::put_array(count, &mut self.output);
                 self.pass_on(replies).await
             }
@@ -272,24 +343,9 @@ impl Session {
         }
         let requests = std::mem::take(&mut self.requests);
         let count = std::mem::take(&mut self.count);
-        match self.ask(requests).await? {
-            Ok(replies) => self.pass_on(replies).await,
+        match self.backend.perform(requests, Vec::new(), self.version, &self.limits).await? {
+            Ok(replies) => self.pass_on(replies.expect("no key is watched")).await,
             Err(failure) => self.fail(failure, count).await,
-        }
-    }
-
-    /// Gives requests to the replica, and waits for the replies within the time limit.
-    async fn ask(&self, requests: Vec<u8>) -> std::io::Result<Result<Replies, Failure>> {
-        let (sender, replies) = oneshot::channel();
-        let answer = Answer { sender, share: self.limits.replies.share() };
-        let order = Order { requests, version: self.version, answer };
-        let answered = async {
-            self.orders.send(order).await.ok()?;
-            replies.await.ok()
-        };
-        match timeout(self.limits.timeout, answered).await {
-            Ok(answer) => answer.ok_or_else(|| std::io::Error::other("the replica has stopped")),
-            Err(_) => Ok(Err(Failure::Timeout)),
         }
     }
 

@@ -1,10 +1,14 @@
 //! The commands that do not concern the data, which clients mostly send when they connect.
 
+use crate::gate::Gate;
 use crate::resp::{Reply, Version};
 use crate::store::wrong_number;
 
 /// The reply to `INFO`.
-const INFO: &str = concat!("# Server\r\nkv_version:", env!("CARGO_PKG_VERSION"), "\r\n");
+pub const INFO: &str = concat!("# Server\r\nkv_version:", env!("CARGO_PKG_VERSION"), "\r\n");
+
+/// The error for a client that has not given the password.
+pub const NO_PASSWORD: &str = "NOAUTH Authentication required.";
 
 /// The settings that `redis-benchmark` asks for.
 const SETTINGS: [(&str, &str); 2] = [("save", ""), ("appendonly", "no")];
@@ -48,8 +52,24 @@ pub fn answer<'a>(name: &[u8], arguments: &[&'a [u8]]) -> Reply<'a> {
     }
 }
 
+/// The reply to `AUTH`, which admits a client with the right password.
+pub fn auth(arguments: &[&[u8]], gate: &Gate, is_admitted: &mut bool) -> Reply<'static> {
+    let admitted = match arguments {
+        [password] => gate.admit(b"default", password),
+        [user, password] => gate.admit(user, password),
+        _ => return Reply::Error(wrong_number(b"auth")),
+    };
+    *is_admitted |= admitted.is_ok();
+    admitted.map_or_else(|problem| Reply::Error(problem.to_owned()), |()| Reply::Done("OK"))
+}
+
 /// The reply to `HELLO`, and the version of the protocol that is spoken from then on.
-pub fn hello(arguments: &[&[u8]], spoken: Version) -> (Reply<'static>, Version) {
+pub fn hello(
+    arguments: &[&[u8]],
+    spoken: Version,
+    gate: &Gate,
+    is_admitted: &mut bool,
+) -> (Reply<'static>, Version) {
     let refused = |problem: &str| (Reply::Error(problem.to_owned()), spoken);
     let (version, mut options) = match arguments {
         [] => (spoken, arguments),
@@ -60,9 +80,18 @@ pub fn hello(arguments: &[&[u8]], spoken: Version) -> (Reply<'static>, Version) 
     while let [option, rest @ ..] = options {
         options = match rest {
             [_, rest @ ..] if is(option, "setname") => rest,
-            _ if is(option, "auth") => return refused("ERR there are no passwords here"),
-            _ => return refused("ERR HELLO takes no other option than SETNAME here"),
+            [user, password, rest @ ..] if is(option, "auth") => match gate.admit(user, password) {
+                Ok(()) => {
+                    *is_admitted = true;
+                    rest
+                }
+                Err(problem) => return refused(problem),
+            },
+            _ => return refused("ERR HELLO takes no other option than AUTH and SETNAME here"),
         };
+    }
+    if !*is_admitted {
+        return refused(NO_PASSWORD);
     }
     let proto = if version == Version::Two { 2 } else { 3 };
     let about = vec![

@@ -9,6 +9,7 @@ use tokio::sync::Semaphore;
 use tracing::info;
 
 use crate::budget::Budget;
+use crate::gate::Gate;
 
 /// How many clients may be connected if there are enough files.
 const CLIENTS_MAX: usize = 10_000;
@@ -26,7 +27,7 @@ const REQUEST_BUDGET: usize = 128 << 20;
 const REPLY_BUDGET: usize = 128 << 20;
 
 /// The limits.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Limits {
     /// One permit for each client that may connect.
     pub clients: Arc<Semaphore>,
@@ -36,11 +37,13 @@ pub struct Limits {
     pub replies: Budget,
     /// How long a connection waits for a quorum, and for its client to read.
     pub timeout: Duration,
+    /// The password and the certificate.
+    pub gate: Gate,
 }
 
 impl Limits {
     /// The limits of a program that runs so many nodes of a configuration.
-    pub fn new(config: &Config, nodes: usize, timeout: Duration) -> Self {
+    pub fn new(config: &Config, nodes: usize, timeout: Duration, gate: Gate) -> Self {
         let locations = config.places.len();
         let accepted = CONNECTIONS_MAX.max(2 * locations);
         // A node and its companion each have a link to each location.
@@ -56,6 +59,7 @@ impl Limits {
             requests: Budget::new(REQUEST_BUDGET),
             replies: Budget::new(REPLY_BUDGET),
             timeout,
+            gate,
         }
     }
 }

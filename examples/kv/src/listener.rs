@@ -5,13 +5,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{debug, warn};
 
+use crate::backend::Backend;
 use crate::connection::{Next, Session};
 use crate::limits::Limits;
-use crate::order::Order;
 use crate::trouble::Trouble;
 
 /// The least time between two warnings of one kind, because clients can cause many.
@@ -47,13 +46,13 @@ fn host_and_port(address: &str, number: usize) -> Option<(&str, u16)> {
 }
 
 /// Answers clients until the replica is gone.
-pub async fn serve(socket: TcpListener, orders: mpsc::Sender<Order>, limits: Limits) {
+pub async fn serve(socket: TcpListener, backend: Backend, limits: Limits) {
     let browsers = Arc::new(Warning::default());
     let refusals = Warning::default();
     let failures = Warning::default();
     loop {
         let accepted = tokio::select! {
-            () = orders.closed() => return,
+            () = backend.closed() => return,
             accepted = socket.accept() => accepted,
         };
         let (stream, peer) = match accepted {
@@ -73,10 +72,10 @@ pub async fn serve(socket: TcpListener, orders: mpsc::Sender<Order>, limits: Lim
             refuse(stream).unwrap_or_else(|error| debug!("{peer}: {error}"));
             continue;
         };
-        let session = Session::new(stream, orders.clone(), limits.clone());
+        let session = Session::serve(stream, backend.clone(), limits.clone());
         let browsers = Arc::clone(&browsers);
         tokio::spawn(async move {
-            match session.run().await {
+            match session.await {
                 Ok(Next::Abort) if browsers.is_due() => warn!(
                     "connection from {peer} closed: it sends requests of HTTP, by which a web page \
                      may try to reach the data"

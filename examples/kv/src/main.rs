@@ -1,9 +1,9 @@
 //! A replicated key-value server that Redis clients talk to.
 //!
 //! Three parts, each of which could be another: [`connection`] speaks with clients, [`store`]
-//! performs their commands, and the order in which all replicas do so comes from a specification
-//! that `build.rs` compiles to Rust: that of an ordered broadcast service ([`aneris`]), or of
-//! Byzantine fault tolerance ([`pbft`]).
+//! performs their commands, and the order in which all replicas do so comes from a specification.
+//! With [`raft`], the crate `evc-log` has it, and [`member`] adds commands. `build.rs` compiles the
+//! other two: an ordered broadcast service ([`aneris`]), and Byzantine fault tolerance ([`pbft`]).
 //!
 //! ```text
 //! cargo run -p kv -- --demo
@@ -12,21 +12,26 @@
 //! ```
 
 mod aneris;
+mod backend;
 mod broadcasts;
 mod budget;
 mod bytes;
 mod connection;
+mod gate;
 mod greeting;
 mod limits;
 mod listener;
+mod member;
 mod options;
 mod order;
 mod pbft;
 mod predecessor;
+mod raft;
 mod replica;
 mod resp;
 mod script;
 mod service;
+mod signals;
 mod store;
 mod transaction;
 mod trouble;
@@ -63,7 +68,8 @@ fn main() -> ExitCode {
 }
 
 async fn run(request: Request) -> Result<(), Trouble> {
-    match request.agreement {
+    match request.agreement()? {
+        Agreement::Raft => raft::serve(request).await,
         Agreement::Aneris => aneris::serve(request).await,
         Agreement::Pbft => pbft::serve(request).await,
     }

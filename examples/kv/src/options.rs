@@ -5,11 +5,14 @@ use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
+use evc_log::Start;
 use evc_net::{Config, ConfigError, LevelFilter, Log};
 use evc_runtime::Loc;
 use lexopt::prelude::{Long, Short, ValueExt};
 
+use crate::gate::Access;
 use crate::service::Protocol;
+use crate::trouble::Trouble;
 
 /// The text of `--help`.
 pub const HELP: &str = "\
@@ -17,18 +20,30 @@ Runs nodes of a replicated key-value server.
 
 Usage: kv --demo [--protocol NAME] [--data DIR]
        kv --config FILE [--protocol NAME] [--node NAME]... [--listen HOST:PORT] [--data DIR]
+                        [--found | --join | --restore FILE]
        kv --config FILE --swap NUMBER PROTOCOL
 
 Options:
-      --demo              run a whole cluster: servers.toml, or pbft.toml with new keys, with
-                          clients at 127.0.0.1:7381 and the following ports
-  -p, --protocol NAME     how servers agree: `aneris`, if some may crash, or `pbft`, if some may
-                          also lie [default: aneris]
+      --demo              run a whole cluster: raft.toml, servers.toml, or pbft.toml with new
+                          keys, with clients at 127.0.0.1:7381 and the following ports
+  -p, --protocol NAME     how servers agree: `raft` or `aneris`, if some may crash, or `pbft`, if
+                          some may also lie [default: raft; aneris for its configurations and data]
   -c, --config FILE       the configuration: locations and parameters (TOML)
   -n, --node NAME         run the node at this location; repeatable [default: all]
   -l, --listen HOST:PORT  where Redis clients connect [default: 127.0.0.1:7381]. Further replicas
                           of this program use the following ports
       --data DIR          keep all data in this folder, and go on with it after a restart
+      --found             with `raft` and no data yet: found a cluster of all configured servers
+      --join              or wait for `MEMBER ADD`, to add a server or replace a lost disk
+      --restore FILE      or found a cluster that begins with this backup
+      --export FILE       run no node, but write the data of a stopped replica of `aneris` as
+                          such a backup
+      --quota-mib N       with `raft`: the size of the data at which writes fail [default: 2048]
+      --snapshot-kib N    with `raft`: the least size of the commands between two snapshots
+                          [default: 65536]
+      --password-file FILE  clients need `AUTH` with the first line of this file
+      --tls-certificate FILE, --tls-key FILE
+                          clients connect with TLS 1.3, to this certificate (PEM)
       --timeout MS        how long a command waits for a quorum, and a reply for its client to
                           read it [default: 10000]
       --history-mib N     how many MiB of commands the servers of `aneris` keep for one that is
@@ -44,9 +59,14 @@ Options:
   -h, --help              print this
 ";
 
+/// The usual quota.
+const QUOTA_BYTES: u64 = 2 << 30;
+
 /// How servers agree on what clients want.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
+    /// The replicated log, which tolerates crashes and replaces members.
+    Raft,
     /// Ordered broadcast, which tolerates crashes.
     Aneris,
     /// Practical Byzantine fault tolerance, which tolerates lies, too.
@@ -58,9 +78,10 @@ impl FromStr for Agreement {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         match text {
+            "raft" => Ok(Self::Raft),
             "aneris" => Ok(Self::Aneris),
             "pbft" => Ok(Self::Pbft),
-            _ => Err("servers agree by `aneris` or `pbft`"),
+            _ => Err("servers agree by `raft`, `aneris` or `pbft`"),
         }
     }
 }
@@ -77,8 +98,8 @@ pub struct Swap {
 pub struct Request {
     /// The built-in configuration if there is no file.
     pub config: Option<PathBuf>,
-    /// How servers agree.
-    pub agreement: Agreement,
+    /// How servers agree, if the command line says it.
+    protocol: Option<Agreement>,
     /// The names of the nodes to run; none for all.
     pub nodes: Vec<String>,
     /// Where the clients of the first replica connect.
@@ -95,6 +116,16 @@ pub struct Request {
     pub timeout: Duration,
     /// How many bytes of commands servers keep for each other.
     pub history_bytes: usize,
+    /// What a member of Raft does without data.
+    pub start: Option<Start>,
+    /// The backup to write from the data of Aneris.
+    pub export: Option<PathBuf>,
+    /// The size of the data at which writes fail.
+    pub quota_bytes: u64,
+    /// The least size of the commands between two snapshots.
+    pub snapshot_bytes: Option<u64>,
+    /// The password and the certificate for clients.
+    pub access: Access,
     /// The settings of the log.
     pub log: Log,
 }
@@ -109,7 +140,7 @@ impl Request {
         let mut demo = false;
         let mut request = Self {
             config: None,
-            agreement: Agreement::Aneris,
+            protocol: None,
             nodes: Vec::new(),
             listen: "127.0.0.1:7381".to_owned(),
             swap: None,
@@ -118,12 +149,17 @@ impl Request {
             data: None,
             timeout: Duration::from_secs(10),
             history_bytes: 32 << 20,
+            start: None,
+            export: None,
+            quota_bytes: QUOTA_BYTES,
+            snapshot_bytes: None,
+            access: Access::default(),
             log: Log::new(LevelFilter::INFO),
         };
         while let Some(argument) = parser.next()? {
             match argument {
                 Long("demo") => demo = true,
-                Long("protocol") | Short('p') => request.agreement = parser.value()?.parse()?,
+                Long("protocol") | Short('p') => request.protocol = Some(parser.value()?.parse()?),
                 Long("config") | Short('c') => {
                     request.config = Some(PathBuf::from(parser.value()?));
                 }
@@ -144,6 +180,26 @@ impl Request {
                     let mib: NonZero<usize> = parser.value()?.parse()?;
                     request.history_bytes = mib.get().saturating_mul(1 << 20);
                 }
+                Long("found" | "join" | "restore") if request.start.is_some() => {
+                    return Err("say only one of `--found`, `--join` and `--restore`".into());
+                }
+                Long("found") => request.start = Some(Start::Found),
+                Long("join") => request.start = Some(Start::Join),
+                Long("restore") => request.start = Some(Start::Restore(parser.value()?.into())),
+                Long("export") => request.export = Some(parser.value()?.into()),
+                Long("quota-mib") => {
+                    let mib: NonZero<u32> = parser.value()?.parse()?;
+                    request.quota_bytes = u64::from(mib.get()) << 20;
+                }
+                Long("snapshot-kib") => {
+                    let kib: NonZero<u32> = parser.value()?.parse()?;
+                    request.snapshot_bytes = Some(u64::from(kib.get()) << 10);
+                }
+                Long("password-file") => request.access.password = Some(parser.value()?.into()),
+                Long("tls-certificate") => {
+                    request.access.certificate = Some(parser.value()?.into())
+                }
+                Long("tls-key") => request.access.key = Some(parser.value()?.into()),
                 Long("metrics") => request.metrics = Some(parser.value()?.string()?),
                 Long("quiet") | Short('q') => request.log.level = LevelFilter::ERROR,
                 Long("log-time") => request.log.time = true,
@@ -151,19 +207,50 @@ impl Request {
                 other => return Err(other.unexpected()),
             }
         }
-        let problem = match request.agreement {
-            _ if demo == request.config.is_some() => {
-                "say either `--demo` or `--config FILE`; try `--help`"
-            }
-            Agreement::Aneris if !request.liars.is_empty() => {
+        if demo == request.config.is_some() {
+            return Err("say either `--demo` or `--config FILE`; try `--help`".into());
+        }
+        if request.access.certificate.is_some() != request.access.key.is_some() {
+            return Err("TLS needs both `--tls-certificate` and `--tls-key`".into());
+        }
+        Ok(Some(request))
+    }
+
+    /// How the servers agree. Without `--protocol`, the configurations, folders and options of
+    /// Aneris still choose it.
+    ///
+    /// # Errors
+    /// If the configuration cannot be read, or an option is for another protocol.
+    pub fn agreement(&self) -> Result<Agreement, Trouble> {
+        let is_of_aneris = match &self.config {
+            _ if self.protocol.is_some() => false,
+            _ if self.swap.is_some() || self.export.is_some() => true,
+            Some(path) => !Config::read(path)?.parameters.is_empty(),
+            // Only the demo of Aneris has a fourth server.
+            None => self.data.as_ref().is_some_and(|data| data.join("s4").exists()),
+        };
+        let usual = if is_of_aneris { Agreement::Aneris } else { Agreement::Raft };
+        let agreement = self.protocol.unwrap_or(usual);
+        let is_for_raft = self.start.is_some()
+            || self.snapshot_bytes.is_some()
+            || self.quota_bytes != QUOTA_BYTES;
+        Err(Trouble::usage(match agreement {
+            Agreement::Raft | Agreement::Aneris if !self.liars.is_empty() => {
                 "`--liar` is for `--protocol pbft`: the others tolerate no lies"
             }
-            Agreement::Pbft if request.swap.is_some() => {
+            Agreement::Pbft if self.swap.is_some() => {
                 "`--swap` is for `--protocol aneris`: `pbft` has no other protocol in it"
             }
-            _ => return Ok(Some(request)),
-        };
-        Err(problem.into())
+            Agreement::Raft | Agreement::Pbft if self.swap.is_some() || self.export.is_some() => {
+                "`--swap` and `--export` are for `--protocol aneris`; with `raft`, `SAVE` writes a \
+                 backup"
+            }
+            Agreement::Aneris | Agreement::Pbft if is_for_raft => {
+                "`--found`, `--join`, `--restore`, `--quota-mib` and `--snapshot-kib` are for \
+                 `--protocol raft`"
+            }
+            _ => return Ok(agreement),
+        }))
     }
 
     /// The locations of the nodes to run.

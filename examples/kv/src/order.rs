@@ -8,6 +8,9 @@ use crate::resp::Version;
 /// How many orders of connections are taken at a time.
 pub const ORDERS_MAX: usize = 64;
 
+/// How many bytes the replies to one order may have.
+pub const REPLIES_BYTES_MAX: usize = 64 << 20;
+
 /// The request of one connection.
 pub struct Order {
     /// Requests in the form of a [`Script`](crate::script::Script), with commands on the data. They
@@ -31,7 +34,7 @@ impl Answer {
     /// Sends the replies.
     pub fn reply(self, bytes: Vec<u8>) {
         // The client may be gone.
-        drop(self.sender.send(Ok(Replies { bytes, _share: self.share })));
+        drop(self.sender.send(Ok(Replies::new(bytes, self.share))));
     }
 
     /// Says why there are none.
@@ -48,8 +51,15 @@ pub struct Replies {
     _share: Share,
 }
 
+impl Replies {
+    /// Replies whose memory a share covers.
+    pub fn new(bytes: Vec<u8>, share: Share) -> Self {
+        Self { bytes, _share: share }
+    }
+}
+
 /// Why an order has no replies. The text is the error for each of its commands: after `UNKNOWN` the
-/// command may take effect, and after `UNAVAILABLE` it never does.
+/// command may take effect, and after `UNAVAILABLE` or `BUSY` it never does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
     /// The time limit is over.
@@ -66,6 +76,15 @@ pub enum Failure {
     /// The node has lost its data folder, or has an old copy.
     #[error("UNAVAILABLE this server has lost its state and performs no commands; use another one")]
     LostState,
+    /// The member of a log has not sent the command.
+    #[error("UNAVAILABLE this server reaches no quorum; the command is not performed")]
+    NoQuorum,
+    /// The server is removed from its cluster, has lost its data, or stops.
+    #[error("UNAVAILABLE this server is no longer a member of its cluster; use another one")]
+    NoMember,
+    /// The member has too many open calls.
+    #[error("BUSY this server has too many open commands; the command is not performed")]
+    Busy,
     /// The replies have come, but do not fit the budget.
     #[error("OOM the command is performed, but the server has no memory for the reply")]
     NoMemory,

@@ -17,6 +17,8 @@ use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 
+use crate::backend::Backend;
+use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
 use crate::options::Request;
@@ -49,7 +51,7 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         let server = |node| Server::new(*loc, node, liars.contains(loc));
         nodes.push((*loc, service.at(*loc)?.map(server)));
     }
-    let limits = Limits::new(&config, locs.len(), request.timeout);
+    let limits = Limits::new(&config, locs.len(), request.timeout, Gate::new(&request.access)?);
     let metrics = request.metrics.clone();
     let data = request.data.clone();
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
@@ -61,7 +63,7 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         let socket = listen(&request.listen, clients.len()).await?;
         let node = cluster.companion(&config, service.client(proxy)?, proxy)?;
         let (client, orders) = Client::new(proxy, node);
-        tokio::spawn(listener::serve(socket, orders, limits.clone()));
+        tokio::spawn(listener::serve(socket, Backend::Orders(orders), limits.clone()));
         clients.spawn(client.run());
     }
     if request.config.is_none() && request.data.is_none() {

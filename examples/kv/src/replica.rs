@@ -20,16 +20,13 @@ use tokio::time::sleep_until;
 use tracing::{error, info, warn};
 
 use crate::broadcasts::{Broadcasts, Delivered, Waiter};
-use crate::order::{Failure, ORDERS_MAX, Order};
+use crate::order::{Failure, ORDERS_MAX, Order, REPLIES_BYTES_MAX};
 use crate::script::Script;
 use crate::service::spec::{Messages, Msg};
 use crate::store::Store;
 
 /// How many replicas there may be, so that all their broadcasts together fit a frame.
 pub const REPLICAS_MAX: usize = 7;
-
-/// How many bytes the replies to one order may have.
-const REPLIES_BYTES_MAX: usize = 64 << 20;
 
 /// How many segments of the history `aneris.evml` keeps.
 const SEGMENTS: usize = 8;
@@ -133,17 +130,26 @@ impl Replica {
         Ok((replica, sender))
     }
 
+    /// Performs the commands that the node has delivered since the stored state, and returns the
+    /// data.
+    ///
+    /// # Errors
+    /// If a message is missing in the order.
+    pub async fn restore(&mut self) -> Result<&Store, Gap> {
+        while self.client.forgotten() > 0
+            && let Some(turn) = self.client.next().await
+        {
+            self.take(turn)?;
+        }
+        Ok(&self.store)
+    }
+
     /// Works until the nodes of this program stop.
     ///
     /// # Errors
     /// If a message is missing in the order: the store would differ from the others.
     pub async fn run(mut self) -> Result<(), Gap> {
-        while self.client.forgotten() > 0 {
-            match self.client.next().await {
-                Some(turn) => self.take(turn)?,
-                None => return Ok(()),
-            }
-        }
+        self.restore().await?;
         // An earlier run has counted these messages.
         self.segment_bytes = 0;
         if self.client.has_run() {

@@ -158,6 +158,10 @@ pub enum Reply<'a> {
     Integer(i64),
     /// A string, or none.
     String(Option<&'a [u8]>),
+    /// A string that the server has composed.
+    Text(String),
+    /// The absence of an array: a transaction was not performed.
+    Aborted,
     /// Several replies.
     Array(Vec<Reply<'a>>),
     /// Names with their values.
@@ -168,7 +172,8 @@ impl Reply<'_> {
     /// How many bytes its strings have together.
     pub fn string_bytes(&self) -> usize {
         match self {
-            Self::Done(_) | Self::Error(_) | Self::Integer(_) => 0,
+            Self::Done(_) | Self::Error(_) | Self::Integer(_) | Self::Aborted => 0,
+            Self::Text(text) => text.len(),
             Self::String(text) => text.map_or(0, <[u8]>::len),
             Self::Array(replies) => replies.iter().map(Self::string_bytes).sum(),
             Self::Map(entries) => entries.iter().map(|(_, reply)| reply.string_bytes()).sum(),
@@ -187,6 +192,9 @@ impl Reply<'_> {
                 Version::Three => b"_\r\n",
             }),
             Self::String(Some(text)) => put_string(text, out),
+            Self::Text(text) => put_string(text.as_bytes(), out),
+            Self::Aborted if version == Version::Two => out.extend(b"*-1\r\n"),
+            Self::Aborted => Self::String(None).write(version, out),
             Self::Array(replies) => {
                 put_array(replies.len(), out);
                 replies.iter().for_each(|reply| reply.write(version, out));

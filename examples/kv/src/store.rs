@@ -93,6 +93,11 @@ pub trait Keys {
     /// Gives a key a value.
     fn set(&mut self, key: &[u8], value: &[u8]);
 
+    /// Gives a key a value that is computed from its old one, so an expiry stays.
+    fn update(&mut self, key: &[u8], value: &[u8]) {
+        self.set(key, value);
+    }
+
     /// Removes a key; whether it was there.
     fn forget(&mut self, key: &[u8]) -> bool;
 }
@@ -119,6 +124,11 @@ impl Keys for Table {
 pub struct Store<K = Table>(K);
 
 impl Store {
+    /// Its keys with their values.
+    pub fn entries(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+        self.0.iter().map(|(key, value)| (&key[..], &value[..]))
+    }
+
     /// Appends all keys with their values.
     pub fn encode(&self, out: &mut Vec<u8>) {
         wire::put_len(self.0.len(), out);
@@ -177,64 +187,78 @@ impl<K: Keys> Store<K> {
         let mut out = Vec::new();
         for (request, _) in script::requests(requests) {
             let Ok(Some(command)) = Command::read(&request) else { continue };
-            let reply = self.perform(command);
-            match reply.string_bytes() {
-                bytes if bytes == 0 || fits(out.len() + bytes) => reply.write(version, &mut out),
-                _ => Reply::Error(TOO_LARGE.to_owned()).write(version, &mut out),
-            }
+            write_if_it_fits(&self.perform(command), version, &mut fits, &mut out);
         }
         out
     }
 
     /// Performs a command.
     pub fn perform(&mut self, command: Command<'_>) -> Reply<'_> {
-        match command {
-            Command::Get(key) => self.get(key),
-            Command::Set(key, value) => {
-                self.0.set(key, value);
+        command.perform(&mut self.0)
+    }
+}
+
+/// Appends a reply, or an error in its place if `fits` does not let `out` grow by its strings.
+pub fn write_if_it_fits(
+    reply: &Reply<'_>,
+    version: Version,
+    fits: impl FnOnce(usize) -> bool,
+    out: &mut Vec<u8>,
+) {
+    match reply.string_bytes() {
+        bytes if bytes == 0 || fits(out.len() + bytes) => reply.write(version, out),
+        _ => Reply::Error(TOO_LARGE.to_owned()).write(version, out),
+    }
+}
+
+impl Command<'_> {
+    /// Performs the command.
+    pub fn perform(self, data: &mut impl Keys) -> Reply<'_> {
+        match self {
+            Self::Get(key) => Reply::String(data.value(key)),
+            Self::Set(key, value) => {
+                data.set(key, value);
                 Reply::Done("OK")
             }
-            Command::MSet(pairs) => {
+            Self::MSet(pairs) => {
                 for pair in pairs.chunks_exact(2) {
                     if let [key, value] = pair {
-                        self.0.set(key, value);
+                        data.set(key, value);
                     }
                 }
                 Reply::Done("OK")
             }
-            Command::Incr(key) => self.add(key, Some(1)),
-            Command::Decr(key) => self.add(key, Some(-1)),
-            Command::IncrBy(key, amount) => self.add(key, integer(amount)),
-            Command::DecrBy(key, amount) => match integer(amount) {
+            Self::Incr(key) => add(data, key, Some(1)),
+            Self::Decr(key) => add(data, key, Some(-1)),
+            Self::IncrBy(key, amount) => add(data, key, integer(amount)),
+            Self::DecrBy(key, amount) => match integer(amount) {
                 Some(i64::MIN) => Reply::Error("ERR decrement would overflow".to_owned()),
-                amount => self.add(key, amount.map(|amount| -amount)),
+                amount => add(data, key, amount.map(|amount| -amount)),
             },
-            Command::Del(keys) => {
-                let removed = keys.iter().filter(|key| self.0.forget(key)).count();
+            Self::Del(keys) => {
+                let removed = keys.iter().filter(|key| data.forget(key)).count();
                 Reply::Integer(removed as i64)
             }
-            Command::Exists(keys) => {
-                let there = keys.iter().filter(|key| self.0.value(key).is_some()).count();
+            Self::Exists(keys) => {
+                let there = keys.iter().filter(|key| data.value(key).is_some()).count();
                 Reply::Integer(there as i64)
             }
-            Command::MGet(keys) => Reply::Array(keys.iter().map(|key| self.get(key)).collect()),
+            Self::MGet(keys) => {
+                Reply::Array(keys.iter().map(|key| Reply::String(data.value(key))).collect())
+            }
         }
     }
+}
 
-    fn get(&self, key: &[u8]) -> Reply<'_> {
-        Reply::String(self.0.value(key))
-    }
-
-    /// Adds an integer, or says that there is none, to that of a key.
-    fn add(&mut self, key: &[u8], amount: Option<i64>) -> Reply<'_> {
-        let value = self.0.value(key).map_or(Some(0), integer);
-        let Some((value, amount)) = value.zip(amount) else {
-            return Reply::Error("ERR value is not an integer or out of range".to_owned());
-        };
-        let Some(sum) = value.checked_add(amount) else {
-            return Reply::Error("ERR increment or decrement would overflow".to_owned());
-        };
-        self.0.set(key, sum.to_string().as_bytes());
-        Reply::Integer(sum)
-    }
+/// Adds an integer, or says that there is none, to that of a key.
+fn add(data: &mut impl Keys, key: &[u8], amount: Option<i64>) -> Reply<'static> {
+    let value = data.value(key).map_or(Some(0), integer);
+    let Some((value, amount)) = value.zip(amount) else {
+        return Reply::Error("ERR value is not an integer or out of range".to_owned());
+    };
+    let Some(sum) = value.checked_add(amount) else {
+        return Reply::Error("ERR increment or decrement would overflow".to_owned());
+    };
+    data.update(key, sum.to_string().as_bytes());
+    Reply::Integer(sum)
 }

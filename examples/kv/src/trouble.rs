@@ -60,9 +60,35 @@ pub enum Trouble {
     /// A replica must not go on.
     #[error("{0}")]
     Replica(Box<dyn std::error::Error + Send + Sync>),
+    /// A member of the log cannot start, or has stopped.
+    #[error("{0}{hint}", hint = hint(.0))]
+    Member(evc_log::Failure),
+    /// The password or the certificate for clients cannot be used.
+    #[error("cannot use `{path}`: {problem}")]
+    Access {
+        /// The file.
+        path: String,
+        /// The mistake in it.
+        problem: String,
+    },
     /// There is a mistake in this program.
     #[error("a replica ended by a mistake in this program: {0}")]
     Panicked(#[from] tokio::task::JoinError),
+}
+
+impl Trouble {
+    /// A mistake in the command line.
+    pub fn usage(problem: &'static str) -> Self {
+        Self::Usage(problem.into())
+    }
+}
+
+/// The options that remedy a failure.
+fn hint(failure: &evc_log::Failure) -> &'static str {
+    match failure {
+        evc_log::Failure::NoFolder(_) => ": add `--found` or `--join`",
+        _ => "",
+    }
 }
 
 /// Why a service cannot be run.

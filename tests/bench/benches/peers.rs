@@ -1,4 +1,5 @@
-//! What a decision costs in our Paxos, as generated Rust, and in two libraries that people use.
+//! What a decision costs in our Paxos and Raft, as generated Rust, and in libraries that people
+//! use.
 //!
 //! All are driven alike: one thread, one queue, no network, no disk, commands of eight bytes. Each
 //! server is handed one message and sends at once what comes of it, so that every command has
@@ -12,10 +13,16 @@ use std::time::Duration;
 
 use evc_bench::{fastest_in_turn, table};
 
+use crate::our_raft::{Batched, OurRaft};
+
 #[path = "protocols/batching.rs"]
 mod batching;
 #[path = "peers/omni.rs"]
 mod omni;
+#[path = "peers/open_raft.rs"]
+mod open_raft;
+#[path = "peers/our_raft.rs"]
+mod our_raft;
 #[path = "peers/ours.rs"]
 mod ours;
 #[path = "protocols/paxos.rs"]
@@ -26,6 +33,9 @@ mod paxos;
 mod queue;
 #[path = "peers/raft_rs.rs"]
 mod raft_rs;
+#[rustfmt::skip]
+#[path = "../../../runtime/log/src/raft.rs"]
+mod raft_server;
 #[path = "protocols/spec.rs"]
 mod spec;
 #[path = "protocols/systems.rs"]
@@ -76,14 +86,18 @@ fn main() {
     for outstanding in OUTSTANDING {
         let mut tasks: Vec<Task<'_>> = vec![
             ("our Paxos", Box::new(|| run(ours::start(&system), outstanding))),
+            ("our Raft", Box::new(|| run(OurRaft::<i64>::new(), outstanding))),
             ("omnipaxos", Box::new(|| run(omni::Omni::new(1), outstanding))),
             ("raft", Box::new(|| run(raft_rs::Raft::new(false), outstanding))),
+            ("openraft", Box::new(|| run(open_raft::OpenRaft::new(), outstanding))),
         ];
         if outstanding > 1 {
             let size = outstanding as usize;
             let omni = move || run(omni::Omni::new(size), outstanding);
             let ours = move || run(batching::Batching::start(), outstanding);
             tasks.push(("our Paxos, batched", Box::new(ours)));
+            let ours = move || run(Batched(OurRaft::new(), Vec::new()), outstanding);
+            tasks.push(("our Raft, batched", Box::new(ours)));
             tasks.push(("omnipaxos, batched", Box::new(omni)));
             tasks.push(("raft, batched", Box::new(|| run(raft_rs::Raft::new(true), outstanding))));
         }

@@ -161,11 +161,7 @@ impl Machines {
 
     /// The body of a page of a server; `None` if the server does not answer.
     pub fn page(&self, name: &str, path: &str) -> Option<String> {
-        let mut stream = TcpStream::connect(self.metrics(name)).ok()?;
-        stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).ok()?;
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer).ok()?;
-        Some(answer.split_once("\r\n\r\n")?.1.to_owned())
+        page(self.metrics(name), path)
     }
 
     pub fn is_ready(&self, name: &str) -> bool {
@@ -195,6 +191,15 @@ impl Machines {
         let enough = sent() + ticks * SERVERS.len() as u64;
         until(&format!("{name} has had {ticks} ticks"), || sent() >= enough);
     }
+}
+
+/// The body of a page at an address; `None` if there is no answer.
+pub fn page(address: &str, path: &str) -> Option<String> {
+    let mut stream = TcpStream::connect(address).ok()?;
+    stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).ok()?;
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).ok()?;
+    Some(answer.split_once("\r\n\r\n")?.1.to_owned())
 }
 
 /// Replaces the files of a folder by copies of those in another one.

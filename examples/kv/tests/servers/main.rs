@@ -11,6 +11,7 @@ mod durable;
 mod faults;
 mod machines;
 mod pbft;
+mod raft;
 mod restarts;
 mod store;
 mod talk;

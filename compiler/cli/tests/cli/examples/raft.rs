@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use expect_test::{Expect, expect};
+use expect_test::{Expect, expect, expect_file};
 
-use crate::command::{Ended, folder, root, run};
+use crate::command::{Ended, end_of, evc, folder, root, run};
 
 const SPEC: &str = "examples/raft-server/raft-server.evml";
 
@@ -13,29 +13,73 @@ fn verify(spec: &str, config: &str, more: &[&str]) -> Ended {
     run(&[&["verify", spec, "--config", config, "--local", "1"], more].concat())
 }
 
-/// All claims hold in a configuration, none of them vacuously.
-fn holds(config: &str, size: &Expect) {
-    let ended = verify(SPEC, config, &[]);
+/// The configuration with a name.
+fn config(name: &str) -> String {
+    format!("examples/raft-server/{name}.toml")
+}
+
+/// All claims hold in a configuration, and so many of them not vacuously.
+fn holds(name: &str, claims: usize, size: &Expect) {
+    let ended = verify(SPEC, &config(name), &[]);
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
-    assert_eq!(ended.out.matches(": held\n").count(), 5, "{}", ended.out);
+    assert_eq!(ended.out.matches(": held\n").count(), claims, "{}", ended.out);
     size.assert_eq(ended.out.split(',').next().unwrap_or_default());
 }
 
 #[test]
+fn the_crate_of_the_log_has_the_rust_of_this_text() {
+    let module = folder("raft module").join("raft.rs");
+    let mut command = evc(&["build", "raft-server.evml", "--emit", "rust", "--out"]);
+    let ended = end_of(command.arg(&module).current_dir(root().join("examples/raft-server")), b"");
+    assert_eq!(ended.status, Some(0), "{}", ended.err);
+    let generated = fs::read_to_string(module).expect("it was written");
+    expect_file![root().join("runtime/log/src/raft.rs")].assert_eq(&generated);
+}
+
+#[test]
 fn the_claims_hold_in_two_terms() {
-    holds("examples/raft-server/elections.toml", &expect!["raft: 2522 states"]);
+    holds("elections", 7, &expect!["raft: 3864 states"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_claims_hold_with_pre_votes() {
+    holds("pre-votes", 7, &expect!["raft: 97216 states"]);
 }
 
 #[test]
 fn the_claims_hold_with_snapshots() {
-    let config = "examples/raft-server/snapshots.toml";
-    holds(config, &expect!["raft: 15979 states"]);
-    assert_eq!(verify(SPEC, config, &["--reach", "install"]).status, Some(0));
+    holds("snapshots", 8, &expect!["raft: 2729 states"]);
+    assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
 #[test]
 fn the_claims_hold_while_the_members_change() {
-    holds("examples/raft-server/members.toml", &expect!["raft: 3693 states"]);
+    holds("members", 8, &expect!["raft: 9321 states"]);
+}
+
+#[test]
+fn the_claims_hold_while_proposals_are_repeated() {
+    holds("proposals", 7, &expect!["raft: 10673 states"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_claims_hold_while_the_leader_hands_over() {
+    holds("transfer", 7, &expect!["raft: 38515 states"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_claims_hold_with_timers() {
+    holds("timers", 7, &expect!["raft: 176195 states"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_claims_hold_with_reads() {
+    holds("reads", 8, &expect!["raft: 94460 states"]);
+    holds("later-reads", 8, &expect!["raft: 95882 states"]);
 }
 
 /// A mistake, and the part of all runs in which it is looked for: small enough for some seconds.
@@ -43,6 +87,8 @@ fn the_claims_hold_while_the_members_change() {
 struct Mistake {
     right: &'static str,
     wrong: &'static str,
+    /// The configuration, if it is not `elections` with room for two entries and these candidates.
+    config: Option<&'static str>,
     /// For each term, the servers that may campaign.
     candidates: &'static [&'static str],
     /// For each term, the servers whose votes arrive; or nothing, if all do.
@@ -51,12 +97,14 @@ struct Mistake {
     only: &'static [(&'static str, &'static str)],
     /// First messages: the receiver, the header and the body.
     messages: &'static [[&'static str; 3]],
-    /// Changes of the text of `elections.toml`.
+    /// Changes of the text of the configuration.
     settings: &'static [(&'static str, &'static str)],
 }
 
-const REQUEST: [&str; 3] = ["s1", "request", "1"];
-const TICK: [&str; 3] = ["s1", "raft tick", "()"];
+const REQUEST: [&str; 3] = ["s1", "request", "(1, 1)"];
+const HEARTBEATS: (&str, &str) = ("period = \"0\"", "period = \"50\"");
+const POLLS: (&str, &str) = ("polls = \"false\"", "polls = \"true\"");
+const ONE_FETCH: (&str, &str) = ("[verify]\n", "[verify]\ncopies = 1\n");
 const SNAPSHOTS: (&str, &str) = ("interval = \"0\"", "interval = \"1\"");
 
 /// The text with something else in the only place that has `old`.
@@ -75,13 +123,15 @@ fn listed(terms: &[&str]) -> String {
 
 impl Mistake {
     fn configuration(&self) -> String {
-        let path = root().join("examples/raft-server/elections.toml");
+        let path = root().join(config(self.config.unwrap_or("elections")));
         let text = fs::read_to_string(path).expect("the example is there");
         let candidates = listed(self.candidates);
         let bounds = [("term <= 2", candidates.as_str()), ("index <= 0", "index <= 2")];
-        let changes = bounds.iter().chain(self.settings);
+        let changes = bounds.iter().filter(|_| self.config.is_none()).chain(self.settings);
         let mut text = changes.fold(text, |text, change| replaced(&text, *change));
-        text.push_str("[verify.only]\n");
+        if self.config.is_none() {
+            text.push_str("[verify.only]\n");
+        }
         if !self.voters.is_empty() {
             let voters = listed(self.voters);
             text += &format!("'raft vote' = '\\{{term; voter := server}}. {voters}'\n");
@@ -128,7 +178,7 @@ fn a_candidate_counts_a_vote_of_an_earlier_term() {
 fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
     let mistake = Mistake {
         right: "(s, answer false",
-        wrong: "({s with role := Follower none}, answer false",
+        wrong: "({s with has_voted := false}, answer false",
         candidates: &["s1", "s2", "s1 s3"],
         voters: &["s3", "s1", "s2"],
         ..Mistake::default()
@@ -152,8 +202,8 @@ fn a_voter_compares_only_the_lengths_of_logs() {
 #[test]
 fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
     let mistake = Mistake {
-        right: "term_at index s.log = s.term & is_majority",
-        wrong: "is_majority",
+        right: "term_at index s.log = s.term & has_quorum",
+        wrong: "has_quorum",
         candidates: &["s1", "s3", "s1", "s3"],
         voters: &["s2"; 4],
         only: &[("append", r"\m. m.term = 3"), ("appended", r"\m. m.peer = s2")],
@@ -166,8 +216,8 @@ fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
 #[test]
 fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
     let mistake = Mistake {
-        right: "commit (imin m.leader_commit upto)",
-        wrong: "commit (imin m.leader_commit (last_index (list_accum merge s.log m.entries)))",
+        right: "commit slf (imin m.leader_commit upto)",
+        wrong: "commit slf (imin m.leader_commit (last_index (list_accum merge s.log m.entries)))",
         candidates: &["s1", "s2", "s3"],
         voters: &["s2", "s3", "s2"],
         only: &[("appended", r"\m. m.term = 2 & m.peer = s3 or m.term = 3")],
@@ -194,8 +244,8 @@ fn a_follower_deletes_entries_without_a_conflict() {
 #[test]
 fn a_follower_keeps_the_entries_after_a_conflict() {
     let mistake = Mistake {
-        right: "without (between index (last_index log)) log",
-        wrong: "log.entries",
+        right: "without (index - 1) (last_index log) log",
+        wrong: "without (index - 1) index log",
         candidates: &["s1", "s2"],
         messages: &[REQUEST],
         ..Mistake::default()
@@ -215,8 +265,9 @@ fn a_snapshot_deletes_the_entries_after_it() {
             ("append", r"\m. m.term = 1 & m.leader_commit = 0"),
             ("install", r"\m. m.term = 1 & m.snapshot.index = 1"),
         ],
-        messages: &[REQUEST, TICK],
-        settings: &[SNAPSHOTS, ("batch = \"1\"", "batch = \"2\"")],
+        messages: &[REQUEST],
+        settings: &[SNAPSHOTS, HEARTBEATS, ONE_FETCH, ("batch = \"1\"", "batch = \"2\"")],
+        ..Mistake::default()
     };
     mistake.violates("leader_completeness");
 }
@@ -228,8 +279,8 @@ fn a_snapshot_has_an_earlier_index_than_its_value() {
         right: "snapshot := s.machine",
         wrong: "snapshot := {s.machine with index := s.log.discarded}",
         candidates: &["s1"],
-        messages: &[REQUEST, TICK],
-        settings: &[SNAPSHOTS],
+        messages: &[REQUEST],
+        settings: &[SNAPSHOTS, HEARTBEATS, ONE_FETCH],
         ..Mistake::default()
     };
     mistake.violates("same_state");
@@ -242,7 +293,7 @@ fn a_leader_changes_the_members_before_the_last_change_is_committed() {
         right: " & s.machine.members = members",
         wrong: "",
         candidates: &["s1", "s2"],
-        messages: &[["s1", "leave", "s2"], ["s1", "leave", "s3"]],
+        messages: &[["s1", "change", "Leave s2"], ["s1", "change", "Leave s3"]],
         settings: &[("index <= 2", "index <= 3")],
         ..Mistake::default()
     };
@@ -258,12 +309,123 @@ fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
         candidates: &["s1", "s2", "s1"],
         voters: &["s2 s4", "s3 s4", "s4"],
         only: &[("append", r"\m. m.term = 2"), ("appended", r"\m. m.peer = s3")],
-        messages: &[["s1", "leave", "s3"], ["s2", "leave", "s1"]],
+        messages: &[["s1", "change", "Leave s3"], ["s2", "change", "Leave s1"]],
         settings: &[
             ("[locations]", "[locations]\ns4 = \"127.0.0.1:7704\""),
-            ("servers = \"{", "servers = \"{s4; "),
             ("founders = \"{", "founders = \"{s4; "),
         ],
+        ..Mistake::default()
     };
     mistake.violates("leader_completeness");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_candidate_counts_a_pre_vote_as_a_vote() {
+    let mistake = Mistake {
+        right: "then on_pre_vote slf m.voter s else (s, {})",
+        wrong: "then on_pre_vote slf m.voter s else on_vote slf m.voter s",
+        candidates: &["s1 s2"],
+        settings: &[POLLS],
+        ..Mistake::default()
+    };
+    mistake.violates("election_safety");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_voter_forgets_its_vote_at_its_timeout() {
+    let mistake = Mistake {
+        right: "Leaderless {| |}}, canvass",
+        wrong: "Leaderless {| |}; has_voted := false}, canvass",
+        candidates: &["s1 s2", "s3"],
+        settings: &[POLLS],
+        ..Mistake::default()
+    };
+    mistake.violates("election_safety");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_learner_votes_before_it_has_caught_up() {
+    let mistake = Mistake {
+        right: "has_entry s.machine.index known",
+        wrong: "answers known",
+        config: Some("members"),
+        ..Mistake::default()
+    };
+    mistake.violates("caught_up");
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_heir_leads_without_an_election() {
+    let mistake = Mistake {
+        right: "& may_stand slf s then campaign slf s",
+        wrong: "& may_stand slf s then on_vote slf slf \
+ {s with role := Candidate (members_of s).voters}",
+        config: Some("transfer"),
+        ..Mistake::default()
+    };
+    mistake.violates("election_safety");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_new_leader_accepts_a_proposal_that_its_log_has() {
+    let mistake = Mistake {
+        right: "list_accum note s.machine.numbers (between s.machine.index (last_index s.log))",
+        wrong: "s.machine.numbers",
+        config: Some("proposals"),
+        ..Mistake::default()
+    };
+    mistake.violates("applied_once");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_message_is_limited_in_entries_instead_of_bytes() {
+    let mistake = Mistake {
+        right: "room - size_of (entry_at (index + 1) log)",
+        wrong: "room - 1",
+        config: Some("proposals"),
+        ..Mistake::default()
+    };
+    mistake.violates("bounded_messages");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_deposed_leader_reads_without_a_majority() {
+    let mistake = Mistake {
+        right: "is_current basis & ",
+        wrong: "",
+        config: Some("reads"),
+        ..Mistake::default()
+    };
+    mistake.violates("one_machine");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_new_leader_reads_before_it_has_committed_in_its_term() {
+    let mistake = Mistake {
+        right: "is_Leader s.role & s.machine.term = s.term",
+        wrong: "is_Leader s.role",
+        config: Some("later-reads"),
+        ..Mistake::default()
+    };
+    mistake.violates("one_machine");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_follower_reads_before_it_has_the_commits_of_its_leader() {
+    let mistake = Mistake {
+        right: " & basis.index <= s.machine.index",
+        wrong: "",
+        config: Some("later-reads"),
+        ..Mistake::default()
+    };
+    mistake.violates("one_machine");
 }

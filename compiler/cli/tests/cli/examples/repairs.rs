@@ -161,27 +161,6 @@ fn a_replica_of_aneris_finishes_a_slot_that_was_handed_over_before_it_came_there
     assert_eq!(shipped, ["3"; 3]);
 }
 
-#[test]
-fn a_leader_of_raft_learns_of_a_term_that_only_a_new_member_knows() {
-    let run = Run {
-        script: "raft-term",
-        example: "raft-server",
-        config: "raft-server/cluster.toml",
-        settings: &[("to = \"s2\"", "to = \"s1\"")],
-        messages: &[["s1", "join", "s4"]],
-        right: "refusal | !(is_member slf s)",
-        wrong: "refusal | false",
-        calm: 400,
-        ..Run::default()
-    };
-    let Outcomes { mistaken, shipped } = run.outcomes("Server.machine = ");
-    let served = |machines: &[String]| -> Vec<bool> {
-        machines.iter().map(|machine| machine.ends_with("value := 30}")).collect()
-    };
-    assert_eq!(served(&mistaken), [false; 4]);
-    assert_eq!(served(&shipped), [true, false, true, true]);
-}
-
 fn pbft() -> Run {
     Run { example: "pbft", config: "pbft/pbft-lossy.toml", calm: 600, ..Run::default() }
 }
@@ -272,7 +251,7 @@ fn the_examples_take_over_from_their_released_texts() {
     let archive = root().join("compiler/cli/tests/released/examples-0fb90244.tar.gz");
     let unpacked = Command::new("tar").arg("-xzf").arg(archive).current_dir(&old).status();
     assert!(unpacked.expect("tar is installed").success());
-    for name in ["aneris", "byzantine-aneris", "four-fifths", "pbft", "raft-server"] {
+    for name in ["aneris", "byzantine-aneris", "four-fifths", "pbft"] {
         let spec = format!("examples/{name}/{name}.evml");
         let ended = run(&["check", &spec, "--from", &old.join(&spec).display().to_string()]);
         assert_eq!(ended.status, Some(0), "{name}: {}{}", ended.out, ended.err);

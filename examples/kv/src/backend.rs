@@ -1,0 +1,72 @@
+//! The part of a server that has the data, as a connection sees it.
+
+use std::io;
+
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+
+use crate::limits::Limits;
+use crate::member::machine::Watch;
+use crate::member::{Member, command};
+use crate::order::{Answer, Failure, Order, Replies};
+use crate::resp::Version;
+use crate::store::Command;
+
+/// The way to the data.
+#[derive(Clone)]
+pub enum Backend {
+    /// A task that takes orders: a replica of Aneris, or a client of PBFT.
+    Orders(mpsc::Sender<Order>),
+    /// A member of a replicated log.
+    Log(Member),
+}
+
+impl Backend {
+    /// Whether a request is a command on the data.
+    ///
+    /// # Errors
+    /// The mistake in its arguments.
+    pub fn is_on_data(&self, request: &[&[u8]]) -> Result<bool, String> {
+        Ok(match self {
+            Self::Orders(_) => Command::read(request)?.is_some(),
+            Self::Log(_) => command::Command::read(request)?.is_some(),
+        })
+    }
+
+    /// Has requests performed within the time limit. There are no replies if a watched key has
+    /// changed; only a log has watches.
+    ///
+    /// # Errors
+    /// If the replica has stopped.
+    pub async fn perform(
+        &self,
+        requests: Vec<u8>,
+        watches: Vec<Watch>,
+        version: Version,
+        limits: &Limits,
+    ) -> io::Result<Result<Option<Replies>, Failure>> {
+        let orders = match self {
+            Self::Orders(orders) => orders,
+            Self::Log(member) => return Ok(member.perform(requests, watches, version).await),
+        };
+        let (sender, replies) = oneshot::channel();
+        let answer = Answer { sender, share: limits.replies.share() };
+        let answered = async {
+            orders.send(Order { requests, version, answer }).await.ok()?;
+            replies.await.ok()
+        };
+        match timeout(limits.timeout, answered).await {
+            Ok(Some(answer)) => Ok(answer.map(Some)),
+            Ok(None) => Err(io::Error::other("the replica has stopped")),
+            Err(_) => Ok(Err(Failure::Timeout)),
+        }
+    }
+
+    /// Waits until the replica is gone. A log ends with the program.
+    pub async fn closed(&self) {
+        match self {
+            Self::Orders(orders) => orders.closed().await,
+            Self::Log(_) => std::future::pending().await,
+        }
+    }
+}

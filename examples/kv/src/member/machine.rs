@@ -1,0 +1,145 @@
+//! The state machine that the log replicates: it performs scripts on a table.
+
+#[cfg(test)]
+mod tests;
+
+use std::io::{self, Read};
+
+use evc_log::StateMachine;
+use serde::{Deserialize, Serialize};
+
+use super::command::Command;
+use super::table::Table;
+use crate::budget::Budget;
+use crate::order::{REPLIES_BYTES_MAX, Replies};
+use crate::resp::{Reply, Version};
+use crate::script;
+use crate::store::write_if_it_fits;
+
+/// How many expired keys a script removes besides its work, and how many an empty one removes.
+const SWEPT_KEYS: usize = 16;
+const SWEPT_KEYS_ALONE: usize = 4096;
+
+const OVER_QUOTA: &str = "OOM the data have reached the quota; delete keys, or raise `--quota-mib`";
+
+/// Requests that are performed together. A script has everything that its effect depends on.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Script {
+    /// The time of the proposer, in milliseconds since 1970.
+    pub time: u64,
+    /// The size of the data at which they stop growing.
+    pub quota: u64,
+    /// Whether the replies are for version 3 of the protocol.
+    pub is_resp3: bool,
+    /// The keys that must not have changed.
+    pub watches: Vec<Watch>,
+    /// Requests in the form of [`put_request`](crate::resp::put_request).
+    #[serde(with = "serde_bytes")]
+    pub requests: Vec<u8>,
+}
+
+/// A key that must not have changed after the script with the index `since`.
+#[derive(Serialize, Deserialize)]
+pub struct Watch {
+    /// The key.
+    #[serde(with = "serde_bytes")]
+    pub key: Vec<u8>,
+    /// The index.
+    pub since: u64,
+}
+
+impl Script {
+    /// Whether it leaves the data as they are.
+    pub fn only_reads(&self) -> bool {
+        let reads =
+            |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.only_reads());
+        self.watches.is_empty()
+            && script::requests(&self.requests).all(|(request, _)| reads(&request))
+    }
+}
+
+/// A table, and the memory for replies.
+pub struct Machine {
+    table: Table,
+    budget: Budget,
+}
+
+impl Machine {
+    /// A machine without keys.
+    pub fn new(budget: Budget) -> Self {
+        Self { table: Table::default(), budget }
+    }
+
+    /// The index of the last script.
+    pub fn index(&self) -> u64 {
+        self.table.index
+    }
+
+    /// Whether a key that is stored has expired at a time.
+    pub fn has_expired_keys(&self, time: u64) -> bool {
+        self.table.has_expired_keys(time)
+    }
+
+    /// Answers a script that only reads.
+    ///
+    /// # Errors
+    /// The script, if a key expires at its time. Only the log can decide that for all members.
+    pub fn read(&self, script: Script) -> Result<Option<Replies>, Script> {
+        if self.table.expires_until(script.time) {
+            return Err(script);
+        }
+        let replies = perform(&mut self.table.clone(), &script, &self.budget);
+        Ok(replies.expect("`only_reads` has read all commands"))
+    }
+}
+
+/// Performs a script; no replies if a watched key has changed.
+fn perform(table: &mut Table, script: &Script, budget: &Budget) -> io::Result<Option<Replies>> {
+    table.time = table.time.max(script.time);
+    if script.watches.iter().any(|watch| table.has_changed(&watch.key, watch.since)) {
+        return Ok(None);
+    }
+    let version = if script.is_resp3 { Version::Three } else { Version::Two };
+    let adds = |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.adds());
+    // All writes of a script are refused, or none, so a transaction has no partial effect.
+    let is_refused = table.bytes >= script.quota
+        && script::requests(&script.requests).any(|(request, _)| adds(&request));
+    let mut share = budget.share();
+    let mut out = Vec::new();
+    for (request, _) in script::requests(&script.requests) {
+        let Ok(Some(command)) = Command::read(&request) else {
+            return Err(io::Error::other("a script has a command of a newer version of kv"));
+        };
+        let reply = match is_refused && !command.only_reads() {
+            true => Reply::Error(OVER_QUOTA.to_owned()),
+            false => command.perform(table),
+        };
+        let fits = |bytes| bytes <= REPLIES_BYTES_MAX && share.resize(bytes);
+        write_if_it_fits(&reply, version, fits, &mut out);
+    }
+    Ok(Some(Replies::new(out, share)))
+}
+
+impl StateMachine for Machine {
+    type Command = Script;
+    type Reply = Option<Replies>;
+    type Snapshot = Table;
+
+    fn apply(&mut self, index: u64, script: Script) -> io::Result<Option<Replies>> {
+        self.table.index = index;
+        self.table.time = self.table.time.max(script.time);
+        self.table.sweep(if script.requests.is_empty() { SWEPT_KEYS_ALONE } else { SWEPT_KEYS });
+        perform(&mut self.table, &script, &self.budget)
+    }
+
+    fn snapshot(&mut self) -> io::Result<Table> {
+        Ok(self.table.clone())
+    }
+
+    fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()> {
+        // The old data go first, so that memory never has both.
+        self.table = Table::default();
+        self.table = Table::read(index, from)?;
+        Ok(())
+    }
+}

@@ -1,0 +1,265 @@
+//! The keys of a member, with their values, versions and expiries. A clone takes constant time.
+//!
+//! Keys are ordered by a hash, which is the cursor of a scan. The table has a time of its own,
+//! which only scripts advance, so all members agree on which keys have expired.
+//!
+//! A snapshot has numbers of 8 bytes, big-endian: the format, the time, the removals and the number
+//! of keys; then for each key its version, its expiry or 0, the two lengths, the key and the value.
+
+use std::io::{self, Read, Write};
+use std::num::NonZero;
+use std::ops::Bound::{Included, Unbounded};
+use std::sync::Arc;
+
+use evc_log::WriteTo;
+use imbl::{OrdMap, OrdSet, Vector};
+
+use crate::resp::REQUEST_BYTES_MAX;
+use crate::store::Keys;
+
+const FORMAT: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x01");
+
+/// The length of the hash with which a stored key begins.
+const HASH_BYTES: usize = 8;
+
+/// The number of classes of keys for which the table remembers the last removal.
+const CLASSES: usize = 4096;
+
+/// The memory of an entry besides its key and its value, roughly.
+const ENTRY_BYTES: u64 = 100;
+
+/// The data of a member.
+#[derive(Clone)]
+pub struct Table {
+    entries: OrdMap<Arc<[u8]>, Entry>,
+    /// The keys that expire, by their times.
+    expiries: OrdSet<(u64, Arc<[u8]>)>,
+    /// For each class of keys, the index of the last script that has removed one.
+    removals: Vector<u64>,
+    /// The index of the current script, and the greatest time of all scripts so far.
+    pub index: u64,
+    pub time: u64,
+    /// The size of the data, for the quota.
+    pub bytes: u64,
+}
+
+#[derive(Clone)]
+struct Entry {
+    value: Arc<[u8]>,
+    /// The index of the script that has changed it last.
+    version: u64,
+    expiry: Option<NonZero<u64>>,
+}
+
+/// The hash of a key: FNV-1a, with 63 bits, since clients read cursors as signed numbers.
+fn hash(key: &[u8]) -> u64 {
+    let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
+    key.iter().fold(0xcbf2_9ce4_8422_2325, step) & (u64::MAX >> 1)
+}
+
+/// A key as it is stored.
+fn stored(key: &[u8]) -> Vec<u8> {
+    [&hash(key).to_be_bytes(), key].concat()
+}
+
+/// The hash and the key in a stored key.
+fn split(stored: &[u8]) -> (u64, &[u8]) {
+    let (hash, key) = stored.split_first_chunk::<HASH_BYTES>().expect("it begins with its hash");
+    (u64::from_be_bytes(*hash), key)
+}
+
+fn class(stored: &[u8]) -> usize {
+    (split(stored).0 % CLASSES as u64) as usize
+}
+
+impl Entry {
+    fn is_live(&self, time: u64) -> bool {
+        self.expiry.is_none_or(|expiry| expiry.get() > time)
+    }
+
+    fn bytes(&self, stored: &[u8]) -> u64 {
+        ENTRY_BYTES + (stored.len() + self.value.len()) as u64
+    }
+}
+
+impl Default for Table {
+    fn default() -> Self {
+        let removals = std::iter::repeat_n(0, CLASSES).collect();
+        let entries = OrdMap::new();
+        Self { entries, expiries: OrdSet::new(), removals, index: 0, time: 0, bytes: 0 }
+    }
+}
+
+impl Table {
+    fn live(&self, key: &[u8]) -> Option<&Entry> {
+        self.entries.get(&stored(key)[..]).filter(|entry| entry.is_live(self.time))
+    }
+
+    /// The number of keys, including expired ones that are not removed yet.
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    fn insert(&mut self, stored: Arc<[u8]>, entry: Entry) {
+        self.bytes += entry.bytes(&stored);
+        let expiry = entry.expiry;
+        if let Some(old) = self.entries.insert(Arc::clone(&stored), entry) {
+            self.release(&stored, &old);
+        }
+        if let Some(expiry) = expiry {
+            self.expiries.insert((expiry.get(), stored));
+        }
+    }
+
+    /// Forgets the size and the expiry of an entry that is gone.
+    fn release(&mut self, stored: &Arc<[u8]>, old: &Entry) {
+        self.bytes -= old.bytes(stored);
+        if let Some(expiry) = old.expiry {
+            self.expiries.remove(&(expiry.get(), Arc::clone(stored)));
+        }
+    }
+
+    fn remove(&mut self, stored: &[u8]) -> Option<Entry> {
+        let (stored, old) = self.entries.remove_with_key(stored)?;
+        self.release(&stored, &old);
+        self.removals.set(class(&stored), self.index);
+        Some(old)
+    }
+
+    /// Gives a key a value and an expiry.
+    pub fn put(&mut self, key: &[u8], value: &[u8], expiry: Option<u64>) {
+        let expiry = expiry.and_then(NonZero::new);
+        self.insert(stored(key).into(), Entry { value: value.into(), version: self.index, expiry });
+    }
+
+    /// The time at which a key expires, if it exists and does.
+    pub fn expiry(&self, key: &[u8]) -> Option<u64> {
+        Some(self.live(key)?.expiry?.get())
+    }
+
+    /// Changes the expiry of a key; `false` if there is no such key.
+    pub fn expire(&mut self, key: &[u8], expiry: Option<u64>) -> bool {
+        let Some(value) = self.live(key).map(|entry| Arc::clone(&entry.value)) else {
+            return false;
+        };
+        let expiry = expiry.and_then(NonZero::new);
+        self.insert(stored(key).into(), Entry { value, version: self.index, expiry });
+        true
+    }
+
+    /// Whether a key that is stored has expired at a time.
+    pub fn has_expired_keys(&self, time: u64) -> bool {
+        self.expiries.get_min().is_some_and(|(expiry, _)| *expiry <= time)
+    }
+
+    /// Whether a key expires after the time of the table, but not after this time.
+    pub fn expires_until(&self, time: u64) -> bool {
+        let next = (self.time.saturating_add(1), Arc::from([]));
+        self.expiries.get_next(&next).is_some_and(|(expiry, _)| *expiry <= time)
+    }
+
+    /// Removes up to so many keys that have expired.
+    pub fn sweep(&mut self, count: usize) {
+        for _ in 0..count {
+            let due = self.expiries.get_min().filter(|(expiry, _)| *expiry <= self.time);
+            let Some((_, stored)) = due.cloned() else { return };
+            self.remove(&stored);
+        }
+    }
+
+    /// Whether a key may have changed after the script with an index. For a key that does not
+    /// exist, the removal of any key of its class counts.
+    pub fn has_changed(&mut self, key: &[u8], since: u64) -> bool {
+        let stored = stored(key);
+        match self.entries.get(&stored[..]) {
+            Some(entry) if entry.is_live(self.time) => entry.version > since,
+            Some(_) => self.remove(&stored).is_some(),
+            None => *self.removals.get(class(&stored)).expect("each class has an entry") > since,
+        }
+    }
+
+    /// About `count` keys from a cursor on, and the next cursor; 0 after the last key.
+    pub fn scan(&self, cursor: u64, count: usize) -> (Vec<&[u8]>, u64) {
+        let first = cursor.to_be_bytes();
+        let mut keys = Vec::new();
+        let mut last = None;
+        let later = self.entries.range::<_, [u8]>((Included(&first[..]), Unbounded));
+        for (seen, (stored, entry)) in later.enumerate() {
+            let (hash, key) = split(stored);
+            // Keys with the same hash belong to one reply.
+            if last.replace(hash) != Some(hash) && seen >= count {
+                return (keys, hash);
+            }
+            keys.extend(entry.is_live(self.time).then_some(key));
+        }
+        (keys, 0)
+    }
+
+    /// Reads a snapshot that was written after the script with an index.
+    ///
+    /// # Errors
+    /// If it is not one of this program.
+    pub fn read(index: u64, input: &mut dyn Read) -> io::Result<Self> {
+        let invalid = |why| io::Error::new(io::ErrorKind::InvalidData, why);
+        let [FORMAT, time] = numbers(input)? else {
+            return Err(invalid("it is not a snapshot of this version of kv"));
+        };
+        let removals = numbers::<CLASSES>(input)?.into_iter().collect();
+        let mut table = Self { removals, index, time, ..Self::default() };
+        let [count] = numbers(input)?;
+        let mut bytes = Vec::new();
+        for _ in 0..count {
+            let [version, expiry, key_bytes, value_bytes] = numbers(input)?;
+            if key_bytes.max(value_bytes) > REQUEST_BYTES_MAX as u64 {
+                return Err(invalid("a key or a value in it is too long"));
+            }
+            bytes.resize((key_bytes + value_bytes) as usize, 0);
+            input.read_exact(&mut bytes)?;
+            let (key, value) = bytes.split_at(key_bytes as usize);
+            let entry = Entry { value: value.into(), version, expiry: NonZero::new(expiry) };
+            table.insert(stored(key).into(), entry);
+        }
+        Ok(table)
+    }
+}
+
+fn numbers<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
+    let mut bytes = [[0; 8]; N];
+    input.read_exact(bytes.as_flattened_mut())?;
+    Ok(bytes.map(u64::from_be_bytes))
+}
+
+impl WriteTo for Table {
+    fn write_to(self, out: &mut dyn Write) -> io::Result<()> {
+        let head =
+            [FORMAT, self.time].into_iter().chain(self.removals).chain([self.entries.len() as u64]);
+        out.write_all(&head.flat_map(u64::to_be_bytes).collect::<Vec<_>>())?;
+        for (stored, Entry { value, version, expiry }) in &self.entries {
+            let (_, key) = split(stored);
+            let expiry = expiry.map_or(0, NonZero::get);
+            let numbers = [*version, expiry, key.len() as u64, value.len() as u64];
+            out.write_all(numbers.map(u64::to_be_bytes).as_flattened())?;
+            out.write_all(key)?;
+            out.write_all(value)?;
+        }
+        Ok(())
+    }
+}
+
+impl Keys for Table {
+    fn value(&self, key: &[u8]) -> Option<&[u8]> {
+        self.live(key).map(|entry| &*entry.value)
+    }
+
+    fn set(&mut self, key: &[u8], value: &[u8]) {
+        self.put(key, value, None);
+    }
+
+    fn update(&mut self, key: &[u8], value: &[u8]) {
+        self.put(key, value, self.expiry(key));
+    }
+
+    fn forget(&mut self, key: &[u8]) -> bool {
+        self.remove(&stored(key)).is_some_and(|old| old.is_live(self.time))
+    }
+}

@@ -1,0 +1,110 @@
+//! The server on Raft: a user of [`evc_log`], whose members can be replaced.
+
+use std::path::Path;
+use std::time::Duration;
+
+use evc_log::{Config, Log, Settings, Start};
+use tokio::task::JoinSet;
+use tracing::{info, warn};
+
+use crate::backend::Backend;
+use crate::gate::Gate;
+use crate::limits::Limits;
+use crate::listener::{self, listen};
+use crate::member::Member;
+use crate::member::machine::Machine;
+use crate::options::Request;
+use crate::signals::{Signal, Signals};
+use crate::trouble::Trouble;
+
+/// How often a leader removes keys that have expired.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Runs the members that the command line asks for, until the program is stopped.
+///
+/// # Errors
+/// If the configuration is wrong, or a member cannot run.
+pub async fn serve(request: Request) -> Result<(), Trouble> {
+    // Before anything is read, which may take long: SIGHUP would kill the program.
+    let mut signals = Signals::new().map_err(evc_net::RunError::System)?;
+    let config = match &request.config {
+        Some(path) => Config::read(path)?,
+        None => Config::parse("raft.toml", include_str!("../raft.toml"))?,
+    };
+    let locs = request.locs(&config)?;
+    if locs.len() > 1 && request.metrics.is_some() {
+        return Err(Trouble::usage(
+            "with Raft, `--metrics` is for one server: name it with `--node`",
+        ));
+    }
+    let scratch;
+    let data = match &request.data {
+        Some(data) => data.as_path(),
+        None if request.config.is_none() => {
+            scratch = tempfile::tempdir().map_err(evc_net::RunError::System)?;
+            scratch.path()
+        }
+        None => return Err(Trouble::usage("Raft needs a folder: add `--data DIR`")),
+    };
+    let usual = if request.config.is_none() { Start::Found } else { Start::Existing };
+    let start = request.start.clone().unwrap_or(usual);
+    let gate = Gate::new(&request.access)?;
+    let limits = Limits::new(&config, locs.len(), request.timeout, gate);
+    let mut settings = Settings::default();
+    settings.call_timeout = request.timeout;
+    settings.metrics.clone_from(&request.metrics);
+    if let Some(bytes) = request.snapshot_bytes {
+        settings.snapshot_bytes = bytes;
+        settings.memory_bytes =
+            settings.memory_bytes.min(usize::try_from(bytes).unwrap_or(usize::MAX));
+    }
+
+    let mut logs = Vec::new();
+    let mut ends = JoinSet::new();
+    for loc in locs {
+        let machine = Machine::new(limits.replies.clone());
+        let log = Log::open_with(&config, loc.name(), data, start.clone(), machine, &settings);
+        let log = log.await.map_err(Trouble::Member)?;
+        let socket = listen(&request.listen, logs.len()).await?;
+        let backup = data.join(format!("{}.backup", evc_net::config::file_name(loc)));
+        let member = Member::new(log.clone(), request.quota_bytes, backup);
+        tokio::spawn(sweep(member.clone()));
+        tokio::spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
+        logs.push(log.clone());
+        ends.spawn(async move { log.stopped().await });
+    }
+    loop {
+        tokio::select! {
+            Some(ended) = ends.join_next() => return ended?.map_err(Trouble::Member),
+            signal = signals.next() => match signal {
+                Signal::Hangup => reload(request.config.as_deref(), &logs, &limits.gate),
+                Signal::End => break,
+            },
+        }
+    }
+    info!("stopping");
+    for log in logs {
+        log.stop().await.map_err(Trouble::Member)?;
+    }
+    Ok(())
+}
+
+async fn sweep(member: Member) {
+    loop {
+        tokio::time::sleep(SWEEP_INTERVAL).await;
+        member.sweep().await;
+    }
+}
+
+/// Reads the configuration and all certificates again.
+fn reload(path: Option<&Path>, logs: &[Log<Machine>], gate: &Gate) {
+    if let Err(error) = gate.reload() {
+        warn!("the old password and certificate for clients stay in use: {error}");
+    }
+    let Some(path) = path else { return };
+    let config = Config::read(path);
+    match config.and_then(|config| logs.iter().try_for_each(|log| log.reload(&config))) {
+        Ok(()) => info!("`{}` is read again", path.display()),
+        Err(error) => warn!("the old addresses or certificates stay in use: {error}"),
+    }
+}

@@ -1,0 +1,83 @@
+//! Replicated counters over HTTP: `POST /NAME` counts one up, and `GET /NAME` reads it.
+
+use std::collections::BTreeMap;
+use std::error::Error;
+use std::io::{self, Read};
+use std::process::ExitCode;
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::routing::get;
+use evc_log::{CallError, Config, Log, Start, StateMachine};
+use serde::{Deserialize, Serialize};
+use tokio::net::TcpListener;
+
+#[derive(Default)]
+struct Counters(BTreeMap<String, u64>);
+
+#[derive(Serialize, Deserialize)]
+enum Command {
+    Increment { name: String },
+}
+
+impl StateMachine for Counters {
+    type Command = Command;
+    type Reply = u64;
+    type Snapshot = Vec<u8>;
+
+    fn apply(&mut self, _index: u64, Command::Increment { name }: Command) -> io::Result<u64> {
+        let count = self.0.entry(name).or_default();
+        *count += 1;
+        Ok(*count)
+    }
+
+    fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+        Ok(serde_json::to_vec(&self.0)?)
+    }
+
+    fn restore(&mut self, _index: u64, from: &mut dyn Read) -> io::Result<()> {
+        self.0 = serde_json::from_reader(from)?;
+        Ok(())
+    }
+}
+
+type Response = (StatusCode, String);
+
+/// After 503 a client may repeat its request; after 504 the request may have been counted.
+fn respond(count: Result<u64, CallError>) -> Response {
+    match count {
+        Ok(count) => (StatusCode::OK, format!("{count}\n")),
+        Err(error @ CallError::Unknown) => (StatusCode::GATEWAY_TIMEOUT, format!("{error}\n")),
+        Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("{error}\n")),
+    }
+}
+
+async fn increment(State(log): State<Log<Counters>>, Path(name): Path<String>) -> Response {
+    respond(log.propose(Command::Increment { name }).await)
+}
+
+async fn count(State(log): State<Log<Counters>>, Path(name): Path<String>) -> Response {
+    respond(log.read(move |counters| counters.0.get(&name).copied().unwrap_or(0)).await)
+}
+
+async fn serve() -> Result<(), Box<dyn Error>> {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let [config, name, data, address] = &arguments[..] else {
+        return Err("usage: log-counter CONFIG NAME DATA HOST:PORT".into());
+    };
+    let config = Config::read(config.as_ref())?;
+    let socket = TcpListener::bind(address).await?;
+    let log = Log::open(&config, name, data, Start::Found, Counters::default()).await?;
+    let router = Router::new().route("/{name}", get(count).post(increment)).with_state(log.clone());
+    tokio::select! {
+        served = axum::serve(socket, router) => Ok(served?),
+        stopped = log.stopped() => Ok(stopped?),
+    }
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> ExitCode {
+    let served = serve().await.inspect_err(|error| eprintln!("log-counter: {error}"));
+    if served.is_ok() { ExitCode::SUCCESS } else { ExitCode::from(2) }
+}

@@ -1,0 +1,216 @@
+//! The archive of a member: a snapshot, and the segments with all batches after it.
+//!
+//! The node stores each batch before the archive gets it, and repeats the batches since its own
+//! last state after a crash. So the archive is synced only before the node forgets batches, and may
+//! end in a torn record. It keeps the segments since the snapshot before the last one, for members
+//! that are fetching that.
+
+#[cfg(test)]
+mod tests;
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+
+use crate::batch::Batch;
+use crate::error::Failure;
+use crate::files::{self, damaged, if_found, is_damage};
+use crate::segment;
+use crate::snapshot::{self, Head, SYNC_BYTES};
+
+/// The files of an archive at one moment.
+#[derive(Clone, Debug)]
+pub(crate) struct Catalog {
+    pub folder: PathBuf,
+    /// The first positions of the segments, ascending.
+    pub segments: Vec<u64>,
+    /// The position of the last batch.
+    pub position: u64,
+}
+
+/// The path of the snapshot in a member's folder.
+pub(crate) fn snapshot_path(folder: &Path) -> PathBuf {
+    folder.join("snapshot")
+}
+
+/// The path of a snapshot that is being fetched.
+pub(crate) fn incoming_path(folder: &Path) -> PathBuf {
+    folder.join("snapshot.part")
+}
+
+/// An open archive.
+pub(crate) struct Archive {
+    catalog: Catalog,
+    /// The position of the snapshot and its length; 0 without one.
+    snapshot_position: u64,
+    snapshot_bytes: u64,
+    /// The length of the batches since the last snapshot was begun.
+    tail_bytes: u64,
+    /// The least length of these at which a snapshot is due.
+    due_bytes: u64,
+    /// The last segment and its length, unless the next batch begins a new one.
+    open: Option<(BufWriter<File>, u64)>,
+}
+
+impl Archive {
+    /// The snapshot in a member's folder, if it has one.
+    pub fn snapshot(folder: &Path) -> Result<Option<snapshot::Reader>, Failure> {
+        let path = snapshot_path(folder);
+        if_found(snapshot::Reader::open(&path)).map_err(Failure::of_file(path))
+    }
+
+    /// Opens the archive in a member's folder, and gives `replay` the batches after its snapshot.
+    pub fn open(
+        folder: &Path,
+        due_bytes: u64,
+        mut replay: impl FnMut(&Batch) -> Result<(), Failure>,
+    ) -> Result<Self, Failure> {
+        let path = snapshot_path(folder);
+        let position = Self::snapshot(folder)?.map_or(0, |reader| reader.cursor.head.position);
+        let metadata = if_found(fs::metadata(&path)).map_err(Failure::of_file(&path))?;
+        files::remove(&files::unfinished(&path)).map_err(Failure::of_file(&path))?;
+        let segments = segment::list(folder).map_err(Failure::of_file(folder))?;
+        let start = segments.iter().rposition(|first| *first <= position + 1).unwrap_or(0);
+        let mut archive = Self {
+            catalog: Catalog { folder: folder.to_owned(), segments: segments.clone(), position },
+            snapshot_position: position,
+            snapshot_bytes: metadata.map_or(0, |metadata| metadata.len()),
+            tail_bytes: 0,
+            due_bytes,
+            open: None,
+        };
+        let mut end = 0;
+        for &first in segments.iter().skip(start) {
+            end = archive.replay(first, segments.last() == Some(&first), &mut replay)?;
+        }
+        // A crash has interrupted the installation of a fetched snapshot.
+        if end < position {
+            archive.remove_segments(u64::MAX)?;
+        }
+        Ok(archive)
+    }
+
+    /// Replays a segment, and returns its last position. The last segment loses a torn record.
+    fn replay(
+        &mut self,
+        first: u64,
+        is_last: bool,
+        replay: &mut impl FnMut(&Batch) -> Result<(), Failure>,
+    ) -> Result<u64, Failure> {
+        let path = segment::path(&self.catalog.folder, first);
+        let failed = |error| Failure::of_file(&path)(error);
+        if first > self.catalog.position + 1 {
+            return Err(failed(self.gap(first)));
+        }
+        let mut reader = segment::Reader::open(&self.catalog.folder, first).map_err(failed)?;
+        loop {
+            match reader.next() {
+                Ok(Some((position, _))) if position <= self.catalog.position => {}
+                Ok(Some((position, batch))) => {
+                    replay(&batch)?;
+                    self.catalog.position = position;
+                    self.tail_bytes += batch.bytes().len() as u64;
+                }
+                Err(error) if !(is_last && is_damage(&error)) => return Err(failed(error)),
+                Ok(None) | Err(_) => break,
+            }
+        }
+        if is_last {
+            let file = OpenOptions::new().append(true).open(&path).map_err(failed)?;
+            file.set_len(reader.offset).map_err(failed)?;
+            self.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
+        }
+        Ok(reader.position - 1)
+    }
+
+    fn gap(&self, next: u64) -> io::Error {
+        let missing = self.catalog.position + 1;
+        damaged(format!(
+            "the batches {missing} to {} are missing or damaged; remove the member, and let it \
+             join with an empty folder",
+            next - 1
+        ))
+    }
+
+    pub fn catalog(&self) -> &Catalog {
+        &self.catalog
+    }
+
+    fn failure(&self, error: io::Error) -> Failure {
+        Failure::of_file(&self.catalog.folder)(error)
+    }
+
+    /// Appends the batch with the next position.
+    pub fn append(&mut self, position: u64, batch: &Batch) -> Result<(), Failure> {
+        if position != self.catalog.position + 1 {
+            return Err(self.failure(self.gap(position)));
+        }
+        if self.open.as_ref().is_none_or(|(_, length)| *length >= SYNC_BYTES.min(self.due_bytes)) {
+            self.sync()?;
+            let path = segment::path(&self.catalog.folder, position);
+            let file = File::create(&path).and_then(|file| files::sync_name(&path).map(|()| file));
+            let file = file.map_err(Failure::of_file(path))?;
+            self.open = Some((BufWriter::with_capacity(1 << 16, file), 0));
+            self.catalog.segments.retain(|first| *first != position);
+            self.catalog.segments.push(position);
+        }
+        let (out, length) = self.open.as_mut().expect("a segment was just opened");
+        let written = segment::write_record(out, position, batch.bytes());
+        *length += written.map_err(Failure::of_file(&self.catalog.folder))?;
+        self.catalog.position = position;
+        self.tail_bytes += batch.bytes().len() as u64;
+        Ok(())
+    }
+
+    /// Makes all batches survive a crash.
+    pub fn sync(&mut self) -> Result<(), Failure> {
+        let Some((out, _)) = &mut self.open else { return Ok(()) };
+        out.flush().and_then(|()| out.get_ref().sync_data()).map_err(|error| self.failure(error))
+    }
+
+    /// Whether a new snapshot is due. Snapshots then take at most half of all writes.
+    pub fn is_long(&self) -> bool {
+        self.tail_bytes > self.due_bytes.max(self.snapshot_bytes)
+    }
+
+    /// Prepares for a snapshot of the current state, and returns the path at which to write it.
+    pub fn begin_snapshot(&mut self) -> Result<PathBuf, Failure> {
+        self.sync()?;
+        self.tail_bytes = 0;
+        Ok(files::unfinished(&snapshot_path(&self.catalog.folder)))
+    }
+
+    /// Makes a complete file the snapshot, unless the archive has a newer one. If the file is ahead
+    /// of the batches, they are removed.
+    pub fn adopt(&mut self, file: &Path, head: Head) -> Result<(), Failure> {
+        if head.position <= self.snapshot_position {
+            return files::remove(file).map_err(Failure::of_file(file));
+        }
+        self.sync()?;
+        let length = fs::metadata(file).map_err(Failure::of_file(file))?.len();
+        files::rename(file, &snapshot_path(&self.catalog.folder))
+            .map_err(Failure::of_file(file))?;
+        let before = std::mem::replace(&mut self.snapshot_position, head.position);
+        self.snapshot_bytes = length;
+        if head.position <= self.catalog.position {
+            let kept = self.catalog.segments.iter().rfind(|first| **first <= before + 1);
+            return self.remove_segments(kept.copied().unwrap_or(0));
+        }
+        self.catalog.position = head.position;
+        self.tail_bytes = 0;
+        self.remove_segments(u64::MAX)
+    }
+
+    /// Removes the segments that begin before a position, from the oldest.
+    fn remove_segments(&mut self, position: u64) -> Result<(), Failure> {
+        let count = self.catalog.segments.partition_point(|first| *first < position);
+        if count == self.catalog.segments.len() {
+            self.open = None;
+        }
+        for first in self.catalog.segments.drain(..count) {
+            let path = segment::path(&self.catalog.folder, first);
+            files::remove(&path).map_err(Failure::of_file(path))?;
+        }
+        files::sync_name(&snapshot_path(&self.catalog.folder)).map_err(|error| self.failure(error))
+    }
+}

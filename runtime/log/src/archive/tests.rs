@@ -1,0 +1,100 @@
+//! Archives after crashes and damage.
+
+use std::fs;
+use std::path::Path;
+
+use super::{Archive, incoming_path, snapshot_path};
+use crate::batch::{Batch, BatchId};
+use crate::error::Failure;
+use crate::segment;
+use crate::snapshot::{Head, replace};
+
+/// The length of the record of each batch here.
+const RECORD_BYTES: usize = 8 + 16 + 4 + 2;
+
+/// A segment has three batches.
+const DUE_BYTES: u64 = 3 * RECORD_BYTES as u64;
+
+fn batch(number: u64) -> Batch {
+    Batch::new(BatchId { proposer: 1, number }, [&b"ab"[..]].into_iter())
+}
+
+/// An archive with the numbers of the batches that it replays.
+fn open(folder: &Path) -> Result<(Archive, Vec<u64>), Failure> {
+    let mut numbers = Vec::new();
+    let archive = Archive::open(folder, DUE_BYTES, |batch| {
+        numbers.push(batch.id().number);
+        Ok(())
+    })?;
+    Ok((archive, numbers))
+}
+
+fn fill(folder: &Path, last: u64) -> Archive {
+    let (mut archive, _) = open(folder).unwrap();
+    for position in archive.catalog().position + 1..=last {
+        archive.append(position, &batch(position)).unwrap();
+    }
+    archive.sync().unwrap();
+    archive
+}
+
+fn adopt(archive: &mut Archive, position: u64) {
+    let path = incoming_path(&archive.catalog().folder);
+    let head = Head::new(position, position);
+    replace(&path, head, Vec::new()).unwrap();
+    archive.adopt(&path, head).unwrap();
+}
+
+#[test]
+fn a_torn_end_loses_only_its_record() {
+    for length in 0..=2 * RECORD_BYTES {
+        let folder = tempfile::tempdir().unwrap();
+        drop(fill(folder.path(), 5));
+        let last = segment::path(folder.path(), 4);
+        fs::write(&last, &fs::read(&last).unwrap()[..length]).unwrap();
+        let whole = 3 + (length / RECORD_BYTES) as u64;
+        assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=whole), "{length}");
+        drop(fill(folder.path(), 8));
+        assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=8), "{length}");
+    }
+}
+
+#[test]
+fn a_damaged_or_missing_segment_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    drop(fill(folder.path(), 8));
+    let middle = segment::path(folder.path(), 4);
+    let mut bytes = fs::read(&middle).unwrap();
+    bytes[40] ^= 1;
+    fs::write(&middle, bytes).unwrap();
+    let error = || open(folder.path()).err().unwrap().to_string();
+    assert!(error().contains("a checksum is wrong"), "{}", error());
+    fs::remove_file(middle).unwrap();
+    assert!(error().contains("the batches 4 to 6 are missing"), "{}", error());
+}
+
+#[test]
+fn the_segments_since_the_snapshot_before_the_last_stay() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut archive = fill(folder.path(), 14);
+    adopt(&mut archive, 7);
+    assert_eq!(archive.catalog().segments, [1, 4, 7, 10, 13]);
+    adopt(&mut archive, 11);
+    adopt(&mut archive, 9);
+    assert_eq!(segment::list(folder.path()).unwrap(), [7, 10, 13]);
+    assert_eq!(open(folder.path()).unwrap().1, [12, 13, 14]);
+}
+
+#[test]
+fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
+    for is_interrupted in [false, true] {
+        let folder = tempfile::tempdir().unwrap();
+        let mut archive = fill(folder.path(), 5);
+        match is_interrupted {
+            true => replace(&snapshot_path(folder.path()), Head::new(20, 20), Vec::new()).unwrap(),
+            false => adopt(&mut archive, 20),
+        }
+        assert_eq!(fill(folder.path(), 22).catalog().segments, [21]);
+        assert_eq!(open(folder.path()).unwrap().1, [21, 22]);
+    }
+}

@@ -1,0 +1,124 @@
+//! Batches: the commands that a member proposes together. A batch is one entry of the log.
+//!
+//! ```text
+//! offset  bytes  what
+//!      0      8  the tag of the proposer
+//!      8      8  the number of the batch among those of the proposer
+//!     16         the commands, each with its length in 4 bytes, as MessagePack
+//! ```
+//!
+//! Numbers are big-endian, as in all formats of this crate.
+
+use std::io;
+use std::sync::Arc;
+
+use evc_runtime::wire::{self, Reader, WireError};
+use evc_runtime::{Datum, Value};
+use sha2::{Digest, Sha256};
+
+use crate::files::damaged;
+
+/// The length of the part before the commands.
+const HEAD_BYTES: usize = 16;
+
+/// The length at which a batch is full. Its last command may exceed it.
+pub(crate) const BATCH_BYTES: usize = 512 << 10;
+
+/// The bytes of a batch. Clones share them.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Batch(Arc<[u8]>);
+
+/// The identity of a batch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct BatchId {
+    /// The [`tag`] of the proposer's name.
+    pub proposer: u64,
+    pub number: u64,
+}
+
+/// A number that stands for some bytes. It is never 0.
+pub(crate) fn tag(bytes: &[u8]) -> u64 {
+    let digest = Sha256::digest(bytes);
+    u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes")).max(1)
+}
+
+impl Batch {
+    /// The batch of some encoded commands.
+    pub fn new<'c>(id: BatchId, commands: impl Iterator<Item = &'c [u8]> + Clone) -> Self {
+        let length: usize = commands.clone().map(|command| 4 + command.len()).sum();
+        let mut bytes = Vec::with_capacity(HEAD_BYTES + length);
+        bytes.extend(id.proposer.to_be_bytes());
+        bytes.extend(id.number.to_be_bytes());
+        for command in commands {
+            let length = u32::try_from(command.len()).expect("the length of commands is limited");
+            bytes.extend(length.to_be_bytes());
+            bytes.extend_from_slice(command);
+        }
+        Self(bytes.into())
+    }
+
+    /// The batch with these bytes.
+    ///
+    /// # Errors
+    /// If they are not in its format.
+    pub fn read(bytes: &[u8]) -> io::Result<Self> {
+        let mut rest = bytes.get(HEAD_BYTES..);
+        while let Some(more) = rest.filter(|rest| !rest.is_empty()) {
+            rest = split(more).map(|(_, rest)| rest);
+        }
+        rest.map(|_| Self(bytes.into())).ok_or_else(|| damaged("a batch ends within a command"))
+    }
+
+    pub fn bytes(&self) -> &[u8] {
+        &self.0
+    }
+
+    pub fn id(&self) -> BatchId {
+        let number = |at: usize| {
+            let bytes = self.0.get(at..).and_then(<[u8]>::first_chunk);
+            u64::from_be_bytes(*bytes.expect("a batch has a head"))
+        };
+        BatchId { proposer: number(0), number: number(8) }
+    }
+
+    /// Its encoded commands.
+    pub fn commands(&self) -> impl Iterator<Item = &[u8]> {
+        let mut rest = self.0.get(HEAD_BYTES..).expect("a batch has a head");
+        std::iter::from_fn(move || {
+            let (command, behind) = split(rest)?;
+            rest = behind;
+            Some(command)
+        })
+    }
+}
+
+/// The first command in some bytes, and the bytes behind it.
+fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+    let (length, rest) = bytes.split_first_chunk()?;
+    rest.split_at_checked(u32::from_be_bytes(*length) as usize)
+}
+
+/// As a value, a batch is a string in which each character stands for one byte.
+impl Datum for Batch {
+    const TYPE_NAME: Option<&'static str> = Some("evc-log batch");
+
+    fn to_value(&self) -> Value {
+        Value::Str(self.0.iter().copied().map(char::from).collect::<String>().into())
+    }
+
+    fn from_value(value: &Value) -> Option<Self> {
+        let Value::Str(text) = value else { return None };
+        let bytes: Option<Vec<u8>> = text.chars().map(|it| u8::try_from(it).ok()).collect();
+        Self::read(&bytes?).ok()
+    }
+
+    fn encode(&self, out: &mut Vec<u8>) {
+        wire::put_len(self.0.len(), out);
+        out.extend_from_slice(&self.0);
+    }
+
+    fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
+        let length = usize::try_from(input.take_u64()?).map_err(|_| WireError::TooMany)?;
+        Self::read(input.take_bytes(length)?).map_err(|_| WireError::Truncated)
+    }
+}

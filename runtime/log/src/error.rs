@@ -1,0 +1,143 @@
+//! Why a call, a change of the members, or a whole member fails.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use evc_net::{ConfigError, DirectoryError, RunError};
+
+/// Why a call has no result. Only after [`Unknown`](Self::Unknown) may it have an effect.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum CallError {
+    /// Too many calls are open at this member.
+    #[error("too many calls are open at this member; try again later")]
+    Busy,
+    /// The member has not reached a majority in time, and has not sent the command.
+    #[error("no majority of the members has answered in time; the call has no effect")]
+    NotSent,
+    /// The command was sent. It may have been applied, or may be applied later, but at most once.
+    #[error("the command was sent, but its outcome is unknown")]
+    Unknown,
+    /// The command is too long, or cannot be encoded and decoded again.
+    #[error("the command cannot be replicated: {0}")]
+    Invalid(String),
+    /// The cluster has removed this member, or knows that it has lost data.
+    #[error("this server is no longer a member of its cluster; use another one")]
+    Removed,
+    /// The member has stopped.
+    #[error("this member has stopped")]
+    Stopped,
+}
+
+/// Why a change of the members or of the leader has not happened.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum ChangeError {
+    /// The name or the address cannot be used.
+    #[error(transparent)]
+    Directory(#[from] DirectoryError),
+    /// The new server does not answer, or refuses.
+    #[error("cannot reach `{name}` at {address}; start it there, and let it join: {reason}")]
+    Unreachable {
+        /// Its name.
+        name: String,
+        /// Its address.
+        address: String,
+        /// The error of the connection.
+        reason: String,
+    },
+    /// The name is not that of exactly one member.
+    #[error("expected one of the members {}, found `{name}`", .members.join(", "))]
+    NoMember {
+        /// The name.
+        name: String,
+        /// The members.
+        members: Vec<String>,
+    },
+    /// The member is a learner, which cannot lead.
+    #[error("`{0}` does not vote yet")]
+    Learner(String),
+    /// The member is the only voter.
+    #[error("`{0}` is the only voter; add another member first")]
+    LastVoter(String),
+    /// The new member is added, and votes when it has caught up.
+    #[error("`{0}` is added, but still catches up; it votes when it has")]
+    CatchingUp(String),
+    /// The time is over. The change may still happen, and can be repeated.
+    #[error(
+        "the change has not happened in time, but still may; it needs a majority of both the old \
+         and the new voters"
+    )]
+    Unknown,
+    /// This member takes no calls.
+    #[error(transparent)]
+    Call(#[from] CallError),
+}
+
+/// Why a member cannot start, or has stopped by itself.
+#[derive(Clone, Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum Failure {
+    /// The configuration cannot be used.
+    #[error(transparent)]
+    Config(Arc<ConfigError>),
+    /// The settings cannot be used.
+    #[error("in the settings of the log, {0}")]
+    Settings(&'static str),
+    /// There is no data folder, and the member was to go on with one.
+    #[error(
+        "`{}` has no data of this member. To make a new cluster, let all its servers found it; \
+         to replace a lost disk or add a server, let this one join",
+        .0.display()
+    )]
+    NoFolder(PathBuf),
+    /// A file cannot be read or written, or is damaged.
+    #[error("cannot use `{}`: {source}", .path.display())]
+    File {
+        /// The file.
+        path: PathBuf,
+        /// The error.
+        source: Arc<io::Error>,
+    },
+    /// The node cannot run.
+    #[error(transparent)]
+    Node(Arc<RunError>),
+    /// A command cannot be decoded.
+    #[error("command {index} cannot be decoded, so this member needs a newer program: {reason}")]
+    Undecodable {
+        /// Its index.
+        index: u64,
+        /// The error of the decoder.
+        reason: String,
+    },
+    /// A method of the state machine has failed.
+    #[error("the state machine has failed: {0}")]
+    Machine(Arc<io::Error>),
+    /// The state machine or a read has panicked.
+    #[error("the thread of the state machine has panicked")]
+    Panicked,
+}
+
+impl Failure {
+    /// The conversion for the errors of a file.
+    pub(crate) fn of_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self::File { path: path.into(), source: Arc::new(source) }
+    }
+
+    pub(crate) fn of_machine(error: io::Error) -> Self {
+        Self::Machine(Arc::new(error))
+    }
+}
+
+impl From<ConfigError> for Failure {
+    fn from(error: ConfigError) -> Self {
+        Self::Config(Arc::new(error))
+    }
+}
+
+impl From<RunError> for Failure {
+    fn from(error: RunError) -> Self {
+        Self::Node(Arc::new(error))
+    }
+}

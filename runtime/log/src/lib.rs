@@ -1,0 +1,85 @@
+//! A replicated log: the members of a cluster apply the same commands to your [`StateMachine`], in
+//! the same order, as long as a majority of them works.
+//!
+//! ```no_run
+//! use std::io::{self, Read};
+//!
+//! use evc_log::{Config, Log, Start, StateMachine};
+//!
+//! struct Sum(i64);
+//!
+//! impl StateMachine for Sum {
+//!     type Command = i64;
+//!     type Reply = i64;
+//!     type Snapshot = Vec<u8>;
+//!
+//!     fn apply(&mut self, _index: u64, number: i64) -> io::Result<i64> {
+//!         self.0 = self.0.wrapping_add(number);
+//!         Ok(self.0)
+//!     }
+//!
+//!     fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+//!         Ok(self.0.to_be_bytes().to_vec())
+//!     }
+//!
+//!     fn restore(&mut self, _index: u64, from: &mut dyn Read) -> io::Result<()> {
+//!         let mut bytes = [0; 8];
+//!         from.read_exact(&mut bytes)?;
+//!         self.0 = i64::from_be_bytes(bytes);
+//!         Ok(())
+//!     }
+//! }
+//!
+//! # async fn serve() -> Result<(), Box<dyn std::error::Error>> {
+//! let config = Config::read("cluster.toml".as_ref())?;
+//! let log = Log::open(&config, "s1", "data", Start::Found, Sum(0)).await?;
+//! log.propose(5).await?;
+//! assert!(log.read(|sum| sum.0).await? >= 5);
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! The protocol is Raft. The module `raft` is generated from `examples/raft-server`, the text that
+//! `evc verify` checks, and runs as a node of [`evc_net`], which stores its events. The protocol
+//! orders *batches* of commands, and numbers them by their *position*. The commands in them are
+//! numbered by their *index*. Both begin at 1.
+//!
+//! The node keeps only the latest batches. The *archive* of a member has a snapshot of the state
+//! machine and the batches after it. A member restores its state machine from there, and one that
+//! has missed too much fetches from the archive of the leader.
+//!
+//! Reading order: `log` and `members` are the interface, and `open` starts a member. The `driver`
+//! is the task beside the node; it sends `proposals` and `reads` there. The `applier` is the thread
+//! that owns the state machine and the `archive`; `snapshot` and `segment` are the formats of its
+//! files, and `transfer` copies them between members.
+
+mod applier;
+mod archive;
+mod batch;
+mod calls;
+mod driver;
+mod error;
+mod files;
+mod identity;
+mod log;
+mod machine;
+mod members;
+mod open;
+mod proposals;
+mod protocol;
+#[rustfmt::skip]
+mod raft;
+mod reads;
+mod segment;
+mod settings;
+mod snapshot;
+mod status;
+mod transfer;
+
+pub use error::{CallError, ChangeError, Failure};
+pub use evc_net::{Config, ConfigError};
+pub use log::Log;
+pub use machine::{StateMachine, WriteTo};
+pub use settings::{COMMAND_BYTES_MAX, Settings, Start};
+pub use snapshot::write_backup;
+pub use status::{Member, Status};

@@ -1,0 +1,171 @@
+//! The handle of a running member.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use evc_net::bulk::Dialer;
+use evc_net::config::Place;
+use evc_net::{Certificates, Config, ConfigError, Directory, Stopper};
+use evc_runtime::Loc;
+use tokio::sync::{SetOnce, mpsc, oneshot, watch};
+use tokio::task::spawn_blocking;
+
+use crate::applier::Job;
+use crate::calls::{Limits, Reader, Waiter};
+use crate::driver::Call;
+use crate::error::{CallError, Failure};
+use crate::machine::StateMachine;
+use crate::proposals::Proposal;
+use crate::protocol::application;
+use crate::settings::COMMAND_BYTES_MAX;
+use crate::snapshot;
+use crate::status::Status;
+use crate::transfer::Alive;
+use crate::transfer::serve::Server;
+
+/// A member of a cluster that replicates the state machine `M`. Clones share the member, which
+/// stops when the last one is dropped.
+pub struct Log<M: StateMachine>(pub(crate) Arc<Shared<M>>);
+
+/// The parts of a member that callers use.
+pub(crate) struct Shared<M: StateMachine> {
+    /// The name of its machine in the configuration, and its own location.
+    pub machine: String,
+    pub at: Loc,
+    pub limits: Limits,
+    pub calls: mpsc::UnboundedSender<Call<M>>,
+    pub status: watch::Receiver<Status>,
+    pub server: Arc<Server<M>>,
+    pub directory: Directory,
+    pub certificates: Certificates,
+    pub dialer: Dialer,
+    pub stopper: Stopper,
+    pub alive: Alive,
+    pub end: Arc<SetOnce<Result<(), Failure>>>,
+}
+
+impl<M: StateMachine> Clone for Log<M> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+/// The configuration of the node at `at`: the nodes of `config`, with `at` in place of its machine.
+pub(crate) fn for_node(config: &Config, machine: &str, at: Loc) -> Result<Config, ConfigError> {
+    let own = config.place(at).map_or_else(|| config.named(machine), Ok)?.clone();
+    let is_other =
+        |place: &&Place| !place.external && ![machine, at.name()].contains(&place.loc.name());
+    let mut places: Vec<Place> = config.places.iter().filter(is_other).cloned().collect();
+    places.push(Place { loc: at, ..own });
+    places.push(Place { loc: application(), address: String::new(), external: true });
+    Ok(Config {
+        places,
+        boot: false,
+        restart: false,
+        parameters: Vec::new(),
+        type_parameters: Vec::new(),
+        messages: Vec::new(),
+        signers: Vec::new(),
+        ..config.clone()
+    })
+}
+
+impl<M: StateMachine> Log<M> {
+    /// Replicates a command, and returns its reply once this member has applied it. Any member
+    /// takes commands. Each is applied at most once, also if the future is dropped.
+    ///
+    /// # Errors
+    /// If there is no reply. The error says whether the command may have an effect.
+    pub fn propose(
+        &self,
+        command: M::Command,
+    ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
+        let (reply, result) = oneshot::channel();
+        let sent = encode::<M>(&command).and_then(|command| {
+            let waiter = Waiter { ticket: self.0.limits.admit(command.len())?, reply };
+            self.call(Call::Propose(Proposal { command, waiter }))
+        });
+        async move {
+            sent?;
+            result.await.unwrap_or(Err(CallError::Unknown))
+        }
+    }
+
+    /// Runs a function on this member's state machine, once that has all commands whose replies
+    /// any member gave before this call. Commands wait while the function runs.
+    ///
+    /// # Errors
+    /// If the member cannot confirm in time that it is up to date.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&M) -> T + Send + 'static,
+    ) -> Result<T, CallError> {
+        let (reply, result) = oneshot::channel();
+        let ticket = self.0.limits.admit(0)?;
+        let read = Box::new(move |machine: Result<&M, CallError>, ticket| {
+            Waiter { ticket, reply }.answer(machine.map(read));
+        });
+        self.call(Call::Read(Reader { ticket, read }))?;
+        result.await.unwrap_or(Err(CallError::Stopped))
+    }
+
+    pub(crate) fn call(&self, call: Call<M>) -> Result<(), CallError> {
+        if self.0.status.borrow().is_removed {
+            return Err(CallError::Removed);
+        }
+        self.0.calls.send(call).map_err(|_| CallError::Stopped)
+    }
+
+    /// This member's view of its cluster.
+    pub fn status(&self) -> Status {
+        self.0.status.borrow().clone()
+    }
+
+    /// Writes the state of this member to a file, from which a new cluster can
+    /// [begin](crate::Start::Restore), and returns the index of its last command. This needs no
+    /// majority. After a successful [`read`](Self::read), the file has all earlier commands.
+    ///
+    /// # Errors
+    /// If the file cannot be written, or the member has stopped. An earlier file stays then.
+    pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
+        let path = path.as_ref().to_owned();
+        let (sender, view) = oneshot::channel();
+        self.0.server.jobs.send(Job::View(sender));
+        let stopped = |_| Failure::of_file(&path)(std::io::Error::other(CallError::Stopped));
+        let (head, state) = view.await.map_err(stopped)?;
+        let write = move || snapshot::replace(&path, head, state).map(|()| head.index);
+        spawn_blocking(write).await.map_err(|_| Failure::Panicked)?
+    }
+
+    /// Takes over the addresses of a configuration that has changed, and reads the certificates
+    /// again. Services do this at SIGHUP. The members stay as they are.
+    ///
+    /// # Errors
+    /// If the configuration lacks this member, or the certificates cannot be used. The old ones
+    /// stay in use then.
+    pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
+        self.0.directory.change(&for_node(config, &self.0.machine, self.0.at)?);
+        self.0.certificates.reload().into_iter().next().map_or(Ok(()), Err)
+    }
+
+    /// Waits until the member has stopped, and has released its folder and its address.
+    ///
+    /// # Errors
+    /// If it has stopped by itself. It goes on from its folder once the cause is removed.
+    pub async fn stopped(&self) -> Result<(), Failure> {
+        self.0.end.wait().await.clone()
+    }
+}
+
+/// The bytes of a command. A command that cannot be decoded would stop all members.
+fn encode<M: StateMachine>(command: &M::Command) -> Result<Vec<u8>, CallError> {
+    let invalid = |error: &dyn std::error::Error| CallError::Invalid(error.to_string());
+    let bytes = rmp_serde::to_vec_named(command).map_err(|error| invalid(&error))?;
+    if bytes.len() > COMMAND_BYTES_MAX {
+        let length = bytes.len();
+        let problem = format!("expected at most {COMMAND_BYTES_MAX} bytes, found {length}");
+        return Err(CallError::Invalid(problem));
+    }
+    rmp_serde::from_slice::<M::Command>(&bytes).map_err(|error| invalid(&error))?;
+    Ok(bytes)
+}

@@ -1,0 +1,63 @@
+//! The state machine that a log replicates.
+
+use std::io::{self, Read, Write};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// A deterministic state machine. Each member has one, on a thread of its own, which may block.
+///
+/// An error of any method stops the member: it never skips a command.
+pub trait StateMachine: Send + 'static {
+    /// A change of the state. Its encoding has the names of fields and variants, so a later version
+    /// may add variants, and fields with `#[serde(default)]`. Upgrade all members before one
+    /// proposes a new variant.
+    type Command: Serialize + DeserializeOwned;
+
+    /// The result of a command, for the member that has proposed it. It includes the ways in which
+    /// a command can be refused.
+    type Reply: Send + 'static;
+
+    /// A view of the state that later commands do not change. Another thread writes it.
+    type Snapshot: WriteTo + Send + 'static;
+
+    /// The index of the last command that this state contains when the log is opened. A machine
+    /// that keeps its state on disk stores the index with it; others start from 0.
+    fn applied(&self) -> u64 {
+        0
+    }
+
+    /// Applies the command with the next index. The new state must depend on nothing but the old
+    /// state and the arguments: a time or a random number belongs into the command.
+    ///
+    /// # Errors
+    /// If this member cannot apply it, for example because its disk is full.
+    fn apply(&mut self, index: u64, command: Self::Command) -> io::Result<Self::Reply>;
+
+    /// The current state. Commands wait during this call, so it should be cheap.
+    ///
+    /// # Errors
+    /// If the state cannot be read.
+    fn snapshot(&mut self) -> io::Result<Self::Snapshot>;
+
+    /// Replaces the state by the one that a snapshot has written after the command `index`.
+    ///
+    /// # Errors
+    /// If the bytes cannot be read.
+    fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()>;
+}
+
+/// Data that can be written as a snapshot.
+pub trait WriteTo {
+    /// Writes the bytes that [`StateMachine::restore`] reads. `out` is buffered.
+    ///
+    /// # Errors
+    /// If a write fails.
+    fn write_to(self, out: &mut dyn Write) -> io::Result<()>;
+}
+
+impl WriteTo for Vec<u8> {
+    fn write_to(self, out: &mut dyn Write) -> io::Result<()> {
+        out.write_all(&self)
+    }
+}

@@ -1,0 +1,70 @@
+//! The generated protocol with the types and the parameters of this crate.
+
+use std::time::Duration;
+
+use evc_runtime::{Bag, Datum, Fixed, Function, Loc};
+
+use crate::batch::Batch;
+use crate::identity::Identity;
+use crate::raft;
+use crate::settings::Settings;
+
+/// The protocol keeps no value: the state machine has it.
+pub(crate) type Node = raft::Node<Batch, ()>;
+pub(crate) type Msg = raft::Msg<Batch, ()>;
+pub(crate) type Messages = raft::Messages<Batch, ()>;
+
+/// A snapshot that the node asks its application to fetch.
+pub(crate) type Order = raft::Snapshot<()>;
+
+/// The size at which a message of entries is full. A node repeats its events with this parameter,
+/// so it must not change.
+const MESSAGE_BYTES: i64 = 1 << 20;
+
+/// The memory of an entry besides the bytes of its batch, roughly.
+const ENTRY_BYTES: i64 = 128;
+
+/// The location of a node's driver.
+pub(crate) fn application() -> Loc {
+    Loc::new("evc-log application")
+}
+
+/// A number of the protocol that is never negative.
+pub(crate) fn natural(number: i64) -> u64 {
+    u64::try_from(number).expect("the protocol counts from 0")
+}
+
+/// A count as a number of the protocol.
+pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
+    count.try_into().ok().expect("counts have at most 63 bits")
+}
+
+fn function<A: Datum, B: Clone + Send + Sync + 'static>(result: B) -> Function<A, B> {
+    Function::new(move |_| Ok(result.clone()))
+}
+
+/// The process of a member. The settings change only when its actions happen, and the node's log
+/// records these, so the node can repeat its events with any settings.
+pub(crate) fn process(identity: &Identity, settings: &Settings) -> Node {
+    let milliseconds = |time: Duration| integer(time.as_millis());
+    let params = raft::Params {
+        same_cmd: Function::equality(),
+        same_value: Function::equality(),
+        initial: (),
+        apply: function(function(())),
+        inherited: integer(identity.inherited),
+        founders: identity.founders.iter().map(|name| Loc::new(name)).collect(),
+        clients: Bag::from([application()]),
+        fetcher: function(application()),
+        period: milliseconds(settings.heartbeat),
+        timeout: milliseconds(settings.election_timeout),
+        polls: true,
+        size: Function::new(|batch: Batch| Ok(ENTRY_BYTES + integer(batch.bytes().len()))),
+        batch: MESSAGE_BYTES,
+        interval: integer(settings.memory_bytes),
+        may_campaign: function(function(true)),
+        may_fill: function(true),
+    };
+    let process = raft::at(&Fixed::new(params), identity.loc());
+    process.expect("no parameter faults").expect("every location has a server")
+}

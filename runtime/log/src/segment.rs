@@ -1,0 +1,100 @@
+//! Segments: the files in which an archive has its batches. The name of a segment has the position
+//! of its first batch. Each batch is a *record*, whose key is its position:
+//!
+//! ```text
+//! offset  bytes  what
+//!      0      4  the length n of the content
+//!      4      4  the CRC-32 of the key in 8 bytes, the length and the content
+//!      8      n  the content
+//! ```
+
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::{Path, PathBuf};
+
+use crate::batch::Batch;
+use crate::files::damaged;
+
+const PREFIX: &str = "batches-";
+
+/// The greatest length of a record's content.
+const CONTENT_BYTES_MAX: u32 = 16 << 20;
+
+fn checksum(key: u64, length: u32, content: &[u8]) -> u32 {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(&key.to_be_bytes());
+    hasher.update(&length.to_be_bytes());
+    hasher.update(content);
+    hasher.finalize()
+}
+
+/// Writes a record, and returns its length.
+pub(crate) fn write_record(out: &mut impl Write, key: u64, content: &[u8]) -> io::Result<u64> {
+    let length = u32::try_from(content.len()).expect("batches and pieces are short");
+    out.write_all([length, checksum(key, length, content)].map(u32::to_be_bytes).as_flattened())?;
+    out.write_all(content)?;
+    Ok(8 + u64::from(length))
+}
+
+/// Reads the content of the record with a key, and returns the length of the record.
+pub(crate) fn read_record(
+    input: &mut impl Read,
+    key: u64,
+    content: &mut Vec<u8>,
+) -> io::Result<u64> {
+    let mut head = [[0; 4]; 2];
+    input.read_exact(head.as_flattened_mut())?;
+    let [length, expected] = head.map(u32::from_be_bytes);
+    if length <= CONTENT_BYTES_MAX {
+        content.resize(length as usize, 0);
+        input.read_exact(content)?;
+        if checksum(key, length, content) == expected {
+            return Ok(8 + u64::from(length));
+        }
+    }
+    Err(damaged("it is damaged: a checksum is wrong"))
+}
+
+/// The path of the segment that begins at a position.
+pub(crate) fn path(folder: &Path, first: u64) -> PathBuf {
+    folder.join(format!("{PREFIX}{first:020}"))
+}
+
+/// The first positions of the segments in a folder, ascending.
+pub(crate) fn list(folder: &Path) -> io::Result<Vec<u64>> {
+    let mut all = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let name = entry?.file_name();
+        all.extend(name.to_str().and_then(|name| name.strip_prefix(PREFIX)?.parse::<u64>().ok()));
+    }
+    all.sort_unstable();
+    Ok(all)
+}
+
+/// The batches of one segment.
+pub(crate) struct Reader {
+    input: BufReader<File>,
+    /// The position of the next batch, and its offset in the file.
+    pub position: u64,
+    pub offset: u64,
+    content: Vec<u8>,
+}
+
+impl Reader {
+    pub fn open(folder: &Path, first: u64) -> io::Result<Self> {
+        let input = BufReader::with_capacity(1 << 16, File::open(path(folder, first))?);
+        Ok(Self { input, position: first, offset: 0, content: Vec::new() })
+    }
+
+    /// The next batch with its position; `None` at the end of the file.
+    pub fn next(&mut self) -> io::Result<Option<(u64, Batch)>> {
+        if self.input.fill_buf()?.is_empty() {
+            return Ok(None);
+        }
+        let length = read_record(&mut self.input, self.position, &mut self.content)?;
+        let batch = Batch::read(&self.content)?;
+        self.offset += length;
+        self.position += 1;
+        Ok(Some((self.position - 1, batch)))
+    }
+}

@@ -1,0 +1,85 @@
+//! How a member starts, and its limits.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The greatest length of an encoded command: 4 MiB.
+pub const COMMAND_BYTES_MAX: usize = 4 << 20;
+
+/// What a member does if it has no data folder. With a folder, it always goes on from there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Start {
+    /// It fails.
+    Existing,
+    /// It founds a cluster with all nodes of the configuration, and waits until they have started.
+    /// They refuse a founder that has lost its folder.
+    Found,
+    /// It founds a cluster that begins with this [backup](crate::Log::backup). All founders need
+    /// the same file.
+    Restore(PathBuf),
+    /// It waits until a member [adds](crate::Log::add) it. Its name gets a random ending, as in
+    /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same machine.
+    Join,
+}
+
+/// The settings of a member. They may differ between members, and between starts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The time between two heartbeats of a leader: 50 ms.
+    pub heartbeat: Duration,
+    /// The least time without a leader before an election; the greatest is twice as long: 300 ms.
+    pub election_timeout: Duration,
+    /// How long a call waits for its result: 10 s.
+    pub call_timeout: Duration,
+    /// How many calls may be open at this member: 4,096. Further ones get `Busy`.
+    pub calls_max: usize,
+    /// The same for the total length of their commands: 32 MiB.
+    pub call_bytes_max: usize,
+    /// How many bytes of commands the member keeps in memory for slower ones: 4 MiB.
+    pub memory_bytes: usize,
+    /// A snapshot is written when the commands since the last one are longer than this and than
+    /// that snapshot: 64 MiB.
+    pub snapshot_bytes: u64,
+    /// The address at which the member listens, if it is not the one in the configuration.
+    pub listen: Option<String>,
+    /// The address of its pages `/metrics`, `/health` and `/ready`.
+    pub metrics: Option<String>,
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Self {
+            heartbeat: Duration::from_millis(50),
+            election_timeout: Duration::from_millis(300),
+            call_timeout: Duration::from_secs(10),
+            calls_max: 4096,
+            call_bytes_max: 32 << 20,
+            memory_bytes: 4 << 20,
+            snapshot_bytes: 64 << 20,
+            listen: None,
+            metrics: None,
+        }
+    }
+}
+
+impl Settings {
+    /// The mistake in the settings, if there is one.
+    pub(crate) fn mistake(&self) -> Option<&'static str> {
+        const HOUR: Duration = Duration::from_secs(3600);
+        let limits = [self.calls_max, self.call_bytes_max, self.memory_bytes];
+        match () {
+            () if self.heartbeat < Duration::from_millis(1) => Some("`heartbeat` is below 1 ms"),
+            () if self.election_timeout > HOUR || self.call_timeout > 1000 * HOUR => {
+                Some("`election_timeout` is above an hour, or `call_timeout` above 1,000")
+            }
+            () if self.election_timeout / 2 < self.heartbeat => {
+                Some("`election_timeout` is shorter than two heartbeats")
+            }
+            () if limits.iter().any(|limit| !(1..=u32::MAX as usize).contains(limit)) => {
+                Some("a limit of calls or bytes is 0, or has more than 32 bits")
+            }
+            () => None,
+        }
+    }
+}

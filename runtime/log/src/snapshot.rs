@@ -1,0 +1,212 @@
+//! Snapshots as files. A backup is such a file.
+//!
+//! ```text
+//! offset  bytes  what
+//!      0      8  the characters `evcsnap`, and the format: 1
+//!      8      8  the position of the last batch that it contains
+//!     16      8  the index of the last command
+//!     24      8  a random number, which tells it from other snapshots of the same state
+//!     32      4  the CRC-32 of these bytes
+//!     36         pieces of the state machine's bytes, of at most 1 MiB; the last one is empty
+//! ```
+//!
+//! A piece is a [record](crate::segment) whose key is the sum of the random number and its offset
+//! in the file. So each piece can be checked alone, and a transfer resumes after the last valid
+//! one.
+
+#[cfg(test)]
+mod tests;
+
+use std::fs::File;
+use std::io::{self, BufReader, Read, Write};
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use evc_net::handshake::MessageId;
+use serde::{Deserialize, Serialize};
+
+use crate::error::Failure;
+use crate::files::{self, damaged};
+use crate::machine::WriteTo;
+use crate::segment::{read_record, write_record};
+
+const MAGIC: [u8; 8] = *b"evcsnap\x01";
+
+/// The length of the head, which is the offset of the first piece.
+pub(crate) const HEAD_BYTES: u64 = 36;
+
+const PIECE_BYTES: usize = 1 << 20;
+
+/// How many bytes are written between two syncs. One long sync would delay those of the node.
+pub(crate) const SYNC_BYTES: u64 = 8 << 20;
+
+/// The head of a snapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Head {
+    pub position: u64,
+    pub index: u64,
+    pub nonce: u64,
+}
+
+impl Head {
+    /// The head of a new snapshot.
+    pub fn new(position: u64, index: u64) -> Self {
+        Self { position, index, nonce: MessageId::begin().run }
+    }
+
+    pub fn bytes(self) -> Vec<u8> {
+        let numbers = [self.position, self.index, self.nonce].map(u64::to_be_bytes);
+        let mut bytes = [&MAGIC, numbers.as_flattened()].concat();
+        bytes.extend(crc32fast::hash(&bytes).to_be_bytes());
+        bytes
+    }
+
+    fn read(input: &mut impl Read) -> io::Result<Self> {
+        let mut bytes = Vec::new();
+        input.take(HEAD_BYTES).read_to_end(&mut bytes)?;
+        let [MAGIC, position, index, nonce] = *bytes.as_chunks().0 else {
+            return Err(damaged("it is not a snapshot of this version of evc-log"));
+        };
+        let [position, index, nonce] = [position, index, nonce].map(u64::from_be_bytes);
+        let head = Self { position, index, nonce };
+        let is_valid = head.bytes() == bytes && i64::try_from(position).is_ok();
+        if is_valid { Ok(head) } else { Err(damaged("its head is damaged")) }
+    }
+}
+
+/// The place of the next piece of a snapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Cursor {
+    pub head: Head,
+    pub offset: u64,
+}
+
+impl Cursor {
+    /// The place of the first piece.
+    pub fn first(head: Head) -> Self {
+        Self { head, offset: HEAD_BYTES }
+    }
+
+    fn key(self) -> u64 {
+        self.head.nonce.wrapping_add(self.offset)
+    }
+
+    /// Reads the piece at this place, and moves behind it.
+    pub fn read(&mut self, input: &mut impl Read, piece: &mut Vec<u8>) -> io::Result<()> {
+        let read = read_record(input, self.key(), piece).map_err(|error| match error.kind() {
+            io::ErrorKind::UnexpectedEof => io::Error::new(error.kind(), "the snapshot ends early"),
+            _ => error,
+        });
+        self.offset += read?;
+        Ok(())
+    }
+
+    /// Writes the piece at this place, and moves behind it.
+    pub fn write(&mut self, file: &mut File, piece: &[u8]) -> io::Result<()> {
+        let before = self.offset;
+        self.offset += write_record(file, self.key(), piece)?;
+        let is_due = piece.is_empty() || before / SYNC_BYTES != self.offset / SYNC_BYTES;
+        if is_due { file.sync_all() } else { Ok(()) }
+    }
+}
+
+/// The state machine's bytes in a snapshot. A read fails at the first damaged piece.
+pub(crate) struct Reader {
+    input: BufReader<File>,
+    pub cursor: Cursor,
+    piece: io::Cursor<Vec<u8>>,
+    has_ended: bool,
+}
+
+impl Reader {
+    pub fn open(path: &Path) -> io::Result<Self> {
+        let mut input = BufReader::new(File::open(path)?);
+        let cursor = Cursor::first(Head::read(&mut input)?);
+        Ok(Self { input, cursor, piece: io::Cursor::default(), has_ended: false })
+    }
+
+    /// Checks the remaining pieces. After an error, the cursor is at the first invalid one.
+    pub fn check(&mut self) -> io::Result<()> {
+        io::copy(self, &mut io::sink()).map(drop)
+    }
+
+    pub fn into_file(self) -> File {
+        self.input.into_inner()
+    }
+}
+
+impl Read for Reader {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.piece.position() == self.piece.get_ref().len() as u64 && !self.has_ended {
+            let mut piece = std::mem::take(&mut self.piece).into_inner();
+            self.cursor.read(&mut self.input, &mut piece)?;
+            self.has_ended = piece.is_empty();
+            self.piece = io::Cursor::new(piece);
+        }
+        self.piece.read(buffer)
+    }
+}
+
+/// Cuts the state machine's bytes into pieces.
+struct Writer<'c> {
+    file: File,
+    cursor: Cursor,
+    piece: Vec<u8>,
+    is_cancelled: &'c AtomicBool,
+}
+
+impl Write for Writer<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.piece.len() == PIECE_BYTES {
+            self.flush()?;
+        }
+        let room = PIECE_BYTES - self.piece.len();
+        self.piece.write(bytes.get(..room).unwrap_or(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        if self.is_cancelled.load(Ordering::Relaxed) {
+            return Err(io::Error::other("the member stops"));
+        }
+        if !self.piece.is_empty() {
+            self.cursor.write(&mut self.file, &self.piece)?;
+            self.piece.clear();
+        }
+        Ok(())
+    }
+}
+
+/// Writes and syncs a snapshot, and returns its length. After an error, the file is removed.
+pub(crate) fn write(
+    path: &Path,
+    head: Head,
+    state: impl WriteTo,
+    is_cancelled: &AtomicBool,
+) -> io::Result<u64> {
+    let write = || {
+        let mut file = File::create(path)?;
+        file.write_all(&head.bytes())?;
+        let mut out = Writer { file, cursor: Cursor::first(head), piece: Vec::new(), is_cancelled };
+        state.write_to(&mut out)?;
+        out.flush()?;
+        out.cursor.write(&mut out.file, &[])?;
+        Ok(out.cursor.offset)
+    };
+    write().or_else(|error| files::remove(path).and(Err(error)))
+}
+
+/// Replaces a file by a snapshot, but only once that is complete.
+pub(crate) fn replace(path: &Path, head: Head, state: impl WriteTo) -> Result<(), Failure> {
+    let unfinished = files::unfinished(path);
+    let written = write(&unfinished, head, state, &AtomicBool::new(false));
+    written.and_then(|_| files::rename(&unfinished, path)).map_err(Failure::of_file(path))
+}
+
+/// Writes a backup of data that no log has, from which a cluster can
+/// [begin](crate::Start::Restore). The state machine gets them with the index 1.
+///
+/// # Errors
+/// If the file cannot be written.
+pub fn write_backup(path: &Path, state: impl WriteTo) -> Result<(), Failure> {
+    replace(path, Head::new(1, 1), state)
+}

@@ -1,0 +1,103 @@
+//! A member's view of its cluster, for programs and as metrics.
+
+use evc_net::Directory;
+use evc_net::counters::Figure;
+use evc_runtime::{Loc, Sum};
+
+use crate::protocol::natural;
+use crate::raft::Report;
+
+/// A member's view of its cluster. It is a fraction of a second old, or older if the member is cut
+/// off: use [`Log::read`](crate::Log::read) for facts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Status {
+    /// The name of this member.
+    pub name: String,
+    /// Its term.
+    pub term: u64,
+    /// The leader of that term, if the member hears one.
+    pub leader: Option<String>,
+    /// The index of the last command that its state machine has applied.
+    pub applied: u64,
+    /// The members, in the order of their names; none before this one is added.
+    pub members: Vec<Member>,
+    /// The names of the former members.
+    pub retired: Vec<String>,
+    /// Whether the cluster has removed this member, or knows that it has lost data.
+    pub is_removed: bool,
+}
+
+/// A member of a cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Member {
+    /// Its name.
+    pub name: String,
+    /// Its address, if it is known.
+    pub address: Option<String>,
+    /// Whether it counts for a majority. A learner does not until it has caught up.
+    pub votes: bool,
+    /// How many entries of the leader's log it lacks. Only the leader knows that.
+    pub lag: Option<u64>,
+}
+
+impl Status {
+    /// The part of the status that the node at `at` reports.
+    pub(crate) fn of(at: Loc, report: &Report, directory: &Directory) -> Self {
+        let leader = match report.leader {
+            Sum::Inl(leader) => Some(leader),
+            Sum::Inr(()) => None,
+        };
+        let member = |(loc, _): (&Loc, _)| {
+            let own = (leader == Some(at) && *loc == at).then_some(&report.last);
+            let matched = report.matched.get(loc).or(own);
+            Member {
+                name: loc.name().to_owned(),
+                address: directory.address(*loc),
+                votes: report.members.voters.contains_key(loc),
+                lag: matched.map(|matched| natural(report.last).saturating_sub(natural(*matched))),
+            }
+        };
+        Self {
+            name: at.name().to_owned(),
+            term: natural(report.term),
+            leader: leader.map(|leader| leader.name().to_owned()),
+            members: report.members.addresses.iter().map(member).collect(),
+            retired: report.members.retired.iter().map(|(loc, ())| loc.to_string()).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Whether this member leads.
+    pub fn is_leader(&self) -> bool {
+        self.leader.as_ref() == Some(&self.name)
+    }
+
+    /// The member with exactly this name.
+    pub fn member(&self, name: &str) -> Option<&Member> {
+        self.members.iter().find(|member| member.name == name)
+    }
+
+    /// The metrics of the status.
+    pub(crate) fn figures(&self) -> Vec<Figure> {
+        let own = |name, help, value| Figure { name, help, peer: None, value };
+        let voters = self.members.iter().filter(|member| member.votes).count() as u64;
+        let mut figures = vec![
+            own("log_term", "The term of the member.", self.term),
+            own("log_is_leader", "1 while the member leads.", self.is_leader().into()),
+            own("log_applied_commands", "Commands that the member has applied.", self.applied),
+            own("log_voters", "Members that count for a majority.", voters),
+        ];
+        let help = "Entries of the leader's log that a member lacks.";
+        figures.extend(self.members.iter().filter_map(|Member { name, lag, .. }| {
+            Some(Figure {
+                name: "log_lag_entries",
+                help,
+                peer: Some(Loc::new(name)),
+                value: (*lag)?,
+            })
+        }));
+        figures
+    }
+}

@@ -1,0 +1,95 @@
+//! The smallest clients that write keys: RESP for `kv`, and gRPC for etcd.
+
+use std::error::Error;
+use std::ops::Range;
+
+use bytes::Bytes;
+use h2::client::SendRequest;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpStream;
+
+type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
+
+const VALUE: [u8; 100] = [b'v'; 100];
+
+/// The two systems.
+#[derive(Clone, Copy, Debug)]
+pub enum System {
+    Kv,
+    Etcd,
+}
+
+/// A connection to a server.
+pub enum Client {
+    Kv(BufReader<TcpStream>),
+    Etcd(SendRequest<Bytes>),
+}
+
+fn key(number: u64) -> Vec<u8> {
+    format!("key{number:013}").into_bytes()
+}
+
+/// A field of a protocol buffer that has bytes or a message.
+fn field(number: u8, content: &[u8]) -> Vec<u8> {
+    let mut bytes = vec![number << 3 | 2];
+    evc_runtime::wire::put_len(content.len(), &mut bytes);
+    bytes.extend(content);
+    bytes
+}
+
+impl Client {
+    pub async fn connect(system: System, address: &str) -> Outcome<Self> {
+        let stream = TcpStream::connect(address).await?;
+        stream.set_nodelay(true)?;
+        Ok(match system {
+            System::Kv => Self::Kv(BufReader::new(stream)),
+            System::Etcd => {
+                let (requests, connection) = h2::client::handshake(stream).await?;
+                tokio::spawn(connection);
+                Self::Etcd(requests)
+            }
+        })
+    }
+
+    /// Writes some keys in one request.
+    pub async fn write(&mut self, keys: Range<u64>) -> Outcome<()> {
+        match self {
+            Self::Kv(stream) => set(stream, keys).await,
+            Self::Etcd(requests) => put(requests, keys).await,
+        }
+    }
+}
+
+async fn set(stream: &mut BufReader<TcpStream>, keys: Range<u64>) -> Outcome<()> {
+    let mut request =
+        format!("*{}\r\n$4\r\nMSET\r\n", 1 + 2 * (keys.end - keys.start)).into_bytes();
+    for word in keys.flat_map(|number| [key(number), VALUE.to_vec()]) {
+        request.extend([format!("${}\r\n", word.len()).as_bytes(), &word, b"\r\n"].concat());
+    }
+    stream.write_all(&request).await?;
+    let mut reply = String::new();
+    stream.read_line(&mut reply).await?;
+    if reply == "+OK\r\n" { Ok(()) } else { Err(reply.into()) }
+}
+
+/// One key is a `PutRequest`. Several are the successes of a `TxnRequest`.
+async fn put(requests: &SendRequest<Bytes>, keys: Range<u64>) -> Outcome<()> {
+    let put = |number| [field(1, &key(number)), field(2, &VALUE)].concat();
+    let (method, message) = match keys.end - keys.start {
+        1 => ("Put", put(keys.start)),
+        _ => ("Txn", keys.flat_map(|number| field(2, &field(2, &put(number)))).collect()),
+    };
+    let head = http::Request::post(format!("http://etcd/etcdserverpb.KV/{method}"));
+    let head = head.header("content-type", "application/grpc").header("te", "trailers").body(())?;
+    let (response, mut body) = requests.clone().ready().await?.send_request(head, false)?;
+    let length = u32::try_from(message.len())?.to_be_bytes();
+    body.send_data([&[0], &length[..], &message].concat().into(), true)?;
+    let mut reply = response.await?.into_body();
+    while let Some(data) = reply.data().await {
+        reply.flow_control().release_capacity(data?.len())?;
+    }
+    match reply.trailers().await? {
+        Some(end) if end.get("grpc-status").is_some_and(|status| status == "0") => Ok(()),
+        end => Err(format!("etcd refuses: {end:?}").into()),
+    }
+}
