@@ -1,5 +1,7 @@
 //! The library's list functions that have no equivalent in Rust, for generated code.
 
+use std::ops::Deref;
+
 use crate::fault::{Fault, Site};
 use crate::function::Function;
 use crate::sum::Sum;
@@ -19,7 +21,13 @@ pub fn restore<T>(list: &mut Vec<T>, len: usize) {
 }
 
 /// `a ++ b`, of lists or bags.
-pub fn append<T, C: Extend<T> + IntoIterator<Item = T>>(mut a: C, b: C) -> C {
+pub fn append<T, C>(mut a: C, b: C) -> C
+where
+    C: Extend<T> + IntoIterator<Item = T> + Deref<Target = [T]>,
+{
+    if a.is_empty() {
+        return b;
+    }
     a.extend(b);
     a
 }

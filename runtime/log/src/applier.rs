@@ -16,7 +16,7 @@ use tracing::{info, warn};
 use crate::archive::{self, Archive, Catalog};
 use crate::batch::{Batch, tag};
 use crate::calls::{Flights, Reader, Waiter};
-use crate::error::Failure;
+use crate::error::{CallError, Failure};
 use crate::machine::StateMachine;
 use crate::snapshot::{self, Head};
 
@@ -198,11 +198,15 @@ impl<M: StateMachine> Applier<M> {
         match job {
             Job::Apply(position, batch) => {
                 self.progress.backlog_bytes.fetch_sub(batch.bytes().len(), Ordering::Relaxed);
+                let id = batch.id();
+                let own = (id.proposer == self.proposer).then(|| self.flights.take(id.number));
+                let waiters = own.into_iter().flatten();
                 if position > self.archive.catalog().position {
                     self.archive.append(position, &batch)?;
-                    let id = batch.id();
-                    let own = (id.proposer == self.proposer).then(|| self.flights.take(id.number));
-                    self.replica.apply(&batch, own.into_iter().flatten())?;
+                    self.replica.apply(&batch, waiters)?;
+                } else {
+                    // A fetched snapshot has the batch, but not its replies.
+                    waiters.flatten().for_each(|waiter| waiter.answer(Err(CallError::Unknown)));
                 }
             }
             Job::Read(readers) => {

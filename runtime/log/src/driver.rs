@@ -198,7 +198,9 @@ impl<M: StateMachine> Driver<M> {
             Turn::Message(Msg::Membership(..)) => self.inspect(),
             Turn::Message(Msg::Report(report)) => self.learn(&report),
             Turn::Message(Msg::Fetch(order)) => self.fetch(order),
-            Turn::Message(other) => unreachable!("the application gets no {other:?}"),
+            Turn::Message(other) => {
+                warn!("{}: ignores a message that is no output: {other:?}", self.at)
+            }
         }
     }
 
@@ -241,7 +243,7 @@ impl<M: StateMachine> Driver<M> {
             }
         }
         // Founders have their addresses in the configuration.
-        let named = report.newest.addresses.iter().filter(|(_, address)| !address.is_empty());
+        let named = report.addresses.iter().filter(|(_, address)| !address.is_empty());
         for (loc, address) in named.filter(|(loc, _)| !self.directory.is_retired(**loc)) {
             if let Err(error) = self.directory.add(loc.name(), address) {
                 warn!("{}: cannot reach the member {loc}: {error}", self.at);

@@ -107,8 +107,6 @@ pub struct Moves {
     pub moved: Vec<Loc>,
     /// The locations that the nodes did not know before.
     pub unknown: Vec<Loc>,
-    /// The locations that were not retired before.
-    pub retired: Vec<Loc>,
 }
 
 /// The effect of an address on the directory.
@@ -229,7 +227,7 @@ impl Directory {
     pub fn change(&self, config: &Config) -> Moves {
         let mut moves = Moves::default();
         let mut entries = self.lock();
-        moves.retired.extend(config.retired.iter().filter(|loc| entries.retire(**loc)));
+        config.retired.iter().for_each(|loc| _ = entries.retire(*loc));
         for place in &config.places {
             let peer = Peer { loc: place.loc, external: place.external, source: Source::Listed };
             match entries.put(peer, &place.address) {

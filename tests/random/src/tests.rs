@@ -39,13 +39,13 @@ const EXCEPTIONS: &[(&str, &str)] = &[
 /// Defines a function that names the form of a node, and the list of these names. The `match` has
 /// no default, so a new form of the grammar needs a name here.
 macro_rules! forms {
-    ($function:ident, $names:ident, $Node:ident: $($name:ident = $pattern:pat,)*) => {
+    ($function:ident, $names:ident, $Node:ident: $($name:ident = $pattern:pat $(if $guard:expr)?,)*) => {
         const $names: &[&str] = &[$(stringify!($name)),*];
 
         fn $function(node: &$Node) -> &'static str {
             use $Node::*;
             match node {
-                $($pattern => stringify!($name),)*
+                $($pattern $(if $guard)? => stringify!($name),)*
             }
         }
     };
@@ -84,8 +84,9 @@ forms! { item, ITEMS, ItemKind:
     SingleClass = Class { single: true, .. },
     ClassRec = ClassRec(_),
     Process = Process(_),
-    Enable = Enable { after: None, .. },
-    EnableAfter = Enable { after: Some(_), .. },
+    Enable = Enable { after, .. } if after.is_empty(),
+    EnableAfter = Enable { after, .. } if after.len() == 1,
+    EnableRange = Enable { .. },
     Carry = Carry { .. },
     Refines = Refines { .. },
     AbsType = AbsType { .. },

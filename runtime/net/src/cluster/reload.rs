@@ -45,10 +45,13 @@ pub(super) async fn follow(
 fn read_again(file: &str, directory: &Directory, check: Check) {
     let config = Config::read(Path::new(file)).map_err(RunError::from);
     let config = config.and_then(|config| check(&config).map(|()| config));
-    let Moves { moved, unknown, retired } = match config {
-        Ok(config) => directory.change(&config),
+    let config = match config {
+        Ok(config) => config,
         Err(error) => return warn!("the addresses stay as they are: {error}"),
     };
+    let retired: Vec<_> =
+        config.retired.iter().filter(|loc| !directory.is_retired(**loc)).collect();
+    let Moves { moved, unknown } = directory.change(&config);
     let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
     let moved = match moved[..] {
         [] => "no location has moved".to_owned(),

@@ -27,7 +27,7 @@ fn the_configuration_overrides_the_program_which_overrides_a_hello() {
 fn a_retired_location_never_comes_back() {
     let directory = Directory::open(&config(""), 1);
     let b = Loc::new("b");
-    assert_eq!(directory.change(&config("retired = [\"b\"]")).retired, [b]);
+    directory.change(&config("retired = [\"b\"]"));
     directory.add("c", "added:3").unwrap();
     let restarted = Directory::open(&config(""), 1);
     restarted.restore(&directory.note().unwrap()).unwrap();

@@ -127,7 +127,7 @@ fn the_depth_of_a_value_needs_no_stack() {
 #[test]
 fn only_the_key_refuses_and_only_external_locations() {
     let schema = Messages::new();
-    let [a, b, client] = ["a", "b", "client"].map(Loc::new);
+    let [a, client] = ["a", "client"].map(Loc::new);
     for key in ["", "only-inputs = false", "only-inputs = true"] {
         let rule = InputRule::of(&config(key), &schema).unwrap();
         for msg in [message("reset", &Value::Int(1)), message("count", &Value::Int(-1))] {

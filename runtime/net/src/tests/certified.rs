@@ -208,7 +208,7 @@ async fn nobody_speaks_for_another_location() {
     let route = |hello, address| crate::link::Route {
         hello,
         speaker: super::kit::speaker(evc_runtime::Schema::fingerprint(&Messages::new())),
-        address: crate::addresses::Address::fixed(address),
+        address: crate::directory::Address::fixed(address),
         security: from.clone(),
         local_dialer: None,
         at_once: false,
@@ -383,7 +383,7 @@ async fn no_byte_of_a_failed_write_arrives() {
             accepted
         };
         let receive = async {
-            let (mut connection, _) = listener.accept(far, &known).await.unwrap();
+            let (mut connection, _) = listener.accept(far).await.unwrap();
             let mut received = Vec::new();
             connection.read_to_end(&mut received).await.unwrap_err();
             received.len()

@@ -11,9 +11,9 @@ use super::kit::{
     start, watch, within,
 };
 use crate::Stopper;
-use crate::addresses::{Address, Moves};
 use crate::client::listen;
 use crate::connection::LocalDialer;
+use crate::directory::{Address, Moves};
 use crate::frame;
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version};
 use crate::link::{Link, Route};

@@ -67,7 +67,7 @@ fn enabling() {
     assert_eq!(render(&text, &found), "");
     let shown = hir.enables.iter().map(|enable| {
         let ty = hir.types.show(enable.class.ty);
-        let pace = enable.after.as_ref().map(|pace| hir.types.show(pace.ty));
+        let pace = enable.after.first().map(|pace| hir.types.show(pace.ty));
         (hir[enable.action].name.as_str(), ty, pace)
     });
     let class = "Int Class".to_owned();

@@ -200,7 +200,7 @@ impl<'c> Generator<'c> {
             },
             26 => ItemKind::Enable {
                 action: self.new_name(),
-                after: self.maybe().then(|| self.expr(2)),
+                after: self.some(0, |generator| generator.expr(2)),
                 class: self.expr(5),
             },
             27 => ItemKind::Refines {
