@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_net::config::file_name;
-use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
+use evc_net::{Cluster, Config, Options, Predecessor, Signals, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 use tracing::info;
@@ -27,10 +27,7 @@ use crate::trouble::{ServiceError, Trouble};
 ///
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
-pub async fn serve(request: Request) -> Result<(), Trouble> {
-    // Before anything is read, which may take long: SIGHUP would kill the program.
-    let signals = request.swap.is_none().then(Signals::new).transpose();
-    let signals = signals.map_err(RunError::System)?;
+pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Trouble> {
     let config = match &request.config {
         Some(path) => Config::read(path)?,
         None => Config::parse("servers.toml", include_str!("../servers.toml"))?,

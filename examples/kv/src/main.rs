@@ -39,7 +39,7 @@ mod trouble;
 use std::io::Write;
 use std::process::ExitCode;
 
-use evc_net::block_on;
+use evc_net::{RunError, block_on};
 
 use crate::options::{Agreement, HELP, Request};
 use crate::trouble::Trouble;
@@ -68,9 +68,18 @@ fn main() -> ExitCode {
 }
 
 async fn run(request: Request) -> Result<(), Trouble> {
+    // Before anything is read, which may take long: SIGHUP would kill the program.
+    let is_server = request.swap.is_none() && request.liars.is_empty();
+    let for_nodes = is_server.then(evc_net::Signals::new).transpose().map_err(RunError::System)?;
+    let for_members =
+        is_server.then(signals::Signals::new).transpose().map_err(RunError::System)?;
     match request.agreement()? {
-        Agreement::Raft => raft::serve(request).await,
-        Agreement::Aneris => aneris::serve(request).await,
-        Agreement::Pbft => pbft::serve(request).await,
+        Agreement::Raft => {
+            // They would end the program while a leader still hands over.
+            drop(for_nodes);
+            raft::serve(request, for_members.expect("Raft has neither swaps nor liars")).await
+        }
+        Agreement::Aneris => aneris::serve(request, for_nodes).await,
+        Agreement::Pbft => pbft::serve(request, for_nodes).await,
     }
 }

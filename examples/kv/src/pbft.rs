@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use evc_net::addresses::is_of_this_machine;
 use evc_net::handshake::MessageId;
-use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
+use evc_net::{Cluster, Config, Options, Predecessor, Signals, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 
@@ -31,10 +31,7 @@ use crate::trouble::Trouble;
 ///
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
-pub async fn serve(request: Request) -> Result<(), Trouble> {
-    // Before anything is read, which may take long: SIGHUP would kill the program.
-    let signals = request.liars.is_empty().then(Signals::new).transpose();
-    let signals = signals.map_err(RunError::System)?;
+pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Trouble> {
     let config = match &request.config {
         Some(path) => Config::read(path)?,
         None => demo(request.data.as_deref())?,

@@ -24,9 +24,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 ///
 /// # Errors
 /// If the configuration is wrong, or a member cannot run.
-pub async fn serve(request: Request) -> Result<(), Trouble> {
-    // Before anything is read, which may take long: SIGHUP would kill the program.
-    let mut signals = Signals::new().map_err(evc_net::RunError::System)?;
+pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble> {
     let config = match &request.config {
         Some(path) => Config::read(path)?,
         None => Config::parse("raft.toml", include_str!("../raft.toml"))?,

@@ -39,7 +39,8 @@ const EXCEPTIONS: &[(&str, &str)] = &[
 /// Defines a function that names the form of a node, and the list of these names. The `match` has
 /// no default, so a new form of the grammar needs a name here.
 macro_rules! forms {
-    ($function:ident, $names:ident, $Node:ident: $($name:ident = $pattern:pat $(if $guard:expr)?,)*) => {
+    ($function:ident, $names:ident, $Node:ident:
+     $($name:ident = $pattern:pat $(if $guard:expr)?,)*) => {
         const $names: &[&str] = &[$(stringify!($name)),*];
 
         fn $function(node: &$Node) -> &'static str {

@@ -113,8 +113,12 @@ fn compare(
         let reason = format!("the compiled program is malformed: {}", violations[0]);
         return Err(Refusal { span, reason }.into());
     }
-    let (lowered, functions) = lower_with_functions(&graph.hir, file, &[], &graph.functions)
+    let (mut lowered, functions) = lower_with_functions(&graph.hir, file, &[], &graph.functions)
         .map_err(|all| Refusal { span: all[0].primary.span, reason: all[0].message.clone() })?;
+    // The tree of the functions has no `enable`.
+    for offer in &graph.offers {
+        lowered.messages[offer.action.index()].has_range |= offer.paces.len() > 1;
+    }
     let declarations = declarations(&lowered, system, span)?;
     let defined = Code::new(&lowered);
     let compiled = Code::new(system);

@@ -563,9 +563,7 @@ impl<'d> Grouper<'d> {
         let error = Diagnostic::error(codes::BAD_FIXITY, name.span, message);
         self.diagnostics.push(match (text.as_str(), side, alone) {
             (_, "right", _) => error.help(format!("write an operand after `{text}`")),
-            (".", ..) => {
-                error.help("write an element before it; for a range, write `from-upto 0 n`")
-            }
+            (".", ..) => error.help("write an element before it"),
             ("-", _, false) => error.help("write `~1` or `~(x)` for a negative number"),
             _ if text.starts_with(|c: char| c.is_ascii_alphabetic()) => error.help(format!(
                 "`{text}` is the name of an operator: choose another name for a variable, or write \

@@ -108,6 +108,8 @@ fn engines_agree_on_every_example_with_every_configuration() {
         let used = thread.join().expect("the engines agree");
         unused.retain(|config| !used.contains(config));
     }
-    // The server gives PBFT its service as Rust functions, which the definition cannot run.
-    assert_eq!(Vec::from_iter(unused), [kv.join("pbft.toml")], "no specification takes a step");
+    // The server gives PBFT its service as Rust functions, which the definition cannot run. The
+    // crate `evc-log` sets all parameters of Raft.
+    let in_rust = ["pbft.toml", "raft.toml"].map(|name| kv.join(name));
+    assert_eq!(Vec::from_iter(unused), in_rust, "no specification takes a step");
 }

@@ -178,11 +178,11 @@ fn the_specifications_of_the_repository() {
         examples/paxos/batching.evml: not checked: it spawns machines
         examples/paxos/paxos.evml: not checked: it spawns machines
         examples/pbft/atomic-object.evml: equal
-        examples/pbft/correctness.evml: not checked: a step is too large
+        examples/pbft/correctness.evml: undecided: the messages at `propose`
         examples/pbft/pbft-paper.evml: not checked: it uses a function as data
-        examples/pbft/pbft.evml: not checked: a step is too large
+        examples/pbft/pbft.evml: undecided: the messages at `propose`
         examples/ping-pong/ping-pong.evml: equal
-        examples/raft-server/raft-server.evml: equal
+        examples/raft-server/raft-server.evml: not checked: the compiled program declares other parameters or messages
         examples/raft/raft.evml: equal
         examples/replicas/replicas.evml: equal
         examples/ring-automaton/automaton.evml: equal

@@ -326,7 +326,7 @@ fn unknown_keys() {
             1 │ seed = 1
               │ ^^^^ unknown
               │
-              = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
+              = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
             error[EV0401]: a configuration has no `options`
                ┌─ c.toml:11:2
@@ -334,7 +334,7 @@ fn unknown_keys() {
             11 │ [options]
                │  ^^^^^^^ unknown
                │
-               = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
+               = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
         "#]],
     );

@@ -216,6 +216,9 @@ fn enabling() {
                 (enable vote (after from) from)
             enable vote after after from X ;;
                 (enable vote (after after) X)
+            enable vote after 150..300 from X ;; enable vote after from..from from from ;;
+                (enable vote (after 150 300) X)
+                (enable vote (after from from) from)
         "#]],
     );
 }
@@ -399,14 +402,14 @@ fn wrong_enabling() {
                   help: write `after` or `from` before the name `X`
             enable vote after 500 X ;;
                 EV0010 1:23 `X`: unexpected `X`
-                  expected `from`
+                  expected `from` or `..`
                      found the name `X`
-                  help: write `from` before the name `X`
+                  help: write `from` or `..` before the name `X`
             enable vote after t + 1 from X ;;
                 EV0010 1:21 `+`: unexpected `+`
-                  expected `from`
+                  expected `from` or `..`
                      found `+`
-                  help: write `from` before `+`
+                  help: write `from` or `..` before `+`
             enable vote from X
             action other : Int
                 EV0011 1:19 ``: the declaration is not ended by `;;`

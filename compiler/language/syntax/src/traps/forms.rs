@@ -100,7 +100,7 @@ fn begins_field(scene: &Scene<'_, '_>, token: &Spanned<'_>) -> bool {
     behind.strip_prefix(name).is_some_and(|rest| rest.trim_start().starts_with(':'))
 }
 
-/// `[e for x in xs]`, `{x in xs | c}`, `[e | x <- xs]`, `if x in xs then`
+/// `[e for x in xs]`, `{x in xs | c}`, `[e | x <- xs]`, `0..n`, `if x in xs then`
 fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let inside = enclosed(scene);
     let is_collection = matches!(inside.first(), Some(Token::OpenBrace | Token::OpenBracket));
@@ -114,6 +114,10 @@ fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         Token::In if is_collection && inside.len() == 2 => Trap::new(
             "a comprehension must begin with the expression for its elements",
             COMPREHENSION,
+        ),
+        Token::DoubleDot if !allowed.has("from") => Trap::new(
+            "`..` does not make a list",
+            "write `from-upto 0 n` for the numbers below `n`",
         ),
         Token::In if allowed.has("then") => Trap::new("`in` is not an operator", MEMBERSHIP),
         _ => None,

@@ -98,7 +98,12 @@ impl Round<'_> {
         match fault {
             Fault::Deaf => {
                 self.trio.proxies[victim].cut();
-                self.trio.insist::<()>(next, "SET deaf 1");
+                // A server that has joined may have a connection past the proxy, to the address in
+                // a hello. Then the victim may go on leading, and only that server is answered.
+                until("a server that hears is answered", || {
+                    let mut others = [next, (next + 1) % 3].into_iter();
+                    others.any(|machine| self.trio.ask::<()>(machine, "SET deaf 1").is_ok())
+                });
             }
             Fault::Partition => {
                 [victim, next].into_iter().for_each(|machine| self.trio.proxies[machine].cut());
