@@ -182,7 +182,7 @@ fn the_specifications_of_the_repository() {
         examples/pbft/pbft-paper.evml: not checked: it uses a function as data
         examples/pbft/pbft.evml: undecided: the messages at `propose`
         examples/ping-pong/ping-pong.evml: equal
-        examples/raft-server/raft-server.evml: not checked: the compiled program declares other parameters or messages
+        examples/raft-server/raft-server.evml: equal
         examples/raft/raft.evml: equal
         examples/replicas/replicas.evml: equal
         examples/ring-automaton/automaton.evml: equal

@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use evc_cluster::{Client, History, Step};
-use redis::pipe;
+use redis::{cmd, pipe};
 
 use super::trio::{NAMES, Trio};
 use crate::store::connect;
@@ -53,7 +53,9 @@ fn a_member_catches_up_from_two_gibibytes() {
     trio.insist::<()>(0, "MEMBER REMOVE s3");
     let keys: Vec<usize> = (0..STORE_MIB as usize * 16).collect();
     write(&trio, &keys);
-    trio.insist::<()>(0, "SAVE LOCAL");
+    let mut patient = connect(trio.port(0)).unwrap();
+    patient.set_read_timeout(None).unwrap();
+    cmd("SAVE").arg("LOCAL").exec(&mut patient).unwrap();
     let backup = trio.path("data/s1.backup");
     (0..2).for_each(|machine| trio.lose_disk(machine));
 
