@@ -1,4 +1,4 @@
-//! The commands on the data that a server on Raft has: those of the [store](crate::store), and
+//! The commands on the data that a server on Raft has: those of the [store], and
 //! conditions, expiry and scans.
 
 use super::pattern;
