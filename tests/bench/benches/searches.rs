@@ -54,7 +54,7 @@ const SEARCHES: [Search; 5] = [
         name: "`raft-server`, `long.toml`",
         arguments: "examples/raft-server/raft-server.evml \
                     -c examples/raft-server/long.toml --dup any",
-        states_max: 3_700_000,
+        states_max: 250_000,
     },
 ];
 
