@@ -6,7 +6,6 @@
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::time::Duration;
 
 use evc_cluster::{Client, History, Step};
 use redis::{cmd, pipe};
@@ -133,12 +132,13 @@ fn too_many_clients_get_busy() {
         let calls = history.entries();
         let busy = calls.iter().filter(|entry| entry.call).count();
         let longest = calls.iter().map(|entry| entry.end.unwrap() - entry.begin).max();
-        let longest = longest.unwrap_or(Duration::ZERO);
+        let longest = longest.expect("the clients have made calls");
         let peak = memory(&mut trio, 0, "VmHWM");
         println!(
             "{clients} clients: {busy} of {} busy, {longest:.1?} at most, {peak} MiB",
             calls.len()
         );
         assert_eq!(busy > 0, clients > 330);
+        assert!(peak < 256);
     }
 }
