@@ -91,7 +91,12 @@ module.exports = grammar({
       seq(
         "enable",
         field("name", $._bound),
-        optional(seq("after", $._operand, optional(seq("..", $._operand)))),
+        optional(
+          choice(
+            seq("after", $._operand, optional(seq("..", $._operand))),
+            seq("within", $._operand),
+          ),
+        ),
         "from",
         $._expression,
         ";;",
@@ -144,7 +149,8 @@ module.exports = grammar({
       prec.right(
         seq(
           "include",
-          field("name", $.name),
+          choice(seq(optional(seq($.name, "/")), field("name", $.name)), field("path", $.string)),
+          optional(seq("as", field("alias", $.name))),
           optional(seq("where", $.argument, repeat(seq("and", $.argument)))),
         ),
       ),

@@ -19,6 +19,7 @@ pub const LIBRARY: &[(&str, &str)] = &[
     ("map.evml", include_str!("../evml/map.evml")),
     ("set.evml", include_str!("../evml/set.evml")),
     ("signed.evml", include_str!("../evml/signed.evml")),
+    ("order.evml", include_str!("../evml/order.evml")),
     ("sort.evml", include_str!("../evml/sort.evml")),
     ("bag.evml", include_str!("../evml/bag.evml")),
     ("signature.evml", include_str!("../evml/signature.evml")),
@@ -26,4 +27,13 @@ pub const LIBRARY: &[(&str, &str)] = &[
     ("logic.evml", include_str!("../evml/logic.evml")),
     ("ring.evml", include_str!("../evml/ring.evml")),
     ("broadcast.evml", include_str!("../evml/broadcast.evml")),
+];
+
+/// The building blocks of `include std/NAME`: the name of each, and its text.
+///
+/// An update of evc must not change a protocol unasked. So the processes and messages of a released
+/// block never change, and a better block gets a new name.
+pub const BLOCKS: &[(&str, &str)] = &[
+    ("detector", include_str!("../std/detector.evml")),
+    ("link", include_str!("../std/link.evml")),
 ];

@@ -289,6 +289,14 @@ evc_runtime::schema! {
 /// A process of `commit` at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Node { loc: Loc, params: Fixed<Params>, progress: Progress }
+#[allow(dead_code, reason = "a program may read some of them")]
+impl Node {
+    /// The state `Progress`.
+    pub fn state_of_progress(&self) -> &Progress {
+        &self.progress
+    }
+}
+
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 impl Node {
     fn put(&mut self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
@@ -340,8 +348,8 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for part in x2 {
-                    fx.perform(part, site(79, 7))?;
+                for instruction in x2 {
+                    fx.perform(instruction, site(79, 7))?;
                 }
             }
             self.progress.put_received = true;
@@ -403,8 +411,8 @@ impl Node {
                         },
                     ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
             ]) {
-                for part in x2 {
-                    fx.perform(part, site(110, 14))?;
+                for instruction in x2 {
+                    fx.perform(instruction, site(110, 14))?;
                 }
             }
             self.progress.votes_received = votes;
@@ -468,8 +476,8 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for part in x2 {
-                    fx.perform(part, site(121, 14))?;
+                for instruction in x2 {
+                    fx.perform(instruction, site(121, 14))?;
                 }
             }
             self.progress.vote_sent = vote_sent || joins;
@@ -531,8 +539,8 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for part in x2 {
-                    fx.perform(part, site(79, 7))?;
+                for instruction in x2 {
+                    fx.perform(instruction, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;
@@ -594,8 +602,8 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for part in x2 {
-                    fx.perform(part, site(79, 7))?;
+                for instruction in x2 {
+                    fx.perform(instruction, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;

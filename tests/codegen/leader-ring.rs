@@ -67,6 +67,14 @@ evc_runtime::schema! {
 /// A process of `leader_ring` at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Node { loc: Loc, params: Fixed<Params>, own_uid: Constant<i64>, ring: Ring }
+#[allow(dead_code, reason = "a program may read some of them")]
+impl Node {
+    /// The state `Ring`.
+    pub fn state_of_ring(&self) -> &Ring {
+        &self.ring
+    }
+}
+
 impl Node {
     fn config(&mut self, epoch: i64, succ: Loc, _: &mut Effects<Msg>) -> Result<(), Fault> {
         let Ring { epoch: epoch2, .. } = self.ring;

@@ -58,18 +58,21 @@ evc_runtime::schema! {
 }
 
 /// The state `Pair`. (`updates.evml:15`)
+#[allow(missing_docs, reason = "the fields are those of the specification")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Pair { low: i64, high: i64, all: Vec<i64> }
+pub struct Pair { pub low: i64, pub high: i64, pub all: Vec<i64> }
 evc_runtime::tuple!(Pair { low, high, all });
 
 /// The state `Second`. (`updates.evml:16`)
+#[allow(missing_docs, reason = "the fields are those of the specification")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Second { x: i64, y: i64 }
+pub struct Second { pub x: i64, pub y: i64 }
 evc_runtime::tuple!(Second { x, y });
 
 /// The state `Swap`. (`updates.evml:17`)
+#[allow(missing_docs, reason = "the fields are those of the specification")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Swap { left: i64, right: i64 }
+pub struct Swap { pub left: i64, pub right: i64 }
 evc_runtime::tuple!(Swap { left, right });
 
 /// A process of `updates` at a location.
@@ -85,6 +88,49 @@ pub struct Node {
     second: Second,
     swap: Swap,
     told: i64,
+}
+
+#[allow(dead_code, reason = "a program may read some of them")]
+impl Node {
+    /// The state `Count`.
+    pub fn state_of_count(&self) -> &i64 {
+        &self.count
+    }
+
+    /// The state `Mean`.
+    pub fn state_of_mean(&self) -> &i64 {
+        &self.mean
+    }
+
+    /// The state `Flag`.
+    pub fn state_of_flag(&self) -> &bool {
+        &self.flag
+    }
+
+    /// The state `Names`.
+    pub fn state_of_names(&self) -> &Vec<i64> {
+        &self.names
+    }
+
+    /// The state `Pair`.
+    pub fn state_of_pair(&self) -> &Pair {
+        &self.pair
+    }
+
+    /// The state `Second`.
+    pub fn state_of_second(&self) -> &Second {
+        &self.second
+    }
+
+    /// The state `Swap`.
+    pub fn state_of_swap(&self) -> &Swap {
+        &self.swap
+    }
+
+    /// The state `Told`.
+    pub fn state_of_told(&self) -> &i64 {
+        &self.told
+    }
 }
 
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]

@@ -239,7 +239,7 @@ fn the_documents_are_short() {
         let counted = documents().into_iter().filter(|document| is_counted(&document.path));
         counted.map(|document| document.text.split_whitespace().count()).sum()
     };
-    assert!(words(|path| path.starts_with("stdlib/doc/")) <= 28_900, "the manual");
-    assert!(words(|path| path.starts_with("examples/")) <= 4_700, "the READMEs of examples");
+    assert!(words(|path| path.starts_with("stdlib/doc/")) <= 31_700, "the manual");
+    assert!(words(|path| path.starts_with("examples/")) <= 5_000, "the READMEs of examples");
     assert!(words(|path| path == "ARCHITECTURE.md") <= 1_300, "ARCHITECTURE.md");
 }

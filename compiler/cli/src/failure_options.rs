@@ -1,6 +1,7 @@
 //! The options that say which nodes and links may fail, for `evc sim` and `evc verify` alike.
 
 use clap::ValueEnum;
+use clap::builder::RangedU64ValueParser;
 use evc_config::{Cuts, Failures, Order, Recoveries, Selection};
 
 /// The options, each of which takes precedence over its key in `[environment]`.
@@ -26,6 +27,10 @@ pub struct FailureOptions {
     /// are `fifo`
     #[arg(long, value_name = "ORDER")]
     links: Option<Links>,
+    /// By how many percent the clock of a node may be slower than that of another. It matters for
+    /// actions with `within` [default: 0]
+    #[arg(long, value_name = "PERCENT", value_parser = percent())]
+    drift: Option<u32>,
 }
 
 /// The order in which messages from one node to another arrive.
@@ -37,14 +42,18 @@ enum Links {
     Fifo,
 }
 
+fn percent() -> RangedU64ValueParser<u32> {
+    RangedU64ValueParser::new().range(0..=u64::from(Failures::DRIFT_MAX))
+}
+
 impl FailureOptions {
     /// The failures that the options set.
     pub fn failures(&self) -> Failures {
-        let Self { stops, crashes, recovery, cuts, links } = self.clone();
+        let Self { stops, crashes, recovery, cuts, links, drift } = self.clone();
         let links = links.map(|links| match links {
             Links::Unordered => Order::Unordered,
             Links::Fifo => Order::Fifo,
         });
-        Failures { links, drop: None, dup: None, stops, crashes, recovery, cuts }
+        Failures { links, drop: None, dup: None, stops, crashes, recovery, cuts, drift }
     }
 }

@@ -25,6 +25,11 @@ impl RunFiles {
         self.trace.is_some() || self.chart.is_some()
     }
 
+    /// Whether a trace is asked for.
+    pub fn has_trace(&self) -> bool {
+        self.trace.is_some()
+    }
+
     /// Whether the chart shows the states of processes.
     pub fn show_states(&self) -> bool {
         matches!(self.chart.as_deref().map(ChartFormat::of), Some(Ok(ChartFormat::Html)))

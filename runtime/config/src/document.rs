@@ -54,6 +54,8 @@ pub struct Document {
     pub drop: Vec<String>,
     /// The locations that nodes refuse for good.
     pub retired: Vec<Word>,
+    /// The [patterns](crate::guests) of the names of guests.
+    pub guests: Vec<String>,
     /// The declared locations.
     pub locations: Vec<Declared>,
     /// The groups. In TOML, only external locations form a group.
@@ -102,6 +104,7 @@ impl Document {
             only_inputs: None,
             drop: Vec::new(),
             retired: Vec::new(),
+            guests: Vec::new(),
             locations: Vec::new(),
             groups: Vec::new(),
             groups_unread: false,

@@ -21,11 +21,17 @@ pub struct Failures {
     pub recovery: Option<Recoveries>,
     /// The links that may be cut.
     pub cuts: Option<Cuts>,
+    /// By how many percent the clock of a node may be slower than that of another.
+    pub drift: Option<u32>,
 }
 
 impl Failures {
     /// The keys of a table.
-    pub const KEYS: [&str; 7] = ["links", "drop", "dup", "stops", "crashes", "recovery", "cuts"];
+    pub const KEYS: [&str; 8] =
+        ["links", "drop", "dup", "stops", "crashes", "recovery", "cuts", "drift"];
+
+    /// The greatest drift, in percent.
+    pub const DRIFT_MAX: u32 = 1_000;
 
     /// These failures, where each key that is not set takes its value from `other`.
     #[must_use]
@@ -39,6 +45,7 @@ impl Failures {
             crashes: self.crashes.or(other.crashes),
             recovery: self.recovery.or(other.recovery),
             cuts: self.cuts.or(other.cuts),
+            drift: self.drift.or(other.drift),
         }
     }
 }

@@ -16,6 +16,7 @@
 //! client = "127.0.0.1:7100"
 //! [groups]
 //! external = ["client"]        # locations that run no process of the specification
+//! guests = ["front-*"]         # default: none; clients without an entry in [locations]
 //! [parameters]                 # name = "expression"
 //! first = "p"
 //! [[messages]]                 # initial messages; a header is tokens separated by blanks
@@ -56,6 +57,7 @@ mod address;
 mod document;
 mod failures;
 pub mod fields;
+pub mod guests;
 mod literal;
 pub mod node;
 mod places;

@@ -45,6 +45,8 @@ pub struct Config {
     pub drop: Vec<String>,
     /// The locations that nodes refuse for good.
     pub retired: Vec<Loc>,
+    /// The [patterns](crate::guests) of the names of guests.
+    pub guests: Vec<String>,
     /// The locations, in the order of the file.
     pub places: Vec<Place>,
     /// The parameters, in the order of the file.
@@ -398,6 +400,12 @@ impl Config {
         self.places.iter().find(|place| place.loc.name() == name).ok_or_else(|| {
             ConfigError::MissingLocation { file: self.file.clone(), name: name.to_owned() }
         })
+    }
+
+    /// The pattern that admits a location as a guest, if the configuration does not list it. All
+    /// guests of a pattern use the certificate with the name of the pattern.
+    pub fn guest_pattern(&self, loc: Loc) -> Option<&str> {
+        crate::guests::pattern_of(&self.guests, loc.name()).filter(|_| self.place(loc).is_none())
     }
 
     /// The nodes: locations that are not external, in the order of the file.

@@ -7,6 +7,7 @@ use crate::document::{
 };
 use crate::failures::Failures;
 use crate::fields::{Field, File, Findings, Read, Table, error, missing_key};
+use crate::guests::WILDCARD;
 use crate::text::Text;
 use crate::verify::{Byzantine, Limits};
 
@@ -113,12 +114,30 @@ impl Tables {
     }
 
     fn group(&mut self, field: Field<'_>) -> Read {
+        if field.key == "guests" {
+            return self.guests(field);
+        }
         if field.key != "external" {
             let unknown = error(field.key_span, format!("there is no group `{}`", field.key));
-            return Err(unknown.here("unknown").help("the only group is `external`").into());
+            return Err(unknown
+                .here("unknown")
+                .help("the groups are `external` and `guests`")
+                .into());
         }
         let members = self.names(field, "external = [\"client\"]")?;
         self.document.groups.push(Group { name: key(field), external: true, members });
+        Ok(())
+    }
+
+    fn guests(&mut self, field: Field<'_>) -> Read {
+        for Word { text, span } in self.names(field, "guests = [\"front-*\"]")? {
+            if text.strip_suffix(WILDCARD).unwrap_or(&text).contains(WILDCARD) {
+                let misplaced = error(span, format!("`{text}` has a `{WILDCARD}` before its end"));
+                let help = "write a name, or its beginning followed by `*`, as in `front-*`";
+                self.found.add(misplaced.here("not a pattern").help(help));
+            }
+            self.document.guests.push(text);
+        }
         Ok(())
     }
 

@@ -2,7 +2,8 @@
 //!
 //! An action waits for the pace of its first offer. An action with a
 //! [range](crate::Schema::has_range) is offered with several paces, and waits for a random time
-//! between the least and the greatest.
+//! between the least and the greatest. A [deadline](crate::Schema::is_deadline) waits for at most
+//! its pace.
 
 use std::ops::RangeInclusive;
 
@@ -24,4 +25,11 @@ pub fn range<M: Eq>(action: &M, offers: &[Send<M>]) -> RangeInclusive<u64> {
 pub fn draw<M: Eq>(action: &M, offers: &[Send<M>], rng: &mut Rng) -> u64 {
     let paces = range(action, offers);
     rng.within(*paces.start(), *paces.end())
+}
+
+/// Whether a timer is never over before a deadline that began no later, although the clock of the
+/// deadline may be slower by `drift` percent.
+pub fn outlasts(timer_ms: u64, deadline_ms: u64, drift: u32) -> bool {
+    let longest = u128::from(deadline_ms) * (100 + u128::from(drift));
+    timer_ms > 0 && longest <= u128::from(timer_ms) * 100
 }

@@ -11,6 +11,8 @@ use crate::fault::Fault;
 use crate::fnv::Fnv;
 use crate::header::{Header, Tok};
 use crate::rust_type::{RustType, TypeNames, labelled};
+#[doc(hidden)]
+pub use crate::upgrade::ty::Codec;
 use crate::value::{Msg, Value};
 use crate::wire::{Reader, WireError};
 
@@ -48,6 +50,12 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         TypeNames::default()
     }
 
+    /// The codecs of the type parameters in the bodies, if the schema provides them. Without them,
+    /// a program with Rust types cannot convert messages that have grown.
+    fn codecs(&self) -> Vec<Codec> {
+        Vec::new()
+    }
+
     /// The headers of the messages that clients may send, if the schema provides them.
     fn inputs(&self) -> Option<Vec<&Header>> {
         None
@@ -78,6 +86,12 @@ pub trait Schema: std::marker::Send + Sync + 'static {
     /// Whether the message is an action with a range, `after t..u`. A process offers it with both
     /// paces, and the caller draws its [wait](crate::pace).
     fn has_range(&self, _msg: &Self::Msg) -> bool {
+        false
+    }
+
+    /// Whether the message is a deadline, an action with `within`. It may happen early, and once
+    /// its pace is over, its process must get no other message before it.
+    fn is_deadline(&self, _msg: &Self::Msg) -> bool {
         false
     }
 

@@ -7,7 +7,8 @@
 //!
 //! A step of the world is an event (the receipt of a message, or an action that a node offers), the
 //! loss or duplication of a message, or the crash or recovery of a node. The random and the fifo
-//! schedule ignore delays: for them, each step takes a millisecond.
+//! schedule ignore delays: for them, each step takes a millisecond, and only the order of
+//! [deadlines](crate::Schema::is_deadline) and timers is kept.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -20,6 +21,7 @@ use crate::trace::{Cause, Happening, Incident, Record, SendRecord, Summary, Trac
 use crate::value::Value;
 
 mod choose;
+mod clocks;
 mod crash;
 mod lies;
 mod network;
@@ -36,6 +38,7 @@ pub use network::{Delay, Effect, Layer, Links, Network};
 pub use offers::Offered;
 pub use schedule::Schedule;
 
+use clocks::Clocks;
 use crash::Plan;
 use network::Link;
 use offers::Offers;
@@ -109,6 +112,7 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
     /// The messages that are about to be duplicated.
     copies: VecDeque<Ticket>,
     offers: Offers<P::Msg>,
+    clocks: Clocks,
     rng: Rng,
     network: Network,
     schedule: Schedule,
@@ -137,6 +141,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         external: Vec<Loc>,
         options: Options,
     ) -> Self {
+        Self::drifting(schema, nodes, external, options, 0)
+    }
+
+    /// Like [`World::new`], where the clock of each node is slow by up to `drift` percent.
+    pub fn drifting(
+        schema: S,
+        nodes: Vec<(Loc, Option<P>)>,
+        external: Vec<Loc>,
+        options: Options,
+        drift: u32,
+    ) -> Self {
         let mut places = Places::with_room(nodes.len() + external.len());
         let mut kept = Vec::with_capacity(nodes.len());
         for (loc, process) in nodes {
@@ -152,6 +167,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         crashes.retain(|crash| matches!(places.get(crash.loc), Some(Place::Node(_))));
         let mut world = Self {
             schema,
+            clocks: Clocks::new(kept.len(), drift, options.seed),
             nodes: kept,
             places,
             in_flight: InFlight::new(options.schedule),
@@ -316,7 +332,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             return Some(Advance::Incident(incident));
         }
         if !self.offers.is_empty()
-            && let Some(next) = self.next_action()
+            && let Some(next) = self.due_deadline().or_else(|| self.next_action())
         {
             self.act(next, record);
             return Some(Advance::Event);
@@ -505,8 +521,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         cause: Option<Cause>,
         msg: P::Msg,
     ) -> Flight<P::Msg> {
-        let departs_ms =
-            if self.is_timed() { self.now_ms.saturating_add(delay_ms) } else { self.now_ms };
+        let departs_ms = match from {
+            _ if delay_ms == 0 || !self.is_timed() => self.now_ms,
+            Some(from) => self.now_ms.saturating_add(self.clocks.duration_ms(from, delay_ms)),
+            None => self.now_ms.saturating_add(delay_ms),
+        };
         let life = self.node(to).life;
         let local = from == Some(to);
         let lost = false;

@@ -52,6 +52,9 @@ impl Takeover<'_> {
                 Source::Old(number) => {
                     writer.content(old.root().part(number), part, content(&state.parts, number));
                 }
+                Source::Grown(number) => {
+                    writer.grown(old.root().part(number), part, content(&state.parts, number));
+                }
                 Source::Computed(number) => {
                     writer.computed(process, part, content(&state.parts, number));
                 }
@@ -122,6 +125,18 @@ impl<'w> Writer<'w> {
         }
     }
 
+    /// Appends the value of an old part whose type has grown or shrunk.
+    fn grown(&mut self, old: &Part, new: &Part, content: &Content) {
+        let (Some(from), Some(to), Content::Value(value)) = (&old.typed, &new.typed, content)
+        else {
+            panic!("only the types of variables grow");
+        };
+        match self.takeover.plan.versions().cross(value, &from.ty, &to.ty) {
+            Some(value) => self.value(new, &value),
+            None => self.refuse(Refusal::Field(new.name.clone())),
+        }
+    }
+
     /// Appends the result of the function of a `carry`.
     fn computed(&mut self, process: &impl Process, part: &Part, old: &Content) {
         let carry = part.carry.as_ref().expect("a computed part has a `carry`");
@@ -161,6 +176,9 @@ impl<'w> Writer<'w> {
                 match (*source, &part.initial) {
                     (Source::Old(number), _) => {
                         self.content(old.part(number), part, content(&machine.parts, number));
+                    }
+                    (Source::Grown(number), _) => {
+                        self.grown(old.part(number), part, content(&machine.parts, number));
                     }
                     (_, Some(initial)) => self.value(part, initial),
                     // A new group has no machines.

@@ -6,7 +6,12 @@
 //! Reading order: `ty` and `layout` read a description, `state` reads the bytes that it describes;
 //! `plan` matches the parts of two layouts, `crate::takeover` applies the plan to a state, and
 //! `report` describes the changes and refusals of both. `messages` compares two tables.
+//! `growth` has the rule for appended constructors and fields, which `crossing` applies to
+//! messages.
 
+mod crossing;
+mod declaration;
+pub(crate) mod growth;
 pub(crate) mod layout;
 mod messages;
 pub(crate) mod plan;
@@ -14,10 +19,13 @@ mod report;
 pub(crate) mod state;
 #[cfg(test)]
 mod tests;
-mod ty;
+pub(crate) mod ty;
 
+pub use crossing::Crossing;
+pub use declaration::Declaration;
+pub use growth::Growth;
 pub use layout::{Description, Layout, Malformed};
-pub use messages::{Comparison, Conflict, Declaration, Table};
+pub use messages::{Comparison, Conflict, Table, Translation};
 pub use plan::Plan;
 pub use report::{Change, Refusal};
 pub use ty::{Codec, Ty};

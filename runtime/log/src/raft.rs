@@ -463,7 +463,7 @@ pub enum Msg<Cmd: Datum = Value, Value2: Datum = Value> {
 evc_runtime::schema! {
     /// What the messages look like from outside.
     pub struct Messages<Cmd, Value2> of Msg actions(TimeOut, Tick, Check, Repeat, Compact) ranges(TimeOut)
-        inputs(request, read, change, inspect);
+        inputs(request, read, change, inspect) types(Cmd "Cmd", Value2 "Value");
     0 request ["request"] "Int * Cmd" => Request(a, b),
     1 applied ["applied"] "Int * Cmd * Value" => Applied(a, b, c),
     2 read ["read"] "Int" => Read(a),
@@ -503,6 +503,19 @@ pub struct Node<Cmd: Datum = Value, Value2: Datum = Value> {
     reads: Read,
 }
 
+#[allow(dead_code, reason = "a program may read some of them")]
+impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
+    /// The state `Server`.
+    pub fn state_of_server(&self) -> &Server<Cmd, Value2> {
+        &self.server
+    }
+
+    /// The state `Reads`.
+    pub fn state_of_reads(&self) -> &Read {
+        &self.reads
+    }
+}
+
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn request(
@@ -511,37 +524,12 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let term = self.server.term;
         let has_voted = self.server.has_voted;
         let beat = self.server.beat;
-        let part = map::find(&self.loc, &self.server.machine.numbers);
-        if number
-            == num::add(
-                num::add(
-                    match part {
-                        Sum::Inl(v) => v,
-                        Sum::Inr(_) => 0,
-                    },
-                    self.server.pending.len() as i64,
-                    site(429, 27),
-                )?,
-                1,
-                site(574, 18),
-            )? {
+        if number == num::add(last_proposed(self.loc, &self.server)?, 1, site(574, 18))? {
             if matches!(self.server.role, Role::Follower(_)) {
                 fx.send(
                     match self.server.role {
-                        Role::Follower(part2) => part2,
-                        Role::Leaderless(_) => {
-                            fault::raise(
-                                FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                site(419, 51),
-                            )?
-                        }
-                        Role::Candidate(_) => {
-                            fault::raise(
-                                FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                site(419, 51),
-                            )?
-                        }
-                        Role::Leader(_) => {
+                        Role::Follower(node) => node,
+                        Role::Leaderless(_) | Role::Candidate(_) | Role::Leader(_) => {
                             fault::raise(
                                 FaultKind::WrongConstructor("get_Follower".to_owned()),
                                 site(419, 51),
@@ -553,23 +541,17 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 self.server.pending.insert(number, cmd);
             } else {
                 match &self.server.role {
-                    Role::Follower(_) => {
-                        self.server.pending.insert(number, cmd);
-                    }
-                    Role::Leaderless(_) => {
-                        self.server.pending.insert(number, cmd);
-                    }
-                    Role::Candidate(_) => {
+                    Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
                         self.server.pending.insert(number, cmd);
                     }
                     Role::Leader(office) => {
                         let office = office.clone();
-                        let part3 = map::find(&self.loc, &office.numbers);
+                        let found = office.numbers.get(&self.loc).copied();
                         if number
                             == num::add(
-                                match part3 {
-                                    Sum::Inl(v2) => v2,
-                                    Sum::Inr(_) => 0,
+                                match found {
+                                    Some(v) => v,
+                                    None => 0,
                                 },
                                 1,
                                 site(341, 22),
@@ -586,7 +568,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     )?,
                                     site(334, 47),
                                 )? {
-                            let (part4, part5) = write(
+                            let (server, instructions) = write(
                                 &self.params,
                                 self.loc,
                                 Sum::<
@@ -607,10 +589,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     pending: map::put(number, cmd, self.server.pending.clone()),
                                 },
                             )?;
-                            for part6 in part5 {
-                                fx.perform(part6, site(574, 5))?;
+                            for instruction in instructions {
+                                fx.perform(instruction, site(574, 5))?;
                             }
-                            self.server = part4;
+                            self.server = server;
                         } else {
                             self.server.pending.insert(number, cmd);
                         }
@@ -655,14 +637,14 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             read.clone(),
         );
         if body == read.number && read.is_open {
-            for (x, _) in voters {
-                if x != self.loc {
-                    fx.send(x, Msg::Probe(Probe { reader: self.loc, number: body }));
+            for (peer, _) in voters {
+                if peer != self.loc {
+                    fx.send(peer, Msg::Probe(Probe { reader: self.loc, number: body }));
                 }
             }
         }
-        for part in more {
-            fx.perform(part, site(186, 14))?;
+        for instruction in more {
+            fx.perform(instruction, site(186, 14))?;
         }
         self.reads = state;
         Ok(())
@@ -672,18 +654,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         if matches!(self.server.role, Role::Follower(_)) {
             fx.send(
                 match self.server.role {
-                    Role::Follower(part) => part,
-                    Role::Leaderless(_) => {
-                        fault::raise(
-                            FaultKind::WrongConstructor("get_Follower".to_owned()), site(581, 48),
-                        )?
-                    }
-                    Role::Candidate(_) => {
-                        fault::raise(
-                            FaultKind::WrongConstructor("get_Follower".to_owned()), site(581, 48),
-                        )?
-                    }
-                    Role::Leader(_) => {
+                    Role::Follower(node) => node,
+                    Role::Leaderless(_) | Role::Candidate(_) | Role::Leader(_) => {
                         fault::raise(
                             FaultKind::WrongConstructor("get_Follower".to_owned()), site(581, 48),
                         )?
@@ -692,11 +664,13 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 Msg::Relay(body),
             );
         } else {
-            let (part2, part3) = on_change(&self.params, self.loc, body, self.server.clone())?;
-            for part4 in part3 {
-                fx.perform(part4, site(581, 5))?;
+            let (server, instructions) = on_change(
+                &self.params, self.loc, body, self.server.clone(),
+            )?;
+            for instruction in instructions {
+                fx.perform(instruction, site(581, 5))?;
             }
-            self.server = part2;
+            self.server = server;
         }
         Ok(())
     }
@@ -709,8 +683,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let leader2 = *leader2;
                 (Sum::Inl(leader2), Map::<Loc, i64>::new())
             }
-            Role::Leaderless(_) => (Sum::Inr(()), Map::<Loc, i64>::new()),
-            Role::Candidate(_) => (Sum::Inr(()), Map::<Loc, i64>::new()),
+            Role::Leaderless(_) | Role::Candidate(_) => (Sum::Inr(()), Map::<Loc, i64>::new()),
             Role::Leader(office) => {
                 let office = office.clone();
                 (
@@ -724,26 +697,15 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 )
             }
         };
-        let part = match self.server.log.rosters.split_first() {
+        let members2 = match self.server.log.rosters.split_first() {
             None => self.server.machine.members.clone(),
             Some(((_, members), _)) => members.clone(),
         };
-        let part2 = map::find(&self.loc, &self.server.machine.numbers);
         let last = num::add(
             self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
         )?;
-        let proposed = num::add(
-            match part2 {
-                Sum::Inl(v) => v,
-                Sum::Inr(_) => 0,
-            },
-            self.server.pending.len() as i64,
-            site(429, 27),
-        )?;
-        let settled = match part2 {
-            Sum::Inl(v2) => v2,
-            Sum::Inr(_) => 0,
-        };
+        let proposed = last_proposed(self.loc, &self.server)?;
+        let settled = last_applied(self.loc, &self.server);
         fx.broadcast(
             &self.params.clients,
             Msg::Report(Report {
@@ -752,7 +714,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 commit: self.server.machine.index,
                 last,
                 members: self.server.machine.members.clone(),
-                addresses: part.addresses.clone(),
+                addresses: members2.addresses.clone(),
                 matched: matched.clone(),
                 proposed,
                 settled,
@@ -763,35 +725,15 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     }
 
     fn request_vote(
-        &mut self, term: i64, candidate: Loc, last_index: i64, last_term: i64,
-        fx: &mut Effects<Msg<Cmd, Value2>>,
+        &mut self, body: Ballot, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
+        let Ballot { term, candidate, last_index, last_term } = body;
         let term2 = self.server.term;
         let has_voted = self.server.has_voted;
         let beat = self.server.beat;
         if term >= term2 {
             if term == term2 {
-                if !has_voted
-                    && ({
-                        let last = num::add(
-                            self.server.log.discarded,
-                            self.server.log.entries.len() as i64,
-                            site(197, 22),
-                        )?;
-                        let part = map::find(&last, &self.server.log.entries);
-                        let last_term2 = match part {
-                            Sum::Inl(entry) => entry.term,
-                            Sum::Inr(_) => {
-                                if last == self.server.log.discarded {
-                                    self.server.log.discarded_term
-                                } else {
-                                    0
-                                }
-                            }
-                        };
-                        last_term > last_term2
-                            || last_term == last_term2 && last_index >= last
-                    }) {
+                if !has_voted && is_up_to_date(body, &self.server)? {
                     let role = Map::<Loc, ()>::new();
                     fx.send(candidate, Msg::Vote(Vote { term: term2, voter: self.loc }));
                     self.server.has_voted = true;
@@ -800,22 +742,12 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 }
             } else {
                 let role2 = Map::<Loc, ()>::new();
-                let last2 = num::add(
+                let last = num::add(
                     self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
                 )?;
-                let part2 = map::find(&last2, &self.server.log.entries);
-                let last_term3 = match part2 {
-                    Sum::Inl(entry2) => entry2.term,
-                    Sum::Inr(_) => {
-                        if last2 == self.server.log.discarded {
-                            self.server.log.discarded_term
-                        } else {
-                            0
-                        }
-                    }
-                };
-                if last_term > last_term3
-                    || last_term == last_term3 && last_index >= last2 {
+                let last_term2 = term_at(last, &self.server.log);
+                if last_term > last_term2
+                    || last_term == last_term2 && last_index >= last {
                     fx.send(candidate, Msg::Vote(Vote { term, voter: self.loc }));
                     self.server.term = term;
                     self.server.has_voted = true;
@@ -838,13 +770,15 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let beat = self.server.beat;
         if term >= term2 {
             if term == term2 {
-                let (part, part2) = on_vote(&self.params, self.loc, voter, self.server.clone())?;
-                for part3 in part2 {
-                    fx.perform(part3, site(524, 3))?;
+                let (server, instructions) = on_vote(
+                    &self.params, self.loc, voter, self.server.clone(),
+                )?;
+                for instruction in instructions {
+                    fx.perform(instruction, site(524, 3))?;
                 }
-                self.server = part;
+                self.server = server;
             } else {
-                let (part4, part5) = on_vote(
+                let (server2, instructions2) = on_vote(
                     &self.params,
                     self.loc,
                     voter,
@@ -858,19 +792,19 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                         pending: self.server.pending.clone(),
                     },
                 )?;
-                for part6 in part5 {
-                    fx.perform(part6, site(524, 3))?;
+                for instruction2 in instructions2 {
+                    fx.perform(instruction2, site(524, 3))?;
                 }
-                self.server = part4;
+                self.server = server2;
             }
         }
         Ok(())
     }
 
     fn request_pre_vote(
-        &mut self, term: i64, candidate: Loc, last_index: i64, last_term: i64,
-        fx: &mut Effects<Msg<Cmd, Value2>>,
+        &mut self, body: Ballot, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
+        let Ballot { term, candidate, .. } = body;
         let term2 = self.server.term;
         if term <= term2 {
             fx.send(
@@ -883,24 +817,9 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 }),
             );
         } else if !(matches!(self.server.role, Role::Leader(_))
-            || matches!(self.server.role, Role::Follower(_))) {
-            let last = num::add(
-                self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
-            )?;
-            let part = map::find(&last, &self.server.log.entries);
-            let last_term2 = match part {
-                Sum::Inl(entry) => entry.term,
-                Sum::Inr(_) => {
-                    if last == self.server.log.discarded {
-                        self.server.log.discarded_term
-                    } else {
-                        0
-                    }
-                }
-            };
-            if last_term > last_term2 || last_term == last_term2 && last_index >= last {
-                fx.send(candidate, Msg::PreVote(Vote { term, voter: self.loc }));
-            }
+            || matches!(self.server.role, Role::Follower(_)))
+            && is_up_to_date(body, &self.server)? {
+            fx.send(candidate, Msg::PreVote(Vote { term, voter: self.loc }));
         }
         Ok(())
     }
@@ -910,11 +829,13 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     ) -> Result<(), Fault> {
         let term2 = self.server.term;
         if term == num::add(term2, 1, site(561, 37))? {
-            let (part, part2) = on_pre_vote(&self.params, self.loc, voter, self.server.clone())?;
-            for part3 in part2 {
-                fx.perform(part3, site(561, 25))?;
+            let (server, instructions) = on_pre_vote(
+                &self.params, self.loc, voter, self.server.clone(),
+            )?;
+            for instruction in instructions {
+                fx.perform(instruction, site(561, 25))?;
             }
-            self.server = part;
+            self.server = server;
         }
         Ok(())
     }
@@ -923,17 +844,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let term = self.server.term;
         let beat = self.server.beat;
         if body == term && !matches!(self.server.role, Role::Leader(_))
-            && (self.server.machine.members.voters.contains_key(&self.loc)
-                || {
-                    let s = match self.server.log.rosters.split_first() {
-                        None => self.server.machine.members.voters.clone(),
-                        Some(((_, members), _)) => {
-                            let members = members.clone();
-                            members.voters
-                        }
-                    };
-                    s.contains_key(&self.loc)
-                })
+            && is_voter(self.loc, &self.server)
             && self
                 .own_may_campaign
                 .get(site(497, 62))?
@@ -941,18 +852,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             let last = num::add(
                 self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
             )?;
-            let part = map::find(&last, &self.server.log.entries);
             let term2 = num::add(term, 1, site(490, 14))?;
-            let last_term = match part {
-                Sum::Inl(entry) => entry.term,
-                Sum::Inr(_) => {
-                    if last == self.server.log.discarded {
-                        self.server.log.discarded_term
-                    } else {
-                        0
-                    }
-                }
-            };
+            let last_term = term_at(last, &self.server.log);
             let role2 = Map::<Loc, ()>::new();
             let (state, more) = on_vote(
                 &self.params,
@@ -968,16 +869,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     pending: self.server.pending.clone(),
                 },
             )?;
-            for (part2, _) in match self.server.log.rosters.split_first() {
+            for (node, _) in match self.server.log.rosters.split_first() {
                 None => self.server.machine.members.voters.clone(),
-                Some(((_, members2), _)) => {
-                    let members2 = members2.clone();
-                    members2.voters
+                Some(((_, members), _)) => {
+                    let members = members.clone();
+                    members.voters
                 }
             } {
-                if part2 != self.loc {
+                if node != self.loc {
                     fx.send(
-                        part2,
+                        node,
                         Msg::RequestVote(Ballot {
                             term: term2,
                             candidate: self.loc,
@@ -987,8 +888,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     );
                 }
             }
-            for part3 in more {
-                fx.perform(part3, site(186, 14))?;
+            for instruction in more {
+                fx.perform(instruction, site(186, 14))?;
             }
             self.server = state;
         }
@@ -1056,20 +957,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                         (
                                             0,
                                             match state2.role {
-                                                Role::Follower(part) => part,
-                                                Role::Leaderless(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Candidate(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Leader(_) => {
+                                                Role::Follower(node) => node,
+                                                Role::Leaderless(_)
+                                                | Role::Candidate(_)
+                                                | Role::Leader(_) => {
                                                     fault::raise(
                                                         FaultKind::WrongConstructor("get_Follower".to_owned()),
                                                         site(419, 51),
@@ -1086,39 +977,23 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                 )
                             } else {
                                 match &state2.role {
-                                    Role::Follower(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leaderless(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Candidate(_) => {
+                                    Role::Follower(_)
+                                    | Role::Leaderless(_)
+                                    | Role::Candidate(_) => {
                                         (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                                     }
                                     Role::Leader(office) => {
                                         let office = office.clone();
-                                        let part2 = map::find(&self.loc, &office.numbers);
+                                        let found = office.numbers.get(&self.loc).copied();
                                         if number2
                                             == num::add(
-                                                match part2 {
-                                                    Sum::Inl(v) => v,
-                                                    Sum::Inr(_) => 0,
+                                                match found {
+                                                    Some(v) => v,
+                                                    None => 0,
                                                 },
                                                 1,
                                                 site(341, 22),
-                                            )? && office.heir == Sum::Inr(())
-                                            && self.params.may_fill.call_at(
-                                                    num::add(
-                                                        num::add(
-                                                            state2.log.discarded,
-                                                            state2.log.entries.len() as i64,
-                                                            site(197, 22),
-                                                        )?,
-                                                        1,
-                                                        site(334, 56),
-                                                    )?,
-                                                    site(334, 47),
-                                                )? {
+                                            )? && may_write(&self.params, &office, &state2)? {
                                             write(
                                                 &self.params,
                                                 self.loc,
@@ -1148,40 +1023,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     (state2, sent2)
                 };
                 let upto = num::add(prev_index, entries.len() as i64, site(447, 17))?;
-                for part3 in sent {
-                    fx.perform(part3, site(186, 14))?;
+                for instruction in sent {
+                    fx.perform(instruction, site(186, 14))?;
                 }
                 if prev_index <= state.machine.index
-                    || {
-                        let part4 = map::find(&prev_index, &state.log.entries);
-                        (match part4 {
-                            Sum::Inl(entry) => entry.term,
-                            Sum::Inr(_) => {
-                                if prev_index == state.log.discarded {
-                                    state.log.discarded_term
-                                } else {
-                                    0
-                                }
-                            }
-                        }) == prev_term
-                    } {
+                    || term_at(prev_index, &state.log) == prev_term {
                     let log2 = {
                         let mut log3: Log<Cmd> = state.log;
-                        for (index, entry2) in entries {
+                        for (index, entry) in entries {
                             log3 = if index <= log3.discarded
-                                || {
-                                    let part5 = map::find(&index, &log3.entries);
-                                    (match part5 {
-                                        Sum::Inl(entry3) => entry3.term,
-                                        Sum::Inr(_) => {
-                                            if index == log3.discarded {
-                                                log3.discarded_term
-                                            } else {
-                                                0
-                                            }
-                                        }
-                                    }) == entry2.term
-                                } {
+                                || term_at(index, &log3) == entry.term {
                                 log3
                             } else {
                                 let log4 = if index
@@ -1208,18 +1059,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     };
                                     for index2 in between(first, last)? {
                                         log5 = {
-                                            let s = map::find(&index2, &log5.entries);
-                                            let entry4 = match s {
-                                                Sum::Inl(x) => x,
-                                                Sum::Inr(_) => {
-                                                    fault::raised("outl of an inr", site(199, 26))?
-                                                }
+                                            let s = log5.entries.get(&index2).cloned();
+                                            let entry2 = match s {
+                                                Some(x) => x,
+                                                None => fault::raised("outl of an inr", site(199, 26))?,
                                             };
                                             Log {
                                                 entries: map::remove(&index2, log5.entries),
                                                 bytes: num::subtract(
                                                     log5.bytes,
-                                                    match entry4.content {
+                                                    match entry2.content {
                                                         Sum::Inl(proposal) => {
                                                             self.params.size.call_at(proposal.cmd, site(209, 24))?
                                                         }
@@ -1233,10 +1082,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     }
                                     log5
                                 };
-                                let entries2 = map::put(index, entry2.clone(), log4.entries);
+                                let entries2 = map::put(index, entry.clone(), log4.entries);
                                 let bytes = num::add(
                                     log4.bytes,
-                                    match &entry2.content {
+                                    match &entry.content {
                                         Sum::Inl(proposal2) => {
                                             let proposal2 = proposal2.clone();
                                             self.params.size.call_at(proposal2.cmd, site(209, 24))?
@@ -1245,7 +1094,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     },
                                     site(226, 68),
                                 )?;
-                                match entry2.content {
+                                match entry.content {
                                     Sum::Inl(_) => {
                                         Log {
                                             entries: entries2,
@@ -1279,8 +1128,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                             index: upto,
                         }),
                     );
-                    for part6 in more2 {
-                        fx.perform(part6, site(186, 14))?;
+                    for instruction2 in more2 {
+                        fx.perform(instruction2, site(186, 14))?;
                     }
                     self.server = state4;
                 } else {
@@ -1339,20 +1188,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                         (
                                             0,
                                             match state6.role {
-                                                Role::Follower(part7) => part7,
-                                                Role::Leaderless(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Candidate(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Leader(_) => {
+                                                Role::Follower(node2) => node2,
+                                                Role::Leaderless(_)
+                                                | Role::Candidate(_)
+                                                | Role::Leader(_) => {
                                                     fault::raise(
                                                         FaultKind::WrongConstructor("get_Follower".to_owned()),
                                                         site(419, 51),
@@ -1369,39 +1208,23 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                 )
                             } else {
                                 match &state6.role {
-                                    Role::Follower(_) => {
-                                        (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leaderless(_) => {
-                                        (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Candidate(_) => {
+                                    Role::Follower(_)
+                                    | Role::Leaderless(_)
+                                    | Role::Candidate(_) => {
                                         (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                                     }
                                     Role::Leader(office2) => {
                                         let office2 = office2.clone();
-                                        let part8 = map::find(&self.loc, &office2.numbers);
+                                        let found2 = office2.numbers.get(&self.loc).copied();
                                         if number3
                                             == num::add(
-                                                match part8 {
-                                                    Sum::Inl(v2) => v2,
-                                                    Sum::Inr(_) => 0,
+                                                match found2 {
+                                                    Some(v2) => v2,
+                                                    None => 0,
                                                 },
                                                 1,
                                                 site(341, 22),
-                                            )? && office2.heir == Sum::Inr(())
-                                            && self.params.may_fill.call_at(
-                                                    num::add(
-                                                        num::add(
-                                                            state6.log.discarded,
-                                                            state6.log.entries.len() as i64,
-                                                            site(197, 22),
-                                                        )?,
-                                                        1,
-                                                        site(334, 56),
-                                                    )?,
-                                                    site(334, 47),
-                                                )? {
+                                            )? && may_write(&self.params, &office2, &state6)? {
                                             write(
                                                 &self.params,
                                                 self.loc,
@@ -1431,40 +1254,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     (state6, sent4)
                 };
                 let upto2 = num::add(prev_index, entries.len() as i64, site(447, 17))?;
-                for part9 in sent3 {
-                    fx.perform(part9, site(186, 14))?;
+                for instruction3 in sent3 {
+                    fx.perform(instruction3, site(186, 14))?;
                 }
                 if prev_index <= state5.machine.index
-                    || {
-                        let part10 = map::find(&prev_index, &state5.log.entries);
-                        (match part10 {
-                            Sum::Inl(entry5) => entry5.term,
-                            Sum::Inr(_) => {
-                                if prev_index == state5.log.discarded {
-                                    state5.log.discarded_term
-                                } else {
-                                    0
-                                }
-                            }
-                        }) == prev_term
-                    } {
+                    || term_at(prev_index, &state5.log) == prev_term {
                     let log6 = {
                         let mut log7: Log<Cmd> = state5.log;
-                        for (index4, entry6) in entries {
+                        for (index4, entry3) in entries {
                             log7 = if index4 <= log7.discarded
-                                || {
-                                    let part11 = map::find(&index4, &log7.entries);
-                                    (match part11 {
-                                        Sum::Inl(entry7) => entry7.term,
-                                        Sum::Inr(_) => {
-                                            if index4 == log7.discarded {
-                                                log7.discarded_term
-                                            } else {
-                                                0
-                                            }
-                                        }
-                                    }) == entry6.term
-                                } {
+                                || term_at(index4, &log7) == entry3.term {
                                 log7
                             } else {
                                 let log8 = if index4
@@ -1491,18 +1290,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     };
                                     for index5 in between(first2, last2)? {
                                         log9 = {
-                                            let s2 = map::find(&index5, &log9.entries);
-                                            let entry8 = match s2 {
-                                                Sum::Inl(x2) => x2,
-                                                Sum::Inr(_) => {
-                                                    fault::raised("outl of an inr", site(199, 26))?
-                                                }
+                                            let s2 = log9.entries.get(&index5).cloned();
+                                            let entry4 = match s2 {
+                                                Some(x2) => x2,
+                                                None => fault::raised("outl of an inr", site(199, 26))?,
                                             };
                                             Log {
                                                 entries: map::remove(&index5, log9.entries),
                                                 bytes: num::subtract(
                                                     log9.bytes,
-                                                    match entry8.content {
+                                                    match entry4.content {
                                                         Sum::Inl(proposal3) => {
                                                             self.params.size.call_at(proposal3.cmd, site(209, 24))?
                                                         }
@@ -1516,10 +1313,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     }
                                     log9
                                 };
-                                let entries3 = map::put(index4, entry6.clone(), log8.entries);
+                                let entries3 = map::put(index4, entry3.clone(), log8.entries);
                                 let bytes2 = num::add(
                                     log8.bytes,
-                                    match &entry6.content {
+                                    match &entry3.content {
                                         Sum::Inl(proposal4) => {
                                             let proposal4 = proposal4.clone();
                                             self.params.size.call_at(proposal4.cmd, site(209, 24))?
@@ -1528,7 +1325,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                     },
                                     site(226, 68),
                                 )?;
-                                match entry6.content {
+                                match entry3.content {
                                     Sum::Inl(_) => {
                                         Log {
                                             entries: entries3,
@@ -1562,8 +1359,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                             index: upto2,
                         }),
                     );
-                    for part12 in more4 {
-                        fx.perform(part12, site(186, 14))?;
+                    for instruction4 in more4 {
+                        fx.perform(instruction4, site(186, 14))?;
                     }
                     self.server = state8;
                 } else {
@@ -1588,9 +1385,9 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     * xs.into_iter().fold(
                             0i64,
                             |count, (voter, _)| {
-                                if match map::find(&voter, &self.reads.terms) {
-                                    Sum::Inl(term3) => term3 <= basis2.term,
-                                    Sum::Inr(_) => false,
+                                if match self.reads.terms.get(&voter).copied() {
+                                    Some(term3) => term3 <= basis2.term,
+                                    None => false,
                                 } {
                                     count + 1
                                 } else {
@@ -1671,20 +1468,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                         (
                                             0,
                                             match state2.role {
-                                                Role::Follower(part) => part,
-                                                Role::Leaderless(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Candidate(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Leader(_) => {
+                                                Role::Follower(node) => node,
+                                                Role::Leaderless(_)
+                                                | Role::Candidate(_)
+                                                | Role::Leader(_) => {
                                                     fault::raise(
                                                         FaultKind::WrongConstructor("get_Follower".to_owned()),
                                                         site(419, 51),
@@ -1701,39 +1488,23 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                 )
                             } else {
                                 match &state2.role {
-                                    Role::Follower(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leaderless(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Candidate(_) => {
+                                    Role::Follower(_)
+                                    | Role::Leaderless(_)
+                                    | Role::Candidate(_) => {
                                         (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                                     }
                                     Role::Leader(office) => {
                                         let office = office.clone();
-                                        let part2 = map::find(&self.loc, &office.numbers);
+                                        let found = office.numbers.get(&self.loc).copied();
                                         if number
                                             == num::add(
-                                                match part2 {
-                                                    Sum::Inl(v) => v,
-                                                    Sum::Inr(_) => 0,
+                                                match found {
+                                                    Some(v) => v,
+                                                    None => 0,
                                                 },
                                                 1,
                                                 site(341, 22),
-                                            )? && office.heir == Sum::Inr(())
-                                            && self.params.may_fill.call_at(
-                                                    num::add(
-                                                        num::add(
-                                                            state2.log.discarded,
-                                                            state2.log.entries.len() as i64,
-                                                            site(197, 22),
-                                                        )?,
-                                                        1,
-                                                        site(334, 56),
-                                                    )?,
-                                                    site(334, 47),
-                                                )? {
+                                            )? && may_write(&self.params, &office, &state2)? {
                                             write(
                                                 &self.params,
                                                 self.loc,
@@ -1759,11 +1530,11 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     (state2, sent2)
                 };
                 let (state4, more2) = on_install(&self.params, self.loc, false, body, state)?;
-                for part3 in sent {
-                    fx.perform(part3, site(186, 14))?;
+                for instruction in sent {
+                    fx.perform(instruction, site(186, 14))?;
                 }
-                for part4 in more2 {
-                    fx.perform(part4, site(186, 14))?;
+                for instruction2 in more2 {
+                    fx.perform(instruction2, site(186, 14))?;
                 }
                 self.server = state4;
             } else {
@@ -1810,20 +1581,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                         (
                                             0,
                                             match state6.role {
-                                                Role::Follower(part5) => part5,
-                                                Role::Leaderless(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Candidate(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Leader(_) => {
+                                                Role::Follower(node2) => node2,
+                                                Role::Leaderless(_)
+                                                | Role::Candidate(_)
+                                                | Role::Leader(_) => {
                                                     fault::raise(
                                                         FaultKind::WrongConstructor("get_Follower".to_owned()),
                                                         site(419, 51),
@@ -1840,39 +1601,23 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                 )
                             } else {
                                 match &state6.role {
-                                    Role::Follower(_) => {
-                                        (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leaderless(_) => {
-                                        (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Candidate(_) => {
+                                    Role::Follower(_)
+                                    | Role::Leaderless(_)
+                                    | Role::Candidate(_) => {
                                         (state6.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                                     }
                                     Role::Leader(office2) => {
                                         let office2 = office2.clone();
-                                        let part6 = map::find(&self.loc, &office2.numbers);
+                                        let found2 = office2.numbers.get(&self.loc).copied();
                                         if number2
                                             == num::add(
-                                                match part6 {
-                                                    Sum::Inl(v2) => v2,
-                                                    Sum::Inr(_) => 0,
+                                                match found2 {
+                                                    Some(v2) => v2,
+                                                    None => 0,
                                                 },
                                                 1,
                                                 site(341, 22),
-                                            )? && office2.heir == Sum::Inr(())
-                                            && self.params.may_fill.call_at(
-                                                    num::add(
-                                                        num::add(
-                                                            state6.log.discarded,
-                                                            state6.log.entries.len() as i64,
-                                                            site(197, 22),
-                                                        )?,
-                                                        1,
-                                                        site(334, 56),
-                                                    )?,
-                                                    site(334, 47),
-                                                )? {
+                                            )? && may_write(&self.params, &office2, &state6)? {
                                             write(
                                                 &self.params,
                                                 self.loc,
@@ -1902,11 +1647,11 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     (state6, sent4)
                 };
                 let (state8, more4) = on_install(&self.params, self.loc, false, body, state5)?;
-                for part7 in sent3 {
-                    fx.perform(part7, site(186, 14))?;
+                for instruction3 in sent3 {
+                    fx.perform(instruction3, site(186, 14))?;
                 }
-                for part8 in more4 {
-                    fx.perform(part8, site(186, 14))?;
+                for instruction4 in more4 {
+                    fx.perform(instruction4, site(186, 14))?;
                 }
                 self.server = state8;
             }
@@ -1923,15 +1668,15 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let number = self.reads.number;
         if term >= term2 {
             if term == term2 {
-                let (part, part2) = on_install(
+                let (server, instructions) = on_install(
                     &self.params, self.loc, true, body, self.server.clone(),
                 )?;
-                for part3 in part2 {
-                    fx.perform(part3, site(524, 3))?;
+                for instruction in instructions {
+                    fx.perform(instruction, site(524, 3))?;
                 }
-                self.server = part;
+                self.server = server;
             } else {
-                let (part4, part5) = on_install(
+                let (server2, instructions2) = on_install(
                     &self.params,
                     self.loc,
                     true,
@@ -1946,10 +1691,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                         pending: self.server.pending.clone(),
                     },
                 )?;
-                for part6 in part5 {
-                    fx.perform(part6, site(524, 3))?;
+                for instruction2 in instructions2 {
+                    fx.perform(instruction2, site(524, 3))?;
                 }
-                self.server = part4;
+                self.server = server2;
             }
         }
         if match &self.reads.basis {
@@ -1960,9 +1705,9 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     * xs.into_iter().fold(
                             0i64,
                             |count, (voter, _)| {
-                                if match map::find(&voter, &self.reads.terms) {
-                                    Sum::Inl(term3) => term3 <= basis2.term,
-                                    Sum::Inr(_) => false,
+                                if match self.reads.terms.get(&voter).copied() {
+                                    Some(term3) => term3 <= basis2.term,
+                                    None => false,
                                 } {
                                     count + 1
                                 } else {
@@ -1995,7 +1740,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             if term == term2 {
                 if let Role::Leader(office) = &self.server.role {
                     let office = office.clone();
-                    if let Sum::Inl(known) = map::find(&peer, &office.peers) {
+                    if let Some(known) = office.peers.get(&peer).copied() {
                         let step = if if known.is_confirmed {
                             success && index > known.matched
                         } else {
@@ -2037,7 +1782,6 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                             ),
                                         )?,
                                     )?;
-                                    let part = map::find(&index, &self.server.log.entries);
                                     Bag::from([
                                         (
                                             0,
@@ -2046,28 +1790,17 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                                 term: term2,
                                                 leader: self.loc,
                                                 prev_index: index,
-                                                prev_term: match part {
-                                                    Sum::Inl(entry) => entry.term,
-                                                    Sum::Inr(_) => {
-                                                        if index == self.server.log.discarded {
-                                                            self.server.log.discarded_term
-                                                        } else {
-                                                            0
-                                                        }
-                                                    }
-                                                },
+                                                prev_term: term_at(index, &self.server.log),
                                                 entries: {
                                                     let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                                    for x in indices {
-                                                        let s = map::find(&x, &self.server.log.entries);
+                                                    for index2 in indices {
+                                                        let s = self.server.log.entries.get(&index2).cloned();
                                                         joined
                                                             .push((
-                                                                x,
+                                                                index2,
                                                                 match s {
-                                                                    Sum::Inl(x2) => x2,
-                                                                    Sum::Inr(_) => {
-                                                                        fault::raised("outl of an inr", site(199, 26))?
-                                                                    }
+                                                                    Some(x) => x,
+                                                                    None => fault::raised("outl of an inr", site(199, 26))?,
                                                                 },
                                                             ));
                                                     }
@@ -2080,20 +1813,20 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                 }
                             } else {
                                 match office.heir {
-                                    Sum::Inl(x3) => match map::find(&x3, &peers) {
-                                        Sum::Inl(x4) => {
-                                            let index2 = num::add(
+                                    Sum::Inl(peer2) => match peers.get(&peer2).copied() {
+                                        Some(known2) => {
+                                            let index3 = num::add(
                                                 self.server.log.discarded,
                                                 self.server.log.entries.len() as i64,
                                                 site(197, 22),
                                             )?;
-                                            if x4.is_confirmed && x4.matched >= index2 {
-                                                Bag::from([(0, x3, Msg::TakeOver(term2))])
+                                            if known2.is_confirmed && known2.matched >= index3 {
+                                                Bag::from([(0, peer2, Msg::TakeOver(term2))])
                                             } else {
                                                 Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
                                             }
                                         }
-                                        Sum::Inr(_) => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
+                                        None => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
                                     }
                                     Sum::Inr(_) => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
                                 }
@@ -2130,34 +1863,30 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                             }
                         };
                         if s2.contains_key(&peer) {
-                            let (part2, part3) = step;
-                            for part4 in part3 {
-                                fx.perform(part4, site(524, 3))?;
+                            let (server, instructions) = step;
+                            for instruction in instructions {
+                                fx.perform(instruction, site(524, 3))?;
                             }
-                            self.server = part2;
+                            self.server = server;
                         } else {
                             let (state2, sent2) = step;
-                            for part5 in sent2 {
-                                fx.perform(part5, site(186, 14))?;
+                            for instruction2 in sent2 {
+                                fx.perform(instruction2, site(186, 14))?;
                             }
                             match &state2.role {
-                                Role::Follower(_) => {
-                                    self.server = state2.clone();
-                                }
-                                Role::Leaderless(_) => {
-                                    self.server = state2.clone();
-                                }
-                                Role::Candidate(_) => {
+                                Role::Follower(_)
+                                | Role::Leaderless(_)
+                                | Role::Candidate(_) => {
                                     self.server = state2.clone();
                                 }
                                 Role::Leader(office2) => {
                                     let office2 = office2.clone();
-                                    if match map::find(&peer, &office2.peers) {
-                                        Sum::Inl(known2) => {
-                                            known2.is_confirmed
-                                                && known2.matched >= state2.machine.index
+                                    if match office2.peers.get(&peer).copied() {
+                                        Some(known3) => {
+                                            known3.is_confirmed
+                                                && known3.matched >= state2.machine.index
                                         }
-                                        Sum::Inr(_) => false,
+                                        None => false,
                                     } {
                                         let members2 = match state2.log.rosters.split_first() {
                                             None => state2.machine.members.clone(),
@@ -2173,8 +1902,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                             office2,
                                             state2.clone(),
                                         )?;
-                                        for part6 in more2 {
-                                            fx.perform(part6, site(186, 14))?;
+                                        for instruction3 in more2 {
+                                            fx.perform(instruction3, site(186, 14))?;
                                         }
                                         self.server = state3;
                                     } else {
@@ -2199,18 +1928,14 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         &mut self, index: i64, term: i64, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
         let number = self.reads.number;
-        let part = map::find(&index, &self.server.log.entries);
-        if (match part {
-            Sum::Inl(entry) => entry.term,
-            Sum::Inr(_) => {
-                if index == self.server.log.discarded { self.server.log.discarded_term } else { 0 }
+        if term_at(index, &self.server.log) == term {
+            let (server, instructions) = commit(
+                &self.params, self.loc, index, self.server.clone(),
+            )?;
+            for instruction in instructions {
+                fx.perform(instruction, site(571, 5))?;
             }
-        }) == term {
-            let (part2, part3) = commit(&self.params, self.loc, index, self.server.clone())?;
-            for part4 in part3 {
-                fx.perform(part4, site(571, 5))?;
-            }
-            self.server = part2;
+            self.server = server;
         }
         if match &self.reads.basis {
             Sum::Inl(basis2) => {
@@ -2220,9 +1945,9 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     * xs.into_iter().fold(
                             0i64,
                             |count, (voter, _)| {
-                                if match map::find(&voter, &self.reads.terms) {
-                                    Sum::Inl(term2) => term2 <= basis2.term,
-                                    Sum::Inr(_) => false,
+                                if match self.reads.terms.get(&voter).copied() {
+                                    Some(term2) => term2 <= basis2.term,
+                                    None => false,
                                 } {
                                     count + 1
                                 } else {
@@ -2250,29 +1975,17 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let Proposal { origin, number, .. } = body.clone();
         if let Role::Leader(office) = &self.server.role {
             let office = office.clone();
-            let part = map::find(&origin, &office.numbers);
+            let found = office.numbers.get(&origin).copied();
             if number
                 == num::add(
-                    match part {
-                        Sum::Inl(v) => v,
-                        Sum::Inr(_) => 0,
+                    match found {
+                        Some(v) => v,
+                        None => 0,
                     },
                     1,
                     site(341, 22),
-                )? && office.heir == Sum::Inr(())
-                && self.params.may_fill.call_at(
-                        num::add(
-                            num::add(
-                                self.server.log.discarded,
-                                self.server.log.entries.len() as i64,
-                                site(197, 22),
-                            )?,
-                            1,
-                            site(334, 56),
-                        )?,
-                        site(334, 47),
-                    )? {
-                let (part2, part3) = write(
+                )? && may_write(&self.params, &office, &self.server)? {
+                let (server, instructions) = write(
                     &self.params,
                     self.loc,
                     Sum::<Proposal<Cmd>, Members>::Inl(body),
@@ -2282,21 +1995,21 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     },
                     self.server.clone(),
                 )?;
-                for part4 in part3 {
-                    fx.perform(part4, site(338, 3))?;
+                for instruction in instructions {
+                    fx.perform(instruction, site(338, 3))?;
                 }
-                self.server = part2;
+                self.server = server;
             }
         }
         Ok(())
     }
 
     fn relay(&mut self, body: Change, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let (part, part2) = on_change(&self.params, self.loc, body, self.server.clone())?;
-        for part3 in part2 {
-            fx.perform(part3, site(584, 27))?;
+        let (server, instructions) = on_change(&self.params, self.loc, body, self.server.clone())?;
+        for instruction in instructions {
+            fx.perform(instruction, site(584, 27))?;
         }
-        self.server = part;
+        self.server = server;
         Ok(())
     }
 
@@ -2318,20 +2031,22 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         } else {
             Sum::Inr(())
         };
-        if let Sum::Inl(x) = &basis {
-            let x = x.clone();
-            fx.send(reader, Msg::Committed(x.index, x.term));
+        if let Sum::Inl(basis2) = &basis {
+            let basis2 = basis2.clone();
+            fx.send(reader, Msg::Committed(basis2.index, basis2.term));
         }
         fx.send(reader, Msg::Probed(Witness { peer: self.loc, number, term, basis }));
         Ok(())
     }
 
     fn probed(&mut self, body: Witness, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let (part, part2) = on_witness(&self.params, &body, &self.server, self.reads.clone());
-        for part3 in part2 {
-            fx.perform(part3, site(688, 43))?;
+        let (read, instructions) = on_witness(
+            &self.params, &body, &self.server, self.reads.clone(),
+        );
+        for instruction in instructions {
+            fx.perform(instruction, site(688, 43))?;
         }
-        self.reads = part;
+        self.reads = read;
         Ok(())
     }
 
@@ -2343,18 +2058,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             let last = num::add(
                 self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
             )?;
-            let part = map::find(&last, &self.server.log.entries);
             let term2 = num::add(term, 1, site(490, 14))?;
-            let last_term = match part {
-                Sum::Inl(entry) => entry.term,
-                Sum::Inr(_) => {
-                    if last == self.server.log.discarded {
-                        self.server.log.discarded_term
-                    } else {
-                        0
-                    }
-                }
-            };
+            let last_term = term_at(last, &self.server.log);
             let role = Map::<Loc, ()>::new();
             let (state, more) = on_pre_vote(
                 &self.params,
@@ -2370,16 +2075,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     pending: self.server.pending.clone(),
                 },
             )?;
-            for (part2, _) in match self.server.log.rosters.split_first() {
+            for (node, _) in match self.server.log.rosters.split_first() {
                 None => self.server.machine.members.voters.clone(),
                 Some(((_, members), _)) => {
                     let members = members.clone();
                     members.voters
                 }
             } {
-                if part2 != self.loc {
+                if node != self.loc {
                     fx.send(
-                        part2,
+                        node,
                         Msg::RequestPreVote(Ballot {
                             term: term2,
                             candidate: self.loc,
@@ -2389,26 +2094,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     );
                 }
             }
-            for part3 in more {
-                fx.perform(part3, site(186, 14))?;
+            for instruction in more {
+                fx.perform(instruction, site(186, 14))?;
             }
             self.server = state;
         } else {
             let last2 = num::add(
                 self.server.log.discarded, self.server.log.entries.len() as i64, site(197, 22),
             )?;
-            let part4 = map::find(&last2, &self.server.log.entries);
             let term3 = num::add(term, 1, site(490, 14))?;
-            let last_term2 = match part4 {
-                Sum::Inl(entry2) => entry2.term,
-                Sum::Inr(_) => {
-                    if last2 == self.server.log.discarded {
-                        self.server.log.discarded_term
-                    } else {
-                        0
-                    }
-                }
-            };
+            let last_term2 = term_at(last2, &self.server.log);
             let role2 = Map::<Loc, ()>::new();
             let (state2, more2) = on_vote(
                 &self.params,
@@ -2424,16 +2119,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     pending: self.server.pending.clone(),
                 },
             )?;
-            for (part5, _) in match self.server.log.rosters.split_first() {
+            for (node2, _) in match self.server.log.rosters.split_first() {
                 None => self.server.machine.members.voters.clone(),
                 Some(((_, members2), _)) => {
                     let members2 = members2.clone();
                     members2.voters
                 }
             } {
-                if part5 != self.loc {
+                if node2 != self.loc {
                     fx.send(
-                        part5,
+                        node2,
                         Msg::RequestVote(Ballot {
                             term: term3,
                             candidate: self.loc,
@@ -2443,8 +2138,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     );
                 }
             }
-            for part6 in more2 {
-                fx.perform(part6, site(186, 14))?;
+            for instruction2 in more2 {
+                fx.perform(instruction2, site(186, 14))?;
             }
             self.server = state2;
         }
@@ -2455,9 +2150,9 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         let term = self.server.term;
         if let Role::Leader(office) = &self.server.role {
             let office = office.clone();
-            for (peer, part) in office.peers {
-                let room = if part.is_quiet { 0 } else { self.params.batch };
-                for x in if part.matched < self.server.log.discarded {
+            for (peer, peer2) in office.peers {
+                let room = if peer2.is_quiet { 0 } else { self.params.batch };
+                for sent in if peer2.matched < self.server.log.discarded {
                     Vec::from([
                         (
                             0i64,
@@ -2474,13 +2169,12 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     ])
                 } else {
                     let indices = between(
-                        part.matched,
+                        peer2.matched,
                         depth::deeper(
                             site(282, 41),
-                            || reach(&self.params, part.matched, room, &self.server.log),
+                            || reach(&self.params, peer2.matched, room, &self.server.log),
                         )?,
                     )?;
-                    let part2 = map::find(&part.matched, &self.server.log.entries);
                     Vec::from([
                         (
                             0i64,
@@ -2491,29 +2185,18 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                             >>::Append(Append {
                                 term,
                                 leader: self.loc,
-                                prev_index: part.matched,
-                                prev_term: match part2 {
-                                    Sum::Inl(entry) => entry.term,
-                                    Sum::Inr(_) => {
-                                        if part.matched == self.server.log.discarded {
-                                            self.server.log.discarded_term
-                                        } else {
-                                            0
-                                        }
-                                    }
-                                },
+                                prev_index: peer2.matched,
+                                prev_term: term_at(peer2.matched, &self.server.log),
                                 entries: {
                                     let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                    for x2 in indices {
-                                        let s = map::find(&x2, &self.server.log.entries);
+                                    for index in indices {
+                                        let s = self.server.log.entries.get(&index).cloned();
                                         joined
                                             .push((
-                                                x2,
+                                                index,
                                                 match s {
-                                                    Sum::Inl(x3) => x3,
-                                                    Sum::Inr(_) => {
-                                                        fault::raised("outl of an inr", site(199, 26))?
-                                                    }
+                                                    Some(x) => x,
+                                                    None => fault::raised("outl of an inr", site(199, 26))?,
                                                 },
                                             ));
                                     }
@@ -2524,7 +2207,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                         ),
                     ])
                 } {
-                    fx.perform(x, site(594, 10))?;
+                    fx.perform(sent, site(594, 10))?;
                 }
             }
         }
@@ -2545,10 +2228,10 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 * voters.clone().into_iter().fold(
                         0i64,
                         |count, (voter, _)| {
-                            let part = map::find(&voter, &office.peers);
-                            if match part {
-                                Sum::Inl(known) => !known.is_quiet,
-                                Sum::Inr(_) => voter == self.loc,
+                            let found = office.peers.get(&voter).copied();
+                            if match found {
+                                Some(known) => !known.is_quiet,
+                                None => voter == self.loc,
                             } {
                                 count + 1
                             } else {
@@ -2573,36 +2256,28 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     }
 
     fn repeat(&mut self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let (mut part, mut part2): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
+        let (
+            mut server, mut instructions,
+        ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
             self.server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
         );
         for (number, cmd) in self.server.pending.clone() {
-            (part, part2) = {
+            (server, instructions) = {
                 let (
                     state2, more,
                 ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if matches!(
-                    part.role, Role::Follower(_)
+                    server.role, Role::Follower(_)
                 ) {
                     (
-                        part.clone(),
+                        server.clone(),
                         Bag::from([
                             (
                                 0,
-                                match part.role {
-                                    Role::Follower(part3) => part3,
-                                    Role::Leaderless(_) => {
-                                        fault::raise(
-                                            FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                            site(419, 51),
-                                        )?
-                                    }
-                                    Role::Candidate(_) => {
-                                        fault::raise(
-                                            FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                            site(419, 51),
-                                        )?
-                                    }
-                                    Role::Leader(_) => {
+                                match server.role {
+                                    Role::Follower(node) => node,
+                                    Role::Leaderless(_)
+                                    | Role::Candidate(_)
+                                    | Role::Leader(_) => {
                                         fault::raise(
                                             FaultKind::WrongConstructor("get_Follower".to_owned()),
                                             site(419, 51),
@@ -2614,40 +2289,22 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                         ]),
                     )
                 } else {
-                    match &part.role {
-                        Role::Follower(_) => {
-                            (part.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        }
-                        Role::Leaderless(_) => {
-                            (part.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        }
-                        Role::Candidate(_) => {
-                            (part.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+                    match &server.role {
+                        Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
+                            (server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                         }
                         Role::Leader(office) => {
                             let office = office.clone();
-                            let part4 = map::find(&self.loc, &office.numbers);
+                            let found = office.numbers.get(&self.loc).copied();
                             if number
                                 == num::add(
-                                    match part4 {
-                                        Sum::Inl(v) => v,
-                                        Sum::Inr(_) => 0,
+                                    match found {
+                                        Some(v) => v,
+                                        None => 0,
                                     },
                                     1,
                                     site(341, 22),
-                                )? && office.heir == Sum::Inr(())
-                                && self.params.may_fill.call_at(
-                                        num::add(
-                                            num::add(
-                                                part.log.discarded,
-                                                part.log.entries.len() as i64,
-                                                site(197, 22),
-                                            )?,
-                                            1,
-                                            site(334, 56),
-                                        )?,
-                                        site(334, 47),
-                                    )? {
+                                )? && may_write(&self.params, &office, &server)? {
                                 write(
                                     &self.params,
                                     self.loc,
@@ -2659,33 +2316,27 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                                         numbers: map::put(self.loc, number, office.numbers),
                                         ..office
                                     },
-                                    part.clone(),
+                                    server.clone(),
                                 )?
                             } else {
-                                (part.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+                                (server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                             }
                         }
                     }
                 };
-                (state2, Bag::from(list::append(part2.into_vec(), more.into_vec())))
+                (state2, Bag::from(list::append(instructions.into_vec(), more.into_vec())))
             };
         }
-        for part5 in part2 {
-            fx.perform(part5, site(424, 3))?;
+        for instruction in instructions {
+            fx.perform(instruction, site(424, 3))?;
         }
-        self.server = part;
+        self.server = server;
         Ok(())
     }
 
     fn compact(&mut self, body: i64, _: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let part = map::find(&body, &self.server.log.entries);
-        let discarded_term = match part {
-            Sum::Inl(entry) => entry.term,
-            Sum::Inr(_) => {
-                if body == self.server.log.discarded { self.server.log.discarded_term } else { 0 }
-            }
-        };
-        let part2 = {
+        let discarded_term = term_at(body, &self.server.log);
+        let log3 = {
             let mut log2: Log<Cmd> = Log {
                 discarded: self.server.log.discarded,
                 discarded_term: self.server.log.discarded_term,
@@ -2703,16 +2354,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             };
             for index in between(self.server.log.discarded, body)? {
                 log2 = {
-                    let s = map::find(&index, &log2.entries);
-                    let entry2 = match s {
-                        Sum::Inl(x) => x,
-                        Sum::Inr(_) => fault::raised("outl of an inr", site(199, 26))?,
+                    let s = log2.entries.get(&index).cloned();
+                    let entry = match s {
+                        Some(x) => x,
+                        None => fault::raised("outl of an inr", site(199, 26))?,
                     };
                     Log {
                         entries: map::remove(&index, log2.entries),
                         bytes: num::subtract(
                             log2.bytes,
-                            match entry2.content {
+                            match entry.content {
                                 Sum::Inl(proposal) => {
                                     self.params.size.call_at(proposal.cmd, site(209, 24))?
                                 }
@@ -2729,7 +2380,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         self.server.log = Log {
             discarded: body,
             discarded_term,
-            ..part2
+            ..log3
         };
         Ok(())
     }
@@ -2747,13 +2398,9 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
             Msg::Read(a) => self.read(a, fx),
             Msg::Change(a) => self.change(a, fx),
             Msg::Inspect => self.inspect(fx),
-            Msg::RequestVote(a) => {
-                self.request_vote(a.term, a.candidate, a.last_index, a.last_term, fx)
-            }
+            Msg::RequestVote(a) => self.request_vote(a, fx),
             Msg::Vote(a) => self.vote(a.term, a.voter, fx),
-            Msg::RequestPreVote(a) => {
-                self.request_pre_vote(a.term, a.candidate, a.last_index, a.last_term, fx)
-            }
+            Msg::RequestPreVote(a) => self.request_pre_vote(a, fx),
             Msg::PreVote(a) => self.pre_vote(a.term, a.voter, fx),
             Msg::TakeOver(a) => self.take_over(a, fx),
             Msg::Append(a) => {
@@ -2783,17 +2430,7 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
         let term = self.server.term;
         let beat = self.server.beat;
         if !matches!(self.server.role, Role::Leader(_))
-            && (self.server.machine.members.voters.contains_key(&self.loc)
-                || {
-                    let s = match self.server.log.rosters.split_first() {
-                        None => self.server.machine.members.voters.clone(),
-                        Some(((_, members), _)) => {
-                            let members = members.clone();
-                            members.voters
-                        }
-                    };
-                    s.contains_key(&self.loc)
-                })
+            && is_voter(self.loc, &self.server)
             && self
                 .own_may_campaign
                 .get(site(497, 62))?
@@ -2821,16 +2458,10 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                 );
             }
             if (self.server.pending.len() as i64) > 0 {
-                let part = map::find(&self.loc, &self.server.machine.numbers);
                 fx.send_after(
                     self.params.timeout.unsigned_abs(),
                     self.loc,
-                    Msg::Repeat(
-                        match part {
-                            Sum::Inl(v) => v,
-                            Sum::Inr(_) => 0,
-                        },
-                    ),
+                    Msg::Repeat(last_applied(self.loc, &self.server)),
                 );
             }
         }
@@ -2841,10 +2472,10 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                 Msg::Compact(
                     ({
                         let mut joined: Vec<i64> = Vec::new();
-                        for x in match &self.server.role {
-                            Role::Follower(_) => Vec::<i64>::new(),
-                            Role::Leaderless(_) => Vec::<i64>::new(),
-                            Role::Candidate(_) => Vec::<i64>::new(),
+                        for index in match &self.server.role {
+                            Role::Follower(_)
+                            | Role::Leaderless(_)
+                            | Role::Candidate(_) => Vec::<i64>::new(),
                             Role::Leader(office) => {
                                 let office = office.clone();
                                 office
@@ -2854,8 +2485,8 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                                     .collect::<Vec<i64>>()
                             }
                         } {
-                            if x > self.server.log.discarded {
-                                joined.push(x);
+                            if index > self.server.log.discarded {
+                                joined.push(index);
                             }
                         }
                         joined
@@ -2974,6 +2605,55 @@ pub fn at<Cmd: Datum, Value2: Datum>(
     Ok(Some(node))
 }
 
+#[doc(hidden)]
+#[allow(dead_code, reason = "only `program!` with type arguments needs it")]
+pub trait ForTypeParameters {
+    type Params;
+    type Messages;
+    type Node;
+}
+
+impl<Cmd: Datum, Value2: Datum> ForTypeParameters for (Cmd, Value2) {
+    type Params = Params<Cmd, Value2>;
+    type Messages = Messages<Cmd, Value2>;
+    type Node = Node<Cmd, Value2>;
+}
+
+/// The function `last_proposed`. (`raft-server.evml:429`)
+fn last_proposed<Cmd: Datum, Value2: Datum>(
+    slf: Loc, s: &Server<Cmd, Value2>,
+) -> Result<i64, Fault> {
+    num::add(last_applied(slf, s), s.pending.len() as i64, site(429, 27))
+}
+
+/// The numbers of the last proposal of its own that a server has applied, and of its last one.
+/// (`raft-server.evml:428`)
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn last_applied<Cmd: Datum, Value2: Datum>(slf: Loc, s: &Server<Cmd, Value2>) -> i64 {
+    match s.machine.numbers.get(&slf).copied() {
+        Some(v) => v,
+        None => 0,
+    }
+}
+
+/// A leader writes nothing while it hands over, so that its heir can catch up.
+/// (`raft-server.evml:334`)
+fn may_write<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, office: &Office, s: &Server<Cmd, Value2>,
+) -> Result<bool, Fault> {
+    Ok(
+        office.heir == Sum::Inr(())
+            && params.may_fill.call_at(
+                    num::add(
+                        num::add(s.log.discarded, s.log.entries.len() as i64, site(197, 22))?,
+                        1,
+                        site(334, 56),
+                    )?,
+                    site(334, 47),
+                )?,
+    )
+}
+
 /// Adds an entry to the leader's log. Peers get it at once unless an answer of theirs is due. A
 /// single voter needs no answer to commit it. (`raft-server.evml:319`)
 #[allow(clippy::type_complexity, reason = "the types are those of the specification")]
@@ -3007,10 +2687,10 @@ fn write<Cmd: Datum, Value2: Datum>(
         };
         for index2 in between(first, last2)? {
             log2 = {
-                let s2 = map::find(&index2, &log2.entries);
+                let s2 = log2.entries.get(&index2).cloned();
                 let entry = match s2 {
-                    Sum::Inl(x) => x,
-                    Sum::Inr(_) => fault::raised("outl of an inr", site(199, 26))?,
+                    Some(x) => x,
+                    None => fault::raised("outl of an inr", site(199, 26))?,
                 };
                 Log {
                     entries: map::remove(&index2, log2.entries),
@@ -3047,9 +2727,9 @@ fn write<Cmd: Datum, Value2: Datum>(
     let xs = map::entries(&office.peers);
     let sent = {
         let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-        for (peer, part5) in xs {
-            if part5.matched == last {
-                for x2 in if last < log.discarded {
+        for (peer, peer2) in xs {
+            if peer2.matched == last {
+                for sent2 in if last < log.discarded {
                     Bag::from([
                         (
                             0i64,
@@ -3082,7 +2762,7 @@ fn write<Cmd: Datum, Value2: Datum>(
                             ),
                         )?,
                     )?;
-                    let part6 = map::find(&last, &entries);
+                    let found = entries.get(&last).cloned();
                     Bag::from([
                         (
                             0i64,
@@ -3094,24 +2774,22 @@ fn write<Cmd: Datum, Value2: Datum>(
                                 term: s.term,
                                 leader: slf,
                                 prev_index: last,
-                                prev_term: match part6 {
-                                    Sum::Inl(entry2) => entry2.term,
-                                    Sum::Inr(_) => {
+                                prev_term: match found {
+                                    Some(entry2) => entry2.term,
+                                    None => {
                                         if last == log.discarded { log.discarded_term } else { 0 }
                                     }
                                 },
                                 entries: {
                                     let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                    for x3 in indices {
-                                        let s3 = map::find(&x3, &entries);
+                                    for index4 in indices {
+                                        let s3 = entries.get(&index4).cloned();
                                         joined
                                             .push((
-                                                x3,
+                                                index4,
                                                 match s3 {
-                                                    Sum::Inl(x4) => x4,
-                                                    Sum::Inr(_) => {
-                                                        fault::raised("outl of an inr", site(199, 26))?
-                                                    }
+                                                    Some(x2) => x2,
+                                                    None => fault::raised("outl of an inr", site(199, 26))?,
                                                 },
                                             ));
                                     }
@@ -3122,7 +2800,7 @@ fn write<Cmd: Datum, Value2: Datum>(
                         ),
                     ])
                 } {
-                    joined.push(x2);
+                    joined.push(sent2);
                 }
             }
         }
@@ -3177,6 +2855,7 @@ fn between(a: i64, b: i64) -> Result<Vec<i64>, Fault> {
 
 /// The last index of a message that has room for so many bytes after an index.
 /// (`raft-server.evml:232`)
+#[allow(clippy::all, reason = "as the specification puts it")]
 fn reach<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, mut index: i64, mut room: i64, log: &Log<Cmd>,
 ) -> Result<i64, Fault> {
@@ -3187,10 +2866,10 @@ fn reach<Cmd: Datum, Value2: Datum>(
             return Ok(index);
         } else {
             let index2 = num::add(index, 1, site(234, 52))?;
-            let s = map::find(&index2, &log.entries);
+            let s = log.entries.get(&index2).cloned();
             let entry = match s {
-                Sum::Inl(x) => x,
-                Sum::Inr(_) => fault::raised("outl of an inr", site(199, 26))?,
+                Some(x) => x,
+                None => fault::raised("outl of an inr", site(199, 26))?,
             };
             turns.next(site(234, 8))?;
             (index, room) = (
@@ -3205,6 +2884,15 @@ fn reach<Cmd: Datum, Value2: Datum>(
                 )?,
             );
         }
+    }
+}
+
+/// The term of an entry; 0 if the log does not have it. (`raft-server.evml:202`)
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn term_at<Cmd: Datum>(index: i64, log: &Log<Cmd>) -> i64 {
+    match log.entries.get(&index).cloned() {
+        Some(entry) => entry.term,
+        None => if index == log.discarded { log.discarded_term } else { 0 }
     }
 }
 
@@ -3234,35 +2922,26 @@ fn advance<Cmd: Datum, Value2: Datum>(
             }
             joined
         } {
-            upto = if index2 > upto
+            upto = if index2 > upto && term_at(index2, &s.log) == s.term
                 && ({
-                    let part4 = map::find(&index2, &s.log.entries);
-                    (match part4 {
-                        Sum::Inl(entry) => entry.term,
-                        Sum::Inr(_) => {
-                            if index2 == s.log.discarded { s.log.discarded_term } else { 0 }
-                        }
-                    }) == s.term
-                        && ({
-                            let xs2 = map::entries(&voters);
-                            2
-                                * xs2.into_iter().fold(
-                                        0i64,
-                                        |count, (voter, _)| {
-                                            let part6 = map::find(&voter, &office.peers);
-                                            if match part6 {
-                                                Sum::Inl(known2) => {
-                                                    known2.is_confirmed && known2.matched >= index2
-                                                }
-                                                Sum::Inr(_) => voter == slf,
-                                            } {
-                                                count + 1
-                                            } else {
-                                                count
-                                            }
-                                        },
-                                    ) > (voters.len() as i64)
-                        })
+                    let xs2 = map::entries(&voters);
+                    2
+                        * xs2.into_iter().fold(
+                                0i64,
+                                |count, (voter, _)| {
+                                    let found = office.peers.get(&voter).copied();
+                                    if match found {
+                                        Some(known2) => {
+                                            known2.is_confirmed && known2.matched >= index2
+                                        }
+                                        None => voter == slf,
+                                    } {
+                                        count + 1
+                                    } else {
+                                        count
+                                    }
+                                },
+                            ) > (voters.len() as i64)
                 }) {
                 index2
             } else {
@@ -3282,25 +2961,13 @@ fn advance<Cmd: Datum, Value2: Datum>(
                     ..s
                 },
             )?;
-            let (state2, more): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if state
-                .machine
-                .members
-                .voters
-                .contains_key(&slf)
-                || {
-                    let s2 = match state.log.rosters.split_first() {
-                        None => state.machine.members.voters.clone(),
-                        Some(((_, members2), _)) => {
-                            let members2 = members2.clone();
-                            members2.voters
-                        }
-                    };
-                    s2.contains_key(&slf)
-                } {
+            let (
+                state2, more,
+            ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if is_voter(slf, &state) {
                 (state, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
             } else {
                 let xs3 = map::entries(&office.peers);
-                let part10 = {
+                let nodes = {
                     let mut joined: Vec<Loc> = Vec::new();
                     for (peer, known3) in xs3 {
                         if voters.contains_key(&peer) {
@@ -3316,7 +2983,7 @@ fn advance<Cmd: Datum, Value2: Datum>(
                         role: Role::Leaderless(Map::<Loc, ()>::new()),
                         ..state
                     },
-                    match part10.split_first() {
+                    match nodes.split_first() {
                         None => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
                         Some((heir, _)) => {
                             let heir = *heir;
@@ -3350,32 +3017,33 @@ fn commit<Cmd: Datum, Value2: Datum>(
         );
         for index in between(s.machine.index, upto)? {
             (state, sent) = {
-                let s2 = map::find(&index, &state.log.entries);
+                let s2 = state.log.entries.get(&index).cloned();
                 let entry = match s2 {
-                    Sum::Inl(x) => x,
-                    Sum::Inr(_) => fault::raised("outl of an inr", site(199, 26))?,
+                    Some(x) => x,
+                    None => fault::raised("outl of an inr", site(199, 26))?,
                 };
                 let (state2, more) = match entry.content {
-                    Sum::Inl(part2) => {
+                    Sum::Inl(proposal) => {
                         let numbers = map::put(
-                            part2.origin, part2.number, state.machine.numbers.clone(),
+                            proposal.origin, proposal.number, state.machine.numbers.clone(),
                         );
                         let count = num::add(state.machine.count, 1, site(260, 35))?;
                         let value = params
                             .apply
-                            .call_at(part2.cmd.clone(), site(260, 63))?
+                            .call_at(proposal.cmd.clone(), site(260, 63))?
                             .call_at(state.machine.value.clone(), site(260, 63))?;
-                        let pending = if part2.origin == slf {
-                            map::remove(&part2.number, state.pending)
+                        let pending = if proposal.origin == slf {
+                            map::remove(&proposal.number, state.pending)
                         } else {
                             state.pending
                         };
                         let b = params.clients.iter().copied().map(|to| (
-                                0, to, Msg::Applied(count, part2.cmd.clone(), value.clone()),
+                                0, to, Msg::Applied(count, proposal.cmd.clone(), value.clone()),
                             )).collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>();
-                        let c: Bag<(i64, Loc, Msg<Cmd, Value2>)> = if part2.origin != slf {
+                        let c: Bag<(i64, Loc, Msg<Cmd, Value2>)> = if proposal.origin
+                            != slf {
                             if matches!(state.role, Role::Leader(_)) {
-                                Bag::from([(0, part2.origin, Msg::Committed(index, entry.term))])
+                                Bag::from([(0, proposal.origin, Msg::Committed(index, entry.term))])
                             } else {
                                 Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
                             }
@@ -3442,6 +3110,22 @@ fn commit<Cmd: Datum, Value2: Datum>(
     })
 }
 
+/// A server whose removal is not committed is still a voter: it may be needed as a leader.
+/// (`raft-server.evml:248`)
+fn is_voter<Cmd: Datum, Value2: Datum>(slf: Loc, s: &Server<Cmd, Value2>) -> bool {
+    s.machine.members.voters.contains_key(&slf)
+        || {
+            let s2 = match s.log.rosters.split_first() {
+                None => s.machine.members.voters.clone(),
+                Some(((_, members), _)) => {
+                    let members = members.clone();
+                    members.voters
+                }
+            };
+            s2.contains_key(&slf)
+        }
+}
+
 /// The function `on_witness`. (`raft-server.evml:660`)
 #[allow(clippy::type_complexity, reason = "the types are those of the specification")]
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
@@ -3472,9 +3156,9 @@ fn on_witness<Cmd: Datum, Value2: Datum>(
                     * xs.into_iter().fold(
                             0i64,
                             |count, (voter, _)| {
-                                if match map::find(&voter, &terms) {
-                                    Sum::Inl(term) => term <= basis2.term,
-                                    Sum::Inr(_) => false,
+                                if match terms.get(&voter).copied() {
+                                    Some(term) => term <= basis2.term,
+                                    None => false,
                                 } {
                                     count + 1
                                 } else {
@@ -3520,9 +3204,9 @@ fn on_change<Cmd: Datum, Value2: Datum>(
     };
     Ok(
         match &s.role {
-            Role::Follower(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
-            Role::Leaderless(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
-            Role::Candidate(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
+            Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
+                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+            }
             Role::Leader(office) => {
                 let office = office.clone();
                 match change {
@@ -3561,13 +3245,13 @@ fn on_change<Cmd: Datum, Value2: Datum>(
                     }
                     Change::Transfer(peer3) => {
                         if members.voters.contains_key(&peer3)
-                            && (match map::find(&peer3, &office.peers) {
-                                Sum::Inl(known) => !known.is_quiet,
-                                Sum::Inr(_) => false,
+                            && (match office.peers.get(&peer3).copied() {
+                                Some(known) => !known.is_quiet,
+                                None => false,
                             }) {
-                            let xs = match Sum::<Loc, ()>::Inl(peer3) {
-                                Sum::Inl(part6) => Vec::from([part6]),
-                                Sum::Inr(_) => Vec::<Loc>::new(),
+                            let xs = match Some(peer3) {
+                                Some(node2) => Vec::from([node2]),
+                                None => Vec::<Loc>::new(),
                             };
                             (
                                 Server {
@@ -3584,15 +3268,15 @@ fn on_change<Cmd: Datum, Value2: Datum>(
                                     pending: s.pending,
                                 }, {
                                     let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-                                    for x in xs {
-                                        if let Sum::Inl(x2) = map::find(&x, &office.peers) {
+                                    for peer4 in xs {
+                                        if let Some(known2) = office.peers.get(&peer4).copied() {
                                             let index = num::add(
                                                 s.log.discarded,
                                                 s.log.entries.len() as i64,
                                                 site(197, 22),
                                             )?;
-                                            if x2.is_confirmed && x2.matched >= index {
-                                                joined.push((0, x, Msg::TakeOver(s.term)));
+                                            if known2.is_confirmed && known2.matched >= index {
+                                                joined.push((0, peer4, Msg::TakeOver(s.term)));
                                             }
                                         }
                                     }
@@ -3623,25 +3307,17 @@ fn change_members<Cmd: Datum, Value2: Datum>(
     };
     let is_settled = s.machine.term == s.term && s.machine.members == members;
     Ok(
-        if is_settled && wanted != members && office.heir == Sum::Inr(())
-            && params.may_fill.call_at(
-                    num::add(
-                        num::add(s.log.discarded, s.log.entries.len() as i64, site(197, 22))?,
-                        1,
-                        site(334, 56),
-                    )?,
-                    site(334, 47),
-                )?
+        if is_settled && wanted != members && may_write(params, &office, &s)?
             && ({
                 let xs = map::entries(&wanted.voters);
                 2
                     * xs.into_iter().fold(
                             0i64,
                             |count, (voter, _)| {
-                                let part3 = map::find(&voter, &office.peers);
-                                if match part3 {
-                                    Sum::Inl(known) => !known.is_quiet,
-                                    Sum::Inr(_) => voter == slf,
+                                let found = office.peers.get(&voter).copied();
+                                if match found {
+                                    Some(known) => !known.is_quiet,
+                                    None => voter == slf,
                                 } {
                                     count + 1
                                 } else {
@@ -3654,15 +3330,13 @@ fn change_members<Cmd: Datum, Value2: Datum>(
             let mut peers: Map<Loc, Peer> = Map::new();
             for (peer, _) in wanted.addresses.clone() {
                 if peer != slf {
-                    let part6 = map::find(&peer, &office.peers);
+                    let found2 = office.peers.get(&peer).copied();
                     peers
                         .insert(
                             peer,
-                            match part6 {
-                                Sum::Inl(v) => v,
-                                Sum::Inr(_) => {
-                                    Peer { matched, is_confirmed: false, is_quiet: false }
-                                }
+                            match found2 {
+                                Some(v) => v,
+                                None => Peer { matched, is_confirmed: false, is_quiet: false },
                             },
                         );
                 }
@@ -3680,6 +3354,16 @@ fn change_members<Cmd: Datum, Value2: Datum>(
     )
 }
 
+/// The function `is_up_to_date`. (`raft-server.evml:509`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn is_up_to_date<Cmd: Datum, Value2: Datum>(
+    m: Ballot, s: &Server<Cmd, Value2>,
+) -> Result<bool, Fault> {
+    let last = num::add(s.log.discarded, s.log.entries.len() as i64, site(197, 22))?;
+    let last_term = term_at(last, &s.log);
+    Ok(m.last_term > last_term || m.last_term == last_term && m.last_index >= last)
+}
+
 /// The winner writes the members again, so that it has an entry of its own term to commit.
 /// (`raft-server.evml:470`)
 #[allow(clippy::type_complexity, reason = "the types are those of the specification")]
@@ -3689,8 +3373,9 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
 ) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
     Ok(
         match &s.role {
-            Role::Follower(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
-            Role::Leaderless(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
+            Role::Follower(_) | Role::Leaderless(_) | Role::Leader(_) => {
+                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+            }
             Role::Candidate(votes) => {
                 let votes = votes.clone();
                 let votes2 = map::put(voter, (), votes);
@@ -3714,13 +3399,13 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
                         s.machine.index,
                         num::add(s.log.discarded, s.log.entries.len() as i64, site(197, 22))?,
                     )? {
-                        let s2 = map::find(&index, &s.log.entries);
-                        let part6 = match s2 {
-                            Sum::Inl(x) => x,
-                            Sum::Inr(_) => fault::raised("outl of an inr", site(199, 26))?,
+                        let s2 = s.log.entries.get(&index).cloned();
+                        let entry = match s2 {
+                            Some(x) => x,
+                            None => fault::raised("outl of an inr", site(199, 26))?,
                         };
-                        if let Sum::Inl(part8) = part6.content {
-                            numbers.insert(part8.origin, part8.number);
+                        if let Sum::Inl(proposal) = entry.content {
+                            numbers.insert(proposal.origin, proposal.number);
                         }
                     }
                     let members2 = match s.log.rosters.split_first() {
@@ -3734,13 +3419,13 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
                     let mut peers2: Map<Loc, Peer> = Map::new();
                     for (peer, _) in members2.addresses.clone() {
                         if peer != slf {
-                            let part13 = map::find(&peer, &peers);
+                            let found = peers.get(&peer).copied();
                             peers2
                                 .insert(
                                     peer,
-                                    match part13 {
-                                        Sum::Inl(v) => v,
-                                        Sum::Inr(_) => {
+                                    match found {
+                                        Some(v) => v,
+                                        None => {
                                             Peer { matched, is_confirmed: false, is_quiet: false }
                                         }
                                     },
@@ -3771,20 +3456,10 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
                                         (
                                             0,
                                             match state2.role {
-                                                Role::Follower(part15) => part15,
-                                                Role::Leaderless(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Candidate(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(419, 51),
-                                                    )?
-                                                }
-                                                Role::Leader(_) => {
+                                                Role::Follower(node2) => node2,
+                                                Role::Leaderless(_)
+                                                | Role::Candidate(_)
+                                                | Role::Leader(_) => {
                                                     fault::raise(
                                                         FaultKind::WrongConstructor("get_Follower".to_owned()),
                                                         site(419, 51),
@@ -3797,39 +3472,23 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
                                 )
                             } else {
                                 match &state2.role {
-                                    Role::Follower(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leaderless(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Candidate(_) => {
+                                    Role::Follower(_)
+                                    | Role::Leaderless(_)
+                                    | Role::Candidate(_) => {
                                         (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
                                     }
                                     Role::Leader(office) => {
                                         let office = office.clone();
-                                        let part19 = map::find(&slf, &office.numbers);
+                                        let found2 = office.numbers.get(&slf).copied();
                                         if number
                                             == num::add(
-                                                match part19 {
-                                                    Sum::Inl(v2) => v2,
-                                                    Sum::Inr(_) => 0,
+                                                match found2 {
+                                                    Some(v2) => v2,
+                                                    None => 0,
                                                 },
                                                 1,
                                                 site(341, 22),
-                                            )? && office.heir == Sum::Inr(())
-                                            && params.may_fill.call_at(
-                                                    num::add(
-                                                        num::add(
-                                                            state2.log.discarded,
-                                                            state2.log.entries.len() as i64,
-                                                            site(197, 22),
-                                                        )?,
-                                                        1,
-                                                        site(334, 56),
-                                                    )?,
-                                                    site(334, 47),
-                                                )? {
+                                            )? && may_write(params, &office, &state2)? {
                                             write(
                                                 params,
                                                 slf,
@@ -3863,7 +3522,6 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
                     )
                 }
             }
-            Role::Leader(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
         },
     )
 }
@@ -3876,7 +3534,9 @@ fn on_pre_vote<Cmd: Datum, Value2: Datum>(
 ) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
     Ok(
         match &s.role {
-            Role::Follower(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
+            Role::Follower(_) | Role::Candidate(_) | Role::Leader(_) => {
+                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+            }
             Role::Leaderless(votes) => {
                 let votes = votes.clone();
                 let more = map::put(voter, (), votes);
@@ -3901,31 +3561,25 @@ fn on_pre_vote<Cmd: Datum, Value2: Datum>(
                         let last = num::add(
                             s.log.discarded, s.log.entries.len() as i64, site(197, 22),
                         )?;
-                        let part6 = map::find(&last, &s.log.entries);
                         let term = num::add(s.term, 1, site(490, 14))?;
-                        let last_term = match part6 {
-                            Sum::Inl(entry) => entry.term,
-                            Sum::Inr(_) => {
-                                if last == s.log.discarded { s.log.discarded_term } else { 0 }
-                            }
-                        };
+                        let last_term = term_at(last, &s.log);
                         let xs2 = (match s.log.rosters.split_first() {
                             None => s.machine.members.voters.clone(),
                             Some(((_, members2), _)) => {
                                 let members2 = members2.clone();
                                 members2.voters
                             }
-                        }).into_iter().map(|(part8, _)| part8).collect::<Vec<Loc>>();
+                        }).into_iter().map(|(node2, _)| node2).collect::<Vec<Loc>>();
                         let term2 = num::add(s.term, 1, site(494, 20))?;
                         let role = Map::<Loc, ()>::new();
                         let sent = {
                             let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-                            for x in xs2 {
-                                if x != slf {
+                            for peer in xs2 {
+                                if peer != slf {
                                     joined
                                         .push((
                                             0,
-                                            x,
+                                            peer,
                                             Msg::RequestVote(Ballot {
                                                 term,
                                                 candidate: slf,
@@ -3960,8 +3614,6 @@ fn on_pre_vote<Cmd: Datum, Value2: Datum>(
                     }
                 }
             }
-            Role::Candidate(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
-            Role::Leader(_) => (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()),
         },
     )
 }
@@ -3976,26 +3628,18 @@ fn on_install<Cmd: Datum, Value2: Datum>(
 ) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
     let mut pending: Map<i64, Cmd> = Map::new();
     for (number, cmd) in s.pending.clone() {
-        let part = map::find(&slf, &m.snapshot.numbers);
+        let found = m.snapshot.numbers.get(&slf).copied();
         if number
-            > (match part {
-                Sum::Inl(v) => v,
-                Sum::Inr(_) => 0,
+            > (match found {
+                Some(v) => v,
+                None => 0,
             }) {
             pending.insert(number, cmd);
         }
     }
     Ok(
         if m.snapshot.index <= s.machine.index
-            || {
-                let part3 = map::find(&m.snapshot.index, &s.log.entries);
-                (match part3 {
-                    Sum::Inl(entry) => entry.term,
-                    Sum::Inr(_) => {
-                        if m.snapshot.index == s.log.discarded { s.log.discarded_term } else { 0 }
-                    }
-                }) == m.snapshot.term
-            } {
+            || term_at(m.snapshot.index, &s.log) == m.snapshot.term {
             let (state, more) = commit(params, slf, m.snapshot.index, s.clone())?;
             (
                 state,

@@ -5,7 +5,12 @@
 //! which a trace contains. A process whose actions never end must not keep the processor busy. So
 //! after [`IN_A_ROW`] actions without a message from elsewhere, the node makes a pause before each
 //! further one.
+//!
+//! A deadline that is due precedes everything. The node looks for one after it has taken an input,
+//! and that moment counts as the time of the event: if the node is paused afterwards, only the
+//! messages of the event are late.
 
+mod clocks;
 #[cfg(test)]
 mod tests;
 
@@ -15,6 +20,8 @@ use std::time::Duration;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Fault, Loc, Process, Send, pace};
 use tokio::time::Instant;
+
+use self::clocks::Reading;
 
 /// How many actions happen without a pause if no message of another location arrives in between.
 const IN_A_ROW: u32 = 64;
@@ -31,6 +38,17 @@ pub(crate) fn after(start: Instant, delay_ms: u64) -> Instant {
     start + DELAY_MAX.min(Duration::from_millis(delay_ms))
 }
 
+/// The meaning of the pace of an action.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Pacing {
+    /// The action waits for the pace of its first offer.
+    Fixed,
+    /// It waits for a random time between its paces.
+    Range,
+    /// It happens when its pace is over, before all else.
+    Deadline,
+}
+
 /// The actions of one process.
 pub(crate) struct Actions<M> {
     offered: BTreeMap<M, Offer>,
@@ -41,6 +59,10 @@ pub(crate) struct Actions<M> {
     in_a_row: u32,
     /// The earliest time of the next action.
     ready: Option<Instant>,
+    /// Whether the process has ever offered a deadline.
+    has_deadlines: bool,
+    /// When the node has last looked for a deadline, unless the process was asked since.
+    looked: Option<Reading>,
 }
 
 /// An action that may happen.
@@ -54,6 +76,15 @@ struct Offer {
     drawn_ms: Option<u64>,
     /// When it may happen.
     due: Instant,
+    /// For a deadline, the time of the event that began it.
+    begun: Option<Reading>,
+}
+
+impl Offer {
+    /// Whether it is a deadline that is due.
+    fn is_overdue(&self, now: Reading) -> bool {
+        self.begun.is_some_and(|begun| now.since(begun) >= self.due - self.since)
+    }
 }
 
 impl<M: Clone + Ord> Actions<M> {
@@ -64,11 +95,11 @@ impl<M: Clone + Ord> Actions<M> {
         let offered = BTreeMap::new();
         let fx = Effects::new();
         let rng = Rng::new(seed);
-        Self { offered, fx, rng, in_a_row: 0, ready: None }
+        Self { offered, fx, rng, in_a_row: 0, ready: None, has_deadlines: false, looked: None }
     }
 
     /// Replaces the actions by those that the process offers now. If several actions are equal, the
-    /// first counts, unless it `has_range`.
+    /// first counts, unless it has a range.
     ///
     /// # Errors
     /// If the process faults. There are no actions then.
@@ -76,36 +107,70 @@ impl<M: Clone + Ord> Actions<M> {
     pub fn ask<P: Process<Msg = M>>(
         &mut self,
         process: &P,
-        has_range: impl Fn(&M) -> bool,
+        pacing: impl Fn(&M) -> Pacing,
     ) -> Result<(), Fault> {
         let offered = process.offer(&mut self.fx);
         if offered.is_err() {
             self.fx.clear();
         }
         if !(self.fx.sends().is_empty() && self.offered.is_empty()) {
-            self.replace_offers(&has_range);
+            self.replace_offers(&pacing);
         }
         offered
     }
 
     #[inline(never)]
-    fn replace_offers(&mut self, has_range: &dyn Fn(&M) -> bool) {
+    fn replace_offers(&mut self, pacing: &dyn Fn(&M) -> Pacing) {
         let now = Instant::now();
+        let mut looked = self.looked.take();
         let before = std::mem::take(&mut self.offered);
         let sends = self.fx.sends();
         for Send { delay_ms, msg, .. } in sends {
             if self.offered.contains_key(msg) {
                 continue;
             }
-            let (since, drawn_ms) = match before.get(msg) {
-                Some(offer) => (offer.since, offer.drawn_ms),
-                None => (now, has_range(msg).then(|| pace::draw(msg, sends, &mut self.rng))),
+            let (since, drawn_ms, begun) = match (before.get(msg), pacing(msg)) {
+                (Some(offer), _) => (offer.since, offer.drawn_ms, offer.begun),
+                (None, Pacing::Fixed) => (now, None, None),
+                (None, Pacing::Range) => (now, Some(pace::draw(msg, sends, &mut self.rng)), None),
+                (None, Pacing::Deadline) => {
+                    self.has_deadlines = true;
+                    let begun = *looked.get_or_insert_with(Reading::now);
+                    (begun.monotonic, None, Some(begun))
+                }
             };
-            let due = after(since, drawn_ms.unwrap_or(*delay_ms));
+            let due = match before.get(msg) {
+                Some(offer) if begun.is_some() => offer.due,
+                _ => after(since, drawn_ms.unwrap_or(*delay_ms)),
+            };
             let place = self.offered.len();
-            self.offered.insert(msg.clone(), Offer { place, since, drawn_ms, due });
+            self.offered.insert(msg.clone(), Offer { place, since, drawn_ms, due, begun });
         }
         self.fx.clear();
+    }
+
+    /// Whether the node has to look for a deadline before each event.
+    #[inline]
+    pub fn has_deadlines(&self) -> bool {
+        self.has_deadlines
+    }
+
+    /// Makes all deadlines due, because the node has been down for an unknown time.
+    pub fn expire(&mut self) {
+        let deadlines = self.offered.values_mut().filter(|offer| offer.begun.is_some());
+        deadlines.for_each(|offer| offer.due = offer.since);
+    }
+
+    /// Takes the first deadline that is due, with its place among the actions.
+    pub fn take_deadline(&mut self) -> Option<(usize, M)> {
+        self.take_deadline_at(Reading::now())
+    }
+
+    fn take_deadline_at(&mut self, now: Reading) -> Option<(usize, M)> {
+        self.looked = Some(now);
+        let overdue = self.offered.iter().filter(|(_, offer)| offer.is_overdue(now));
+        let first = overdue.min_by_key(|(_, offer)| offer.due)?.0.clone();
+        self.offered.remove_entry(&first).map(|(msg, offer)| (offer.place, msg))
     }
 
     /// Notes that a message of another location was received.
@@ -124,6 +189,11 @@ impl<M: Clone + Ord> Actions<M> {
     pub fn take(&mut self) -> Option<(usize, M)> {
         let next = self.next_due()?;
         let now = Instant::now();
+        if self.has_deadlines
+            && let Some(deadline) = self.take_deadline()
+        {
+            return Some(deadline);
+        }
         if next > now {
             return None;
         }

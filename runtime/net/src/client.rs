@@ -1,14 +1,17 @@
 //! Clients: a program that plays an external location.
 //!
-//! A client listens at its own address for the outputs of nodes. It sends each message over a
-//! separate connection and then ends it, so that the node's last byte confirms the message.
+//! A client listens at its own address for the outputs of nodes; a guest connects to the nodes
+//! instead. It sends each message over a separate connection and then ends it, so that the node's
+//! last byte confirms the message.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Header, Loc, Schema, Value};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -22,7 +25,7 @@ use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Met, RestartGuard, 
 use crate::inbox::{Delivery, Inbox, inbox};
 use crate::inputs::{InputError, InputRule};
 use crate::link::{BACK_OFF, Route, Speaker, dial};
-use crate::listener::Listener;
+use crate::listener::{Intake, Listener};
 use crate::observe::{DialError, Loss, Silent, Watch};
 use crate::security::Security;
 use crate::signing::{LazySigner, PublicKeys, SignatureError, Signers};
@@ -158,8 +161,8 @@ pub struct Client<S: Schema> {
 }
 
 impl<S: Schema> Client<S> {
-    /// Starts to listen as the external location `at` of `config`. Must be called within a runtime,
-    /// such as that of [`block_on`](crate::cluster::block_on).
+    /// Starts to listen as the external location or guest `at` of `config`. Must be called within a
+    /// runtime, such as that of [`block_on`](crate::cluster::block_on).
     ///
     /// # Errors
     /// If `at` is not an external location of the configuration, or its address cannot be bound.
@@ -177,12 +180,14 @@ impl<S: Schema> Client<S> {
         let security = client_security(config, at)?;
         // Never used: the task ends when the client is dropped.
         let stopping = stopper.stopping();
-        let (listener, inbox) = listen(config, &schema, &keys, &security, watch, stopping).await?;
+        let Listening { listener, inbox, mut tries } =
+            listen(config, &schema, &keys, &security, watch, stopping).await?;
         let input_rule = Arc::clone(&listener.input_rule);
         let signers = Arc::clone(&listener.signers);
         let versions = Arc::clone(&listener.versions);
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
+        tries.recv().await;
         Ok(Self {
             at,
             config: config.clone(),
@@ -262,7 +267,8 @@ impl<S: Schema> Client<S> {
             signer.prove_own(met.table.fingerprint, &self.schema.body(msg));
             frame = framed().map_err(ClientError::TooLong)?;
         }
-        if let Some(dialect) = Dialect::new(&errand.versions.table, &met.table, to, signer) {
+        let own = &errand.versions.table;
+        if let Some(dialect) = Dialect::new(own, &met.table, &own.codecs, to, signer) {
             let mut lost = None;
             frame = dialect.translate(&frame, false, &mut |loss| lost = Some(loss));
             if let Some(source) = lost {
@@ -354,15 +360,23 @@ async fn connect(
     }
 }
 
-/// The security of a client, after a check that its location is external.
+/// The security of a client, after a check that its location is external or a guest.
 pub(crate) fn client_security(config: &Config, at: Loc) -> Result<Security, ClientError> {
-    if !config.named(at.name())?.external {
+    if config.guest_pattern(at).is_none() && !config.named(at.name())?.external {
         return Err(ClientError::Internal(at));
     }
     Ok(Security::of(config, at)?)
 }
 
-/// Binds the address of the external location of `watch`, for a listener.
+/// The listener of a client, which does not run yet.
+pub(crate) struct Listening<S: Schema> {
+    pub listener: Listener<S>,
+    pub inbox: Inbox<S::Msg>,
+    /// A channel without messages, which closes when a guest has tried to reach each node once.
+    pub tries: mpsc::Receiver<Infallible>,
+}
+
+/// Creates the listener of the external location of `watch`, and binds its address if it has one.
 pub(crate) async fn listen<S: Schema>(
     config: &Config,
     schema: &Arc<S>,
@@ -370,23 +384,26 @@ pub(crate) async fn listen<S: Schema>(
     security: &Security,
     watch: Watch,
     stopping: Stopping,
-) -> Result<(Listener<S>, Inbox<S::Msg>), ClientError> {
+) -> Result<Listening<S>, ClientError> {
     let at = watch.at;
-    let place = config.named(at.name())?;
     let input_rule = Arc::new(InputRule::of(config, &**schema)?);
-    let address = &place.address;
-    let socket = Acceptor::bind(address).await.map_err(|source| {
-        let address = address.clone();
-        ClientError::Bind { loc: at, address, source }
-    })?;
+    let (trying, tries) = mpsc::channel(1);
+    let intake = match config.guest_pattern(at) {
+        Some(_) => Intake::Visits(trying),
+        None => {
+            let address = &config.named(at.name())?.address;
+            let failed = |source| ClientError::Bind { loc: at, address: address.clone(), source };
+            Intake::Socket(Acceptor::bind(address).await.map_err(failed)?, Address::fixed(address))
+        }
+    };
     let version = handshake::version(schema.has_signed_values());
     let fingerprint = schema.fingerprint();
     let signers = Arc::new(Signers::new(at, Arc::clone(keys)));
     let (slot, inbox) = inbox();
     let known = config.locations();
     let listener = Listener {
-        socket,
-        address: Address::fixed(address),
+        intake,
+        arrivals: Arc::default(),
         local: LocalDialer::new().1,
         policy: AcceptPolicy {
             version,
@@ -407,7 +424,7 @@ pub(crate) async fn listen<S: Schema>(
         stopping,
         defers_verification: false,
     };
-    Ok((listener, inbox))
+    Ok(Listening { listener, inbox, tries })
 }
 
 /// Whether another attempt may succeed.

@@ -22,6 +22,7 @@ use tracing::{info, warn};
 use self::signals::survive_file_size_limit;
 use self::start::{Forgotten, Start};
 use crate::actions::Actions;
+use crate::background::Background;
 use crate::certificates::Certificates;
 use crate::client::{ClientError, client_security};
 use crate::companion::{Companion, Outlet};
@@ -36,11 +37,12 @@ use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::inbox::{Inbox, LocalClient, Slot, inbox};
 use crate::inputs::InputRule;
 use crate::inquiry::inquire;
+use crate::inspect::{self, Inspector};
 use crate::journal::credentials::Credentials;
 use crate::journal::restore::Restorer;
 use crate::journal::{Asked, DataError, Predecessor};
 use crate::link::Speaker;
-use crate::listener::Listener;
+use crate::listener::{Intake, Listener};
 use crate::metrics::{self, Gauges};
 use crate::node::Node;
 use crate::observe::{Observer, Watch};
@@ -110,6 +112,9 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     /// The number of this run, for the numbers of messages.
     first: MessageId,
     metrics: Option<metrics::Server>,
+    inspector: Inspector<P>,
+    /// The thread that serves the states of the nodes, if one does.
+    inspection: Option<Background>,
     recorder: Option<Arc<Recorder>>,
 }
 
@@ -243,6 +248,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             gateways: Vec::new(),
             first,
             metrics,
+            inspector: Inspector::new(),
+            inspection: None,
             recorder,
         };
         let here: Vec<Loc> = nodes.iter().map(|(loc, _)| *loc).collect();
@@ -316,8 +323,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         // Logs and traces contain every message, and need all signatures.
         let keeps_all = start.journal.is_some() || watch.sees_events();
         let listener = Listener {
-            socket,
-            address,
+            intake: Intake::Socket(socket, address),
+            arrivals: Arc::default(),
             local,
             policy,
             directory: self.directory.clone(),
@@ -355,6 +362,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             inbox,
             destinations: Destinations::new(),
             routes,
+            arrivals: Arc::clone(&listener.arrivals),
+            inspections: self.inspector.add(loc),
             changes: self.directory.changes(),
             link_queues: Arc::default(),
             links: JoinSet::new(),
@@ -362,6 +371,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             stopping: self.stopper.stopping(),
             standing,
             actions: Actions::new(loc, start.message_id.run),
+            postponed: None,
+            is_stuck: false,
             message_id: start.message_id,
             events: start.events,
             until: options.until.clone(),
@@ -414,6 +425,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.certificates.clone()
     }
 
+    /// A handle that shows the states of the nodes while they run.
+    pub fn inspector(&self) -> Inspector<P> {
+        self.inspector.clone()
+    }
+
     /// Acts as the external location `at` in this program while the nodes run.
     ///
     /// # Errors
@@ -432,12 +448,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(client)
     }
 
-    /// Binds the addresses of gateways, which serve their clients while the nodes run.
+    /// Binds the addresses of gateways and of the inspection, which serve while the nodes run.
     pub(crate) async fn bind_gateways(
         &mut self,
         config: &Config,
         gateways: &Gateways,
     ) -> Result<(), RunError> {
+        if let Some(address) = gateways.inspection {
+            let failed = |source| RunError::Inspection { address, source };
+            let socket = bind_tcp(&address.to_string()).await.map_err(failed)?;
+            // The system has chosen the port if the address has port 0.
+            info!("states are at http://{}/state", socket.local_addr().map_err(failed)?);
+            let socket = socket.into_std().map_err(failed)?;
+            self.inspection = Some(inspect::serve(socket, self.inspector()).map_err(failed)?);
+        }
         for (&at, &address) in &gateways.addresses {
             let client = self.client(config, at).await.map_err(|error| match error {
                 ClientError::Config(error) => RunError::Config(error),

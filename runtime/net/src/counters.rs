@@ -37,10 +37,11 @@ pub(crate) enum About {
 }
 
 /// Every error that a [`Counters`] counts.
-pub(crate) const CAUSES: [(&str, About); 33] = [
+pub(crate) const CAUSES: [(&str, About); 34] = [
     ("fault", About::Node),
     ("lost: backlog full", About::Client),
     ("lost: no such location", About::Nowhere),
+    ("lost: not connected", About::Nowhere),
     ("lost: only-inputs", About::Client),
     ("lost: queue full", About::Other),
     ("lost: signature", About::Other),

@@ -35,8 +35,12 @@ impl<M> Destinations<M> {
         Self { locations: Vec::new(), all: Vec::new() }
     }
 
-    /// Adds the destination of a location that has none.
+    /// Adds or replaces the destination of a location.
     pub fn insert(&mut self, to: Loc, destination: Destination<M>) {
+        if let Some(known) = self.get_mut(to) {
+            *known = destination;
+            return;
+        }
         let at = self.locations.partition_point(|loc| *loc < to);
         self.locations.insert(at, to);
         self.all.insert(at, destination);

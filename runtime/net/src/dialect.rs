@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use evc_runtime::Loc;
-use evc_runtime::upgrade::Table;
+use evc_runtime::upgrade::{Codec, Table};
+use evc_runtime::wire::Reader;
 
 use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
 use crate::queue::Loss;
@@ -21,14 +22,15 @@ pub(crate) struct Dialect<'d> {
 
 impl<'d> Dialect<'d> {
     /// The translation of the frames for `to` from one table to another; `None` if the tables are
-    /// the same.
+    /// the same. `codecs` are those of this program.
     pub fn new(
         from: &Arc<Table>,
         table: &Table,
+        codecs: &[Codec],
         to: Loc,
         signer: Option<&'d Signer>,
     ) -> Option<Self> {
-        let numbers = Renumbering::between(from, table)?;
+        let numbers = Renumbering::between(from, table, codecs)?;
         Some(Self { numbers, fingerprint: table.fingerprint, to, signer })
     }
 
@@ -58,7 +60,9 @@ impl<'d> Dialect<'d> {
             message.clear();
             let original = sealed.map_or(payload, |(message, _)| message);
             let length = |message: &[u8]| payload.len() - original.len() + message.len();
-            match self.numbers.write(original, &mut message).expect("this side has encoded it") {
+            let written = self.numbers.write(Reader::trusting(original), &mut message);
+            match written.expect("this side has encoded it") {
+                Renumbered::Inexpressible(header) => lose(Loss::Value(header.clone()), &mut out),
                 Renumbered::Unknown(header) => lose(Loss::Version(header.clone()), &mut out),
                 Renumbered::Written if length(&message) > PAYLOAD_BYTES_MAX => {
                     lose(Loss::TooLong(FrameError::TooLong(length(&message))), &mut out);

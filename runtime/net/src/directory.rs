@@ -8,6 +8,9 @@
 //! A *retired* location is refused for good. A node with a data folder keeps the locations that
 //! were added or retired there.
 //!
+//! A *guest* is a client that the configuration admits by a pattern. It has no entry and no
+//! address.
+//!
 //! An *open* directory is for protocols in which a member may have missed that others have joined.
 //! It admits any peer of its cluster that is not retired, if the peer has a certificate where
 //! nodes use TLS, and learns its address from its hello. Messages may mention unknown locations. A
@@ -20,6 +23,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use evc_config::guests::pattern_of;
 use evc_config::{NAME_BYTES_MAX, address_hint};
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Datum, Loc};
@@ -52,6 +56,8 @@ struct Entries {
     /// The locations that are not retired, in the order in which they became known.
     places: Vec<Entry>,
     retired: BTreeSet<Loc>,
+    /// The patterns of the names of guests.
+    guests: Vec<String>,
     /// The number of the cluster; 0 while it is unknown.
     cluster: u64,
 }
@@ -141,6 +147,12 @@ impl Entries {
         Effect::Moved
     }
 
+    /// The pattern that admits a location, if it is a guest.
+    fn guest_pattern(&self, loc: Loc) -> Option<&str> {
+        let is_known = self.get(loc).is_some() || self.retired.contains(&loc);
+        pattern_of(&self.guests, loc.name()).filter(|_| !is_known)
+    }
+
     /// Returns whether the location was not retired before.
     fn retire(&mut self, loc: Loc) -> bool {
         self.places.retain(|entry| entry.peer.loc != loc);
@@ -222,11 +234,12 @@ impl Directory {
         }
     }
 
-    /// Takes over the locations of a configuration, their addresses, and its list `retired`. A
-    /// location that the configuration does not have stays as it is.
+    /// Takes over the locations of a configuration, their addresses, its guests and its list
+    /// `retired`. A location that the configuration does not have stays as it is.
     pub fn change(&self, config: &Config) -> Moves {
         let mut moves = Moves::default();
         let mut entries = self.lock();
+        entries.guests.clone_from(&config.guests);
         config.retired.iter().for_each(|loc| _ = entries.retire(*loc));
         for place in &config.places {
             let peer = Peer { loc: place.loc, external: place.external, source: Source::Listed };
@@ -269,8 +282,23 @@ impl Directory {
     pub(crate) fn machine(&self, loc: Loc) -> Loc {
         match loc.name().split_once(INCARNATION) {
             Some((machine, _)) if self.0.is_open => Loc::new(machine),
-            _ => loc,
+            _ => self.lock().guest_pattern(loc).map_or(loc, Loc::new),
         }
+    }
+
+    /// Whether the configuration admits any guests, whose names messages may then mention.
+    pub(crate) fn has_guests(&self) -> bool {
+        !self.lock().guests.is_empty()
+    }
+
+    /// Whether a name matches a pattern of guests.
+    pub(crate) fn admits_guest(&self, name: &str) -> bool {
+        pattern_of(&self.lock().guests, name).is_some()
+    }
+
+    /// Whether a location is a guest.
+    pub(crate) fn is_guest(&self, loc: Loc) -> bool {
+        self.lock().guest_pattern(loc).is_some()
     }
 
     /// Adds a node that has given its address in a hello; `false` if there are too many.

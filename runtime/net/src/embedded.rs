@@ -1,4 +1,4 @@
-//! Clients within the program of the nodes.
+//! Clients of servers: within the program of the nodes, or in a program of their own.
 //!
 //! A server that applies commands in the order of a protocol is such a client: it forwards requests
 //! to the nodes, and applies what the node beside it delivers. Unlike a [`Client`](crate::Client),
@@ -9,31 +9,33 @@
 //! apply.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Schema};
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
-use crate::client::{ClientError, listen};
+use crate::client::{ClientError, Listening, client_security, listen};
 use crate::config::Config;
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
 use crate::directory::Directory;
 use crate::frame;
-use crate::handshake::Hello;
+use crate::handshake::{self, Hello, MessageId};
 use crate::inbox::{Delivery, Inbox, LocalClient};
 use crate::inputs::InputRule;
-use crate::link::{Link, Route, Speaker};
+use crate::link::{Contact, Link, Route, Speaker};
 use crate::metrics::{Gauge, Gauges};
-use crate::observe::{Loss, Watch};
+use crate::observe::{Loss, Silent, Watch};
 use crate::security::Security;
 use crate::signing::{PublicKeys, Signer, Signers};
-use crate::stop::Stopping;
+use crate::stop::{Stopper, Stopping};
 use crate::versions::Versions;
 
-/// An external location within the program of running nodes; created by
-/// [`Cluster::client`](crate::Cluster::client).
+/// An external location or a guest, with links to all nodes.
+/// [`Cluster::client`](crate::Cluster::client) creates one within the program of running nodes.
 pub struct EmbeddedClient<S: Schema> {
     sender: Sender<S>,
     receiver: Receiver<S::Msg>,
@@ -44,12 +46,17 @@ pub(crate) struct Receiver<M> {
     inbox: Inbox<M>,
     /// The task of the listener; it ends with the client.
     _listening: JoinSet<()>,
+    /// A channel without messages, which closes when a guest has tried to reach each node once.
+    tries: mpsc::Receiver<Infallible>,
 }
 
 /// The links of a client to the nodes.
 pub(crate) struct Sender<S: Schema> {
     pub schema: Arc<S>,
     pub counters: Arc<Counters>,
+    pub at: Loc,
+    /// Its messages.
+    pub table: Arc<Table>,
     input_rule: InputRule,
     links: BTreeMap<Loc, Link>,
     /// The keys for signed values, if messages contain signed ones.
@@ -58,6 +65,8 @@ pub(crate) struct Sender<S: Schema> {
     frame: Vec<u8>,
     /// The tasks of the links; they end with the client.
     _tasks: JoinSet<()>,
+    /// Without nodes in the program, the tasks run as long as this exists.
+    stopper: Option<Stopper>,
 }
 
 /// The data that a client needs to create its links.
@@ -99,6 +108,7 @@ impl<S: Schema> Sender<S> {
             false => None,
         };
         let versions = Arc::new(reach.versions());
+        let table = Arc::clone(&versions.table);
         let speaker = Speaker { versions, keys: Arc::clone(reach.keys), signer: None };
         let mut tasks = JoinSet::new();
         let mut links = BTreeMap::new();
@@ -123,7 +133,18 @@ impl<S: Schema> Sender<S> {
         let schema = Arc::clone(reach.schema);
         let frame = Vec::new();
         let counters = Arc::clone(&reach.watch.counters);
-        Ok(Self { schema, counters, input_rule, links, keys, frame, _tasks: tasks })
+        Ok(Self {
+            schema,
+            counters,
+            at,
+            table,
+            input_rule,
+            links,
+            keys,
+            frame,
+            _tasks: tasks,
+            stopper: None,
+        })
     }
 
     /// The source of the metrics of the client that `reach` describes.
@@ -144,7 +165,27 @@ impl<S: Schema> Sender<S> {
     }
 
     fn queue(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
-        let link = self.links.get(&to).ok_or(Loss::NoPlace)?;
+        self.link(to)?;
+        self.encode(msg)?;
+        self.push(to, &self.frame)
+    }
+
+    fn link(&self, to: Loc) -> Result<&Link, Loss> {
+        self.links.get(&to).ok_or(Loss::NoPlace)
+    }
+
+    /// The state of the connection to a node.
+    pub fn contact(&self, to: Loc) -> Result<Arc<Contact>, Loss> {
+        self.link(to).map(Link::contact)
+    }
+
+    /// Queues a frame for a node.
+    pub fn push(&self, to: Loc, frame: &[u8]) -> Result<(), Loss> {
+        self.link(to)?.push(frame)
+    }
+
+    /// The frame of a message, if the client may send it.
+    pub fn encode(&mut self, msg: &S::Msg) -> Result<&[u8], Loss> {
         self.input_rule.enforce(&*self.schema, msg).map_err(Loss::Input)?;
         if let Some((signers, signer)) = &self.keys {
             let signer = || signer.as_ref().ok_or(signers.nobody());
@@ -152,7 +193,7 @@ impl<S: Schema> Sender<S> {
             proven.map_err(Loss::Signature)?;
         }
         frame::write(&mut self.frame, |out| self.schema.encode(msg, out)).map_err(Loss::TooLong)?;
-        link.push(&self.frame)
+        Ok(&self.frame)
     }
 }
 
@@ -165,6 +206,35 @@ impl<M> Receiver<M> {
 }
 
 impl<S: Schema> EmbeddedClient<S> {
+    /// Acts as the external location or guest `at` in a program without nodes. A guest first tries
+    /// once to reach each node, so that no early output is lost.
+    ///
+    /// # Errors
+    /// If the configuration neither lists `at` as external nor admits it as a guest, or its address
+    /// cannot be bound.
+    pub async fn connect(config: &Config, at: Loc, schema: S) -> Result<Self, ClientError> {
+        let stopper = Stopper::new();
+        let fingerprint = schema.fingerprint();
+        let version = handshake::version(schema.has_signed_values());
+        let first = MessageId::begin();
+        let counters = Arc::new(Counters::of_client(config.others(at)));
+        let reach = Reach {
+            config,
+            schema: &Arc::new(schema),
+            keys: &PublicKeys::of(config, fingerprint)?,
+            old: None,
+            watch: Watch { at, counters, observer: Arc::new(Silent), recorder: None },
+            security: client_security(config, at)?,
+            stopping: stopper.stopping(),
+            directory: &Directory::of(config),
+            route: |to| (Hello { version, fingerprint, from: at, to, first }, None),
+        };
+        let (mut client, _, _) = Self::open(reach).await?;
+        client.sender.stopper = Some(stopper);
+        client.receiver.tries.recv().await;
+        Ok(client)
+    }
+
     /// Creates a client, the connection to it for nodes of this program, and its metrics.
     pub(crate) async fn open<F>(
         reach: Reach<'_, S, F>,
@@ -174,7 +244,7 @@ impl<S: Schema> EmbeddedClient<S> {
     {
         let watch = reach.watch.clone();
         let stopping = reach.stopping.clone();
-        let (mut listener, inbox) =
+        let Listening { mut listener, inbox, tries } =
             listen(reach.config, reach.schema, reach.keys, &reach.security, watch, stopping)
                 .await?;
         listener.versions = Arc::new(reach.versions());
@@ -184,7 +254,7 @@ impl<S: Schema> EmbeddedClient<S> {
         let gauges = sender.gauges(&reach, listener.waiting());
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
-        let receiver = Receiver { inbox, _listening: listening };
+        let receiver = Receiver { inbox, _listening: listening, tries };
         Ok((Self { sender, receiver }, local, gauges))
     }
 

@@ -15,7 +15,7 @@
 //!   39+n      1  length m of the next name
 //!   40+n      m  name of the location it wants to reach, UTF-8
 //! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry;
-//!                5 for a [bulk connection](crate::bulk)
+//!                5 for a [bulk connection](crate::bulk); 6 for the outputs of a guest
 //! 41+n+m     33  introduction
 //! 74+n+m      8  in version 6: the number of its cluster, or 0
 //! 82+n+m    2+k  in version 6: the length k of its address, and the address
@@ -46,6 +46,9 @@
 //! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
 //! An inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for
 //! them. A node tries version 4 if a peer refuses version 5.
+//!
+//! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
+//! when its node knows the connection, and then frames.
 //!
 //! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
 //! accept a plain handshake with their own fingerprint or with that of their
@@ -437,6 +440,12 @@ async fn check_hello(
         return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
     }
     let from = identify(&from, directory, proof)?;
+    if met.purpose != Purpose::Messages
+        && directory.is_guest(from) != (met.purpose == Purpose::Outputs)
+    {
+        let why = "guests ask for nothing but their outputs, and other locations have an address";
+        return Err(HandshakeError::Incompatible(why.to_owned()));
+    }
     if let Some(((theirs, _), ours)) = opening.as_ref().zip(directory.cluster())
         && ![0, ours].contains(theirs)
         && ours != 0
@@ -480,7 +489,7 @@ async fn check_hello(
 /// The location that a peer claims to be, if it may connect.
 fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, HandshakeError> {
     let is_known = |loc: &Loc| directory.peer(*loc).is_some() || directory.is_retired(*loc);
-    let from = match directory.is_open() {
+    let from = match directory.is_open() || directory.admits_guest(name) {
         true => Some(name).filter(|name| *name == shown(name)).and_then(Loc::admit),
         false => Loc::lookup(name).filter(is_known),
     };

@@ -120,7 +120,8 @@ impl InputRule {
         }
     }
 
-    fn check<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), InputError> {
+    /// Checks a message, whatever the configuration says.
+    pub fn check<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), InputError> {
         let header = schema.header(msg);
         if !self.inputs.contains(header) {
             let inputs = self.inputs.clone();

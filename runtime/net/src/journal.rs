@@ -68,8 +68,8 @@ const HELD_MAX: usize = 1 << 16;
 pub(crate) enum Held<M> {
     /// A message leaves.
     Message(Loc, M, Sent),
-    /// The node asks its client for the client's state.
-    Client(Box<dyn FnOnce() + Send>),
+    /// The node asks its client for the client's state, or shows its own.
+    Call(Box<dyn FnOnce() + Send>),
 }
 
 /// The journal of a running node.
@@ -243,6 +243,12 @@ impl<M> Journal<M> {
         self.held.push_back((self.entries, Held::Message(to, msg, sent)));
     }
 
+    /// Holds a call back until all events so far would survive a crash.
+    pub fn when_kept(&mut self, call: Box<dyn FnOnce() + Send>) {
+        self.is_urgent = true;
+        self.held.push_back((self.entries, Held::Call(call)));
+    }
+
     /// Takes the next held item, if the events before it would survive a crash.
     pub fn release(&mut self) -> Option<Held<M>> {
         let (entry, _) = self.held.front()?;
@@ -334,7 +340,7 @@ impl<M> Journal<M> {
             Box::new(move |bytes| saving.finish(move || state(BTreeMap::from([(at, bytes)]))));
         // The state is not needed if the client has ended.
         let tell = move || drop(ask.send(Request { after, finish }));
-        self.held.push_back((self.entries, Held::Client(Box::new(tell))));
+        self.held.push_back((self.entries, Held::Call(Box::new(tell))));
     }
 
     /// Whether the log contains events, and a state could replace them.

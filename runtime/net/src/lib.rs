@@ -35,6 +35,9 @@
 //! | output, log and trace that never block a node | `spool` |
 //! | refusing what clients must not send | `inputs` |
 //! | adding and retiring locations | [`directory`]; `routes`, `node::peers` |
+//! | clients without an address | `listener::guests`, `arrivals` |
+//! | requests with their replies | [`calls`] |
+//! | the states of running nodes | [`inspect`] |
 //! | data that are too large for messages | [`bulk`] |
 //! | rereading addresses and certificates at SIGHUP | `cluster::reload` |
 //! | warning before certificates expire | `certificates`, `tls::expiry` |
@@ -47,8 +50,10 @@
 
 mod actions;
 pub mod addresses;
+mod arrivals;
 mod background;
 pub mod bulk;
+pub mod calls;
 mod certificates;
 pub mod client;
 pub mod cluster;
@@ -63,9 +68,11 @@ pub mod frame;
 pub mod gateway;
 mod generated;
 pub mod handshake;
+mod http;
 mod inbox;
 pub mod inputs;
 mod inquiry;
+pub mod inspect;
 pub mod journal;
 mod lineage;
 pub mod link;
@@ -105,6 +112,7 @@ mod tests;
 pub use evc_runtime as runtime;
 
 pub use addresses::Addresses;
+pub use calls::{CallError, Calls, Limits};
 pub use certificates::Certificates;
 pub use client::{Client, ClientError};
 pub use cluster::{
@@ -120,6 +128,7 @@ pub use evc_runtime::remote;
 pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;
 pub use inputs::InputError;
+pub use inspect::{InspectError, Inspector};
 pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
 pub use printable::{printable, printable_lines};

@@ -19,13 +19,16 @@
 //!   refuses it, for example because it names a location that is not in the peer's configuration:
 //!   then the peer closes the connection, and the messages sent behind the refused one are lost
 //!   too;
-//! - a message that the peer's version of the specification lacks is counted, and not sent.
+//! - a message that the peer's version of the specification lacks, or cannot express, is counted
+//!   and not sent.
 //!
 //! The loss in a cut connection cannot be detected without acknowledgements, which the protocol
 //! leaves to the specification; the cut itself is counted and reported. A message that was written
 //! only partly has certainly not arrived, because only complete frames are accepted, so it is sent
 //! again on the next connection. To detect a cut early, an idle link watches for the peer to close
 //! the connection.
+
+mod contact;
 
 use std::io;
 use std::sync::Arc;
@@ -37,6 +40,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::yield_now;
 use tokio::time::{sleep, timeout};
 
+use self::contact::State;
 use crate::connection::{Connection, GONE, LocalDialer};
 use crate::dialect::Dialect;
 use crate::directory::Address;
@@ -53,6 +57,7 @@ use crate::starts::Starts;
 use crate::stop::Stopping;
 use crate::versions::{Introduction, Purpose, Versions};
 
+pub(crate) use self::contact::Contact;
 pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
 pub use crate::socket::PEER_TIMEOUT;
 
@@ -104,18 +109,40 @@ pub(crate) struct Link {
     queue: Arc<Queue>,
     /// Whether lost messages keep their numbers.
     has_gaps: bool,
+    contact: Arc<Contact>,
 }
 
 impl Link {
     /// Creates a link, and the task that has to run for it.
     pub fn new(route: Route, watch: Watch, stopping: Stopping) -> (Self, impl Future<Output = ()>) {
         let queue = Arc::new(Queue::default());
-        let link = Self { queue: Arc::clone(&queue), has_gaps: route.starts().is_some() };
+        let mut link = Self::over(&queue);
+        link.has_gaps = route.starts().is_some();
+        let contact = link.contact();
         let table = Arc::clone(&route.speaker.versions.table);
         let pending = Vec::new();
-        let worker =
-            Worker { route, watch, stopping, queue, pending, table, begin: 0, failing: None };
+        let worker = Worker {
+            route,
+            watch,
+            stopping,
+            queue,
+            contact,
+            pending,
+            table,
+            begin: 0,
+            failing: None,
+        };
         (link, worker.run())
+    }
+
+    /// The sending end of a queue that the caller writes to a connection.
+    pub fn over(queue: &Arc<Queue>) -> Self {
+        Self { queue: Arc::clone(queue), has_gaps: false, contact: Arc::new(Contact::new()) }
+    }
+
+    /// The state of its connection.
+    pub fn contact(&self) -> Arc<Contact> {
+        Arc::clone(&self.contact)
     }
 
     /// Reports how many messages wait.
@@ -233,6 +260,7 @@ struct Worker {
     watch: Watch,
     stopping: Stopping,
     queue: Arc<Queue>,
+    contact: Arc<Contact>,
     /// Messages taken from the queue, in the form in which they are written.
     pending: Vec<u8>,
     /// The table by which they are encoded.
@@ -287,6 +315,7 @@ impl Worker {
     /// Counts the messages that the link has not sent.
     fn abandon(self) {
         self.queue.close();
+        self.contact.set(State::Failing);
         let pending = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
         let left = pending.messages + self.queue.messages();
         let directory = self.route.speaker.versions.directory.as_ref();
@@ -311,7 +340,10 @@ impl Worker {
                 return;
             }
             let Some((mut connection, met)) = self.connect().await else { return };
-            match self.serve(&mut connection, &met).await {
+            self.contact.set(State::Connected(Arc::clone(&met.table)));
+            let end = self.serve(&mut connection, &met).await;
+            self.contact.set(State::Idle);
+            match end {
                 End::Done => return,
                 // When a run stops, nodes close each other's connections; this loses nothing.
                 End::Cut(_) if self.stopping.is_set() && self.pending.is_empty() => {}
@@ -329,6 +361,7 @@ impl Worker {
         tokio::select! {
             biased;
             more = self.queue.wait() => more,
+            () = self.contact.wanted() => true,
             () = sleep(BACK_OFF.1), if was_cut && self.route.stays_connected => true,
         }
     }
@@ -356,6 +389,7 @@ impl Worker {
                 }
                 Err(error) => self.unreached(&error),
             }
+            self.contact.set(State::Failing);
             if last {
                 return None;
             }
@@ -413,7 +447,8 @@ impl Worker {
     fn translate(&mut self, table: &Arc<Table>) {
         let to = self.to();
         let signer = self.route.speaker.signer.as_deref();
-        let Some(dialect) = Dialect::new(&self.table, table, to, signer) else { return };
+        let codecs = &self.route.speaker.versions.table.codecs;
+        let Some(dialect) = Dialect::new(&self.table, table, codecs, to, signer) else { return };
         let frames = self.pending.get(self.begin..).unwrap_or_default();
         let has_gaps = self.route.starts().is_some();
         self.pending = dialect.translate(frames, has_gaps, &mut |loss| self.watch.lost(to, &loss));

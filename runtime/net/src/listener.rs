@@ -8,6 +8,7 @@
 //! The number of connections is limited. Silent peers are disconnected when the time for the
 //! [handshake] is over, or sooner if a new connection needs the place.
 
+mod guests;
 mod order;
 mod reassembly;
 
@@ -19,13 +20,15 @@ use std::time::Duration;
 use evc_runtime::wire::Reader;
 use evc_runtime::{Loc, Schema};
 use tokio::io::{AsyncWriteExt, BufReader};
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinError, JoinSet};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
+use self::guests::Trying;
 use self::order::ConnectionOrder;
 use self::reassembly::{Budget, Reassembly};
+use crate::arrivals::Arrivals;
 use crate::connection::{Connection, Stream};
 use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
@@ -45,6 +48,8 @@ use crate::stop::Stopping;
 use crate::unverified::ConnectionState;
 use crate::versions::{Purpose, Versions};
 
+pub use self::guests::GUEST_CONNECTIONS_MAX;
+
 /// The greatest number of connections to one node, or two for each location of the configuration if
 /// that is more. Each location has an equal share; if a location exceeds its share, its oldest
 /// connections are closed.
@@ -57,11 +62,19 @@ pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 /// The size at which a batch is full: further messages of the connection go into the next batch.
 const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
 
+/// The source of the connections of a listener.
+pub(crate) enum Intake {
+    /// Peers connect to a socket, which follows an address.
+    Socket(Acceptor, Address),
+    /// The location is a guest, which connects to the nodes.
+    Visits(Trying),
+}
+
 /// The listener of one location.
 pub(crate) struct Listener<S: Schema> {
-    pub socket: Acceptor,
-    /// Where it has to listen.
-    pub address: Address,
+    pub intake: Intake,
+    /// The links to the guests that have connected.
+    pub arrivals: Arc<Arrivals>,
     /// Connections from nodes of the same program.
     pub local: mpsc::UnboundedReceiver<Connection>,
     pub policy: AcceptPolicy,
@@ -89,8 +102,8 @@ impl<S: Schema> Listener<S> {
     /// Accepts connections until the run stops or the inbox is closed.
     pub async fn run(self) {
         let Self {
-            mut socket,
-            address,
+            intake,
+            arrivals,
             mut local,
             policy,
             directory,
@@ -121,8 +134,20 @@ impl<S: Schema> Listener<S> {
             watch,
             connection_order,
             budget,
+            arrivals,
+            guest_places: Semaphore::new(GUEST_CONNECTIONS_MAX),
             defers_verification,
         });
+        let (mut socket, address) = match intake {
+            Intake::Socket(socket, address) => (socket, address),
+            Intake::Visits(trying) => {
+                return tokio::select! {
+                    () = stopping.wait() => {}
+                    () = shared.inbox.closed() => {}
+                    () = shared.visit_all(trying) => {}
+                };
+            }
+        };
         let mut connections = JoinSet::new();
         let mut handshakes = VecDeque::<Handshake>::new();
         let here = socket.here();
@@ -148,7 +173,8 @@ impl<S: Schema> Listener<S> {
                         let serve = Arc::clone(&shared).serve(stream, peer.clone(), token);
                         let task = connections.spawn(serve);
                         handshakes.push_back(Handshake { pending, peer, task });
-                        if connections.len() > connections_max {
+                        let free = shared.guest_places.available_permits();
+                        if connections.len() > connections_max + GUEST_CONNECTIONS_MAX - free {
                             let oldest = handshakes.pop_front().expect("there is the new one");
                             oldest.task.abort();
                             let rejection = Rejection::TooManyConnections(connections_max);
@@ -236,6 +262,9 @@ struct Shared<S: Schema> {
     watch: Watch,
     connection_order: ConnectionOrder,
     budget: Budget,
+    arrivals: Arc<Arrivals>,
+    /// One permit for each further connection of a guest.
+    guest_places: Semaphore,
     defers_verification: bool,
 }
 
@@ -250,6 +279,32 @@ async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
 
 /// The result of a handshake.
 type Accepted = Result<(BufReader<Connection>, Hello, Met), HandshakeError>;
+
+/// The kind of a peer, which decides what it may send.
+#[derive(Clone, Copy)]
+enum Role {
+    Node,
+    Client,
+    Guest,
+}
+
+/// The sender of frames.
+#[derive(Clone, Copy)]
+struct Source<'s> {
+    from: Loc,
+    role: Role,
+    met: &'s Met,
+    /// The translation of its messages, unless they are those of this version.
+    numbers: Option<&'s Renumbering>,
+    /// Whether its messages may mention locations that the directory does not have.
+    admits_names: bool,
+}
+
+impl Source<'_> {
+    fn reader<'m>(&self, message: &'m [u8]) -> Reader<'m> {
+        if self.admits_names { Reader::admitting(message) } else { Reader::new(message) }
+    }
+}
 
 /// The message in a frame.
 struct Decoded<M> {
@@ -297,7 +352,11 @@ impl<S: Schema> Shared<S> {
                 }
             }
             Ok((stream, hello, met)) => {
-                if let Err(rejection) = self.take_frames(stream, hello, &met, is_local).await {
+                let served = match self.directory.is_guest(hello.from) {
+                    true => self.serve_guest(stream, hello, &met, is_local).await,
+                    false => self.take_frames(stream, hello, &met, is_local).await,
+                };
+                if let Err(rejection) = served {
                     self.watch.rejected(peer, Some(hello.from), &rejection);
                 }
             }
@@ -343,11 +402,16 @@ impl<S: Schema> Shared<S> {
         }
         let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
         let reassembly = Reassembly { budget: &self.budget, from, is_local };
-        let is_client = !self.directory.is_node(from);
+        let role = match () {
+            () if self.directory.is_node(from) => Role::Node,
+            () if self.directory.is_guest(from) => Role::Guest,
+            () => Role::Client,
+        };
         let mut payload = Vec::new();
         let mut batch = Vec::new();
         let mut claims = Vec::new();
-        let numbers = Renumbering::between(&met.table, &self.versions.table);
+        let table = &self.versions.table;
+        let numbers = Renumbering::between(&met.table, table, &table.codecs);
         let origin = self.defers_verification.then(Arc::<ConnectionState>::default);
         loop {
             let read = tokio::select! {
@@ -361,6 +425,8 @@ impl<S: Schema> Shared<S> {
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;
+            let admits_names = self.directory.is_open() || self.directory.has_guests();
+            let source = Source { from, role, met, numbers: numbers.as_ref(), admits_names };
             let decoded = loop {
                 let number = message_id;
                 let gap = start.and_then(|_| frame::gap(&payload));
@@ -369,7 +435,7 @@ impl<S: Schema> Shared<S> {
                 if duplicates > 0 || gap.is_some() {
                     duplicates = duplicates.saturating_sub(gap.unwrap_or(1));
                 } else {
-                    match self.decode(from, is_client, met, numbers.as_ref(), &payload) {
+                    match self.decode(&source, &payload) {
                         Ok(Some(Decoded { msg, claims: carried, size: more })) => {
                             size += more;
                             claims.extend(carried.into_iter().map(|claim| (batch.len(), claim)));
@@ -446,28 +512,24 @@ impl<S: Schema> Shared<S> {
     /// The message in a frame; `None` if only the peer's version has it.
     fn decode(
         &self,
-        from: Loc,
-        is_client: bool,
-        met: &Met,
-        numbers: Option<&Renumbering>,
+        source: &Source<'_>,
         payload: &[u8],
     ) -> Result<Option<Decoded<S::Msg>>, Rejection> {
+        let Source { from, role, met, numbers, .. } = *source;
         let opened = self.signers.open(met.table.fingerprint, from, payload);
         let (mut message, signed) = opened.map_err(Rejection::Signature)?;
         let mut renumbered = Vec::new();
         if let Some(numbers) = numbers {
-            let written = numbers.write(message, &mut renumbered).map_err(Rejection::Message)?;
-            if let Renumbered::Unknown(header) = written {
+            let written = numbers.write(source.reader(message), &mut renumbered);
+            if let Renumbered::Unknown(header) | Renumbered::Inexpressible(header) =
+                written.map_err(Rejection::Message)?
+            {
                 self.watch.skipped(from, header);
                 return Ok(None);
             }
             message = &renumbered;
         }
-        let mut reader = if self.directory.is_open() {
-            Reader::admitting(message)
-        } else {
-            Reader::new(message)
-        };
+        let mut reader = source.reader(message);
         let elements_max = reader.elements_left();
         let msg = self.schema.decode(&mut reader).map_err(Rejection::Message)?;
         let size = payload.len() + elements_max - reader.elements_left();
@@ -476,9 +538,13 @@ impl<S: Schema> Shared<S> {
         if self.schema.is_action(&msg) {
             return Err(Rejection::Action(self.schema.header(&msg).clone()));
         }
-        if is_client {
-            let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
-            admitted.map_err(Rejection::Input)?;
+        match role {
+            Role::Node => {}
+            Role::Client => {
+                let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
+                admitted.map_err(Rejection::Input)?;
+            }
+            Role::Guest => self.input_rule.check(&*self.schema, &msg).map_err(Rejection::Guest)?,
         }
         let claims = match has_signed {
             true => self.signers.claims(&*self.schema, &msg).map_err(Rejection::Signature)?,

@@ -9,10 +9,13 @@
 //! message waits, the node takes an action that the process offers (`actions`); a busy node does so
 //! after each [`EVENTS_IN_A_ROW`] events.
 //!
-//! A fault is reported, and the node continues with the state before the step. A process that has
-//! halted, or a location without one, consumes its messages without effect.
+//! A deadline that is due precedes every other event. If it faults, the node handles nothing more.
+//!
+//! Any other fault is reported, and the node continues with the state before the step. A process
+//! that has halted, or a location without one, consumes its messages without effect.
 
 mod peers;
+mod post;
 mod record;
 
 use std::cmp::Reverse;
@@ -23,22 +26,23 @@ use evc_runtime::effects::Send;
 use evc_runtime::trace::live::Sent;
 use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema};
 use evc_store::StoreError;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, timeout_at};
-use tracing::{Level, trace, trace_span, warn};
+use tracing::{Level, error, trace, trace_span, warn};
 
-use crate::actions::Actions;
-use crate::destination::{Destination, Destinations, Shortcut};
-use crate::frame;
+use crate::actions::{Actions, Pacing};
+use crate::arrivals::Arrivals;
+use crate::destination::Destinations;
 use crate::handshake::MessageId;
-use crate::inbox::{Delivery, HANDED_OVER_MAX, Inbox, Refusal, Slot};
+use crate::inbox::{Delivery, HANDED_OVER_MAX, Inbox, Slot};
+use crate::inspect::Inspections;
 use crate::journal::entry::Entry;
 use crate::journal::past::{Past, Timer};
 use crate::journal::{Asked, Held, Journal};
 use crate::link::FLUSH_TIME_MAX;
 use crate::metrics;
-use crate::observe::{Loss, Watch};
+use crate::observe::Watch;
 use crate::routes::Routes;
 use crate::signing::{Signer, Signers};
 use crate::standing::Standing;
@@ -75,6 +79,9 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub inbox: Inbox<P::Msg>,
     pub destinations: Destinations<P::Msg>,
     pub routes: Routes,
+    pub arrivals: Arc<Arrivals>,
+    /// The requests for a copy of its process.
+    pub inspections: Inspections<P>,
     /// The signal that the directory has changed.
     pub changes: watch::Receiver<()>,
     /// The queues of the links, for metrics.
@@ -96,6 +103,10 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub last: bool,
     pub queues: Queues<P::Msg>,
     pub actions: Actions<P::Msg>,
+    /// A message from the inbox that waits for a deadline.
+    pub postponed: Option<Delivery<P::Msg>>,
+    /// Whether a deadline has faulted.
+    pub is_stuck: bool,
     /// The last frame that was written; the next one reuses its memory.
     pub frame: Vec<u8>,
     /// Its journal, if it has a data folder.
@@ -202,14 +213,30 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if let (Some(fault), Some(recorder)) = (self.offer(), &self.watch.recorder) {
             recorder.offer_fault(self.watch.at, &fault);
         }
+        if self.events > 0 {
+            self.actions.expire();
+        }
         if self.queues.own.front().is_some_and(|msg| *self.schema.header(msg) == Header::upgraded())
         {
             self.queues.own_first = 1;
-            let input = self.waiting().expect("the message waits");
+            let input = self.own().expect("the message waits");
             let backlog = self.handle(input, &mut fx);
             self.send_backlog(backlog).await;
         }
         for msg in first {
+            while self.events > 0
+                && let Some(deadline) = self.deadline()
+            {
+                let backlog = self.handle(deadline, &mut fx);
+                self.send_backlog(backlog).await;
+                yield_now().await;
+                if self.stopping.is_set() {
+                    return;
+                }
+            }
+            if self.is_stuck {
+                break;
+            }
             let backlog = self.handle(Input::new(Cause::Message(None), msg), &mut fx);
             self.send_backlog(backlog).await;
         }
@@ -313,7 +340,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                     self.retry(*blocked).await;
                 }
             }
-            Held::Client(ask) => ask(),
+            Held::Call(call) => call(),
         }
     }
 
@@ -355,6 +382,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if !self.is_plain || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
                 self.queues.events_in_a_row = 0;
                 self.follow_directory();
+                if let Ok(reply) = self.inspections.try_recv() {
+                    self.show(reply);
+                }
                 yield_now().await;
             }
         }
@@ -373,7 +403,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 *pause.borrow_and_update() && pause.has_changed().is_ok()
             };
             let is_paused = self.pause.as_mut().is_some_and(is_set);
-            let is_full = is_paused || self.journal.as_ref().is_some_and(Journal::is_full);
+            let is_full =
+                is_paused || self.is_stuck || self.journal.as_ref().is_some_and(Journal::is_full);
             let next = match is_busy {
                 _ if is_full => None,
                 true => self.action().or_else(|| self.waiting()),
@@ -414,14 +445,30 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 () = self.stopping.wait() => return None,
                 () = resumed => {}
                 _ = self.changes.changed() => self.connect(|_| None),
+                Some(reply) = self.inspections.recv() => self.show(reply),
                 () = self.queues.wakeup.ring(due) => {}
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
                 },
                 delivery = self.inbox.next(), if !is_full => {
-                    return delivery.filter(|_| !self.standing.is_excluded()).map(Input::from);
+                    let delivery = delivery.filter(|_| !self.standing.is_excluded())?;
+                    if !self.actions.has_deadlines() {
+                        return Some(delivery.into());
+                    }
+                    self.postponed = Some(delivery);
                 }
             }
+        }
+    }
+
+    /// Sends a copy of the process, as soon as the events so far would survive a crash.
+    fn show(&mut self, reply: oneshot::Sender<Option<P>>) {
+        let process = self.process.clone();
+        // The caller may have given up.
+        let show = move || drop(reply.send(process));
+        match &mut self.journal {
+            Some(journal) => journal.when_kept(Box::new(show)),
+            None => show(),
         }
     }
 
@@ -430,16 +477,51 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         self.actions.take().map(|(place, msg)| Input::new(Cause::Action(place), msg))
     }
 
+    /// A deadline that is due.
+    fn deadline(&mut self) -> Option<Input<P::Msg>> {
+        let deadline = self.actions.has_deadlines().then(|| self.actions.take_deadline())?;
+        deadline.map(|(place, msg)| Input::new(Cause::Action(place), msg))
+    }
+
     /// A message that can be handled now: alternates between the node's own messages and others.
     #[inline(always)]
     fn waiting(&mut self) -> Option<Input<P::Msg>> {
-        let Queues { own, own_first, .. } = &mut self.queues;
-        if (*own_first == 0 || own.is_empty())
-            && let Some(delivery) = self.inbox.take()
+        if self.actions.has_deadlines() {
+            return self.deadline_or_waiting();
+        }
+        self.alternating(|node| node.inbox.take())
+    }
+
+    /// A deadline that is due after a message has arrived, or else a message that can be handled.
+    #[inline(never)]
+    fn deadline_or_waiting(&mut self) -> Option<Input<P::Msg>> {
+        if self.is_stuck {
+            return None;
+        }
+        self.postponed = self.postponed.take().or_else(|| self.inbox.take());
+        self.deadline().or_else(|| self.alternating(|node| node.postponed.take()))
+    }
+
+    /// A message of the node itself or one from `others`, whichever has its turn.
+    #[inline(always)]
+    fn alternating(
+        &mut self,
+        others: impl FnOnce(&mut Self) -> Option<Delivery<P::Msg>>,
+    ) -> Option<Input<P::Msg>> {
+        if (self.queues.own_first == 0 || self.queues.own.is_empty())
+            && let Some(delivery) = others(self)
         {
+            let Queues { own, own_first, .. } = &mut self.queues;
             *own_first = if own.len() < OWN_MAX { 1 } else { own.len() };
             return Some(delivery.into());
         }
+        self.own()
+    }
+
+    /// The oldest message that the node has sent to itself.
+    #[inline(always)]
+    fn own(&mut self) -> Option<Input<P::Msg>> {
+        let Queues { own, own_first, .. } = &mut self.queues;
         let msg = own.pop_front()?;
         *own_first = own_first.saturating_sub(1);
         let from = Some((self.watch.at, self.message_id));
@@ -510,8 +592,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Asks the process which actions may happen now. After a fault, there are none.
     fn offer(&mut self) -> Option<Fault> {
-        let has_range = |action: &P::Msg| self.schema.has_range(action);
-        let fault = self.actions.ask(self.process.as_ref()?, has_range).err()?;
+        let pacing = |action: &P::Msg| match action {
+            _ if self.schema.is_deadline(action) => Pacing::Deadline,
+            _ if self.schema.has_range(action) => Pacing::Range,
+            _ => Pacing::Fixed,
+        };
+        let fault = self.actions.ask(self.process.as_ref()?, pacing).err()?;
         self.watch.fault(&fault);
         Some(fault)
     }
@@ -532,6 +618,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let Some(process) = self.process.as_mut().filter(|process| !process.halted()) else {
             return Step::Halted;
         };
+        let is_deadline = matches!(cause, Cause::Action(_)) && self.schema.is_deadline(&msg);
         let span = tracing::enabled!(Level::TRACE).then(|| {
             let header = self.schema.header(&msg);
             trace!("{}: {header} {}", self.watch.at, self.schema.body(&msg));
@@ -560,6 +647,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             Err(fault) => {
                 fx.clear();
                 self.watch.fault(&fault);
+                if is_deadline {
+                    self.is_stuck = true;
+                    error!(
+                        "{}: a deadline has faulted, so the node handles nothing more",
+                        self.watch.at
+                    );
+                }
                 Step::Faulted(fault)
             }
         }
@@ -583,152 +677,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a message if its queue has space, or reports it as lost.
-    fn post(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
-        self.watch.counters.sending(|| self.schema.header(&msg));
-        let authentic = self.schema.authentic(&msg);
-        let msg = if authentic && self.signer.is_none() {
-            self.watch.unsigned(to);
-            self.schema.mark(msg, false)
-        } else {
-            msg
-        };
-        if to == self.watch.at {
-            self.watch.counters.sent(1);
-            self.queues.own.push_back(msg);
-            return Ok(());
-        }
-        let destination = match self.destinations.get_mut(to) {
-            Some(destination) => destination,
-            None => {
-                self.follow_directory();
-                let Some(destination) = self.destinations.get_mut(to) else {
-                    self.skip_unplaced(to);
-                    self.lost(to, Some(self.schema.header(&msg)), &Loss::NoPlace, sent);
-                    return Ok(());
-                };
-                destination
-            }
-        };
-        if destination.external {
-            self.watch.flush_trace();
-            let header = self.schema.header(&msg);
-            if self.watch.observer.wants_outputs() {
-                self.watch.observer.output(self.watch.at, to, header, &self.schema.body(&msg));
-            }
-            self.last = self.until.as_ref() == Some(header);
-        }
-        let signer = self.signer.as_deref();
-        let signed = self.signers.as_ref().map_or(Ok(()), |signers| {
-            signers.prove(&*self.schema, &msg, || signer.ok_or(signers.nobody()))
-        });
-        // Only logs and traces need the number of a message, and nodes with either use no shortcuts
-        // to other nodes.
-        let from = (self.watch.at, self.message_id);
-        // The header of a message that is lost because of its content.
-        let mut refused = None;
-        let posted = match (signed, &mut destination.shortcut) {
-            (Err(error), _) => {
-                refused = Some(self.schema.header(&msg).clone());
-                Err(Loss::Signature(error))
-            }
-            (Ok(()), Some(Shortcut::Client(client))) => {
-                let delivery = Delivery { from: Some(from), msg, unverified: None };
-                let is_delivered = client.push(delivery);
-                is_delivered.then(|| self.watch.counters.sent(1)).ok_or(Loss::Stopped)
-            }
-            (Ok(()), shortcut) => {
-                let encode = |out: &mut Vec<u8>| self.schema.encode(&msg, out);
-                let written = match signer.filter(|_| authentic) {
-                    Some(signer) => {
-                        frame::write(&mut self.frame, |out| signer.seal(to, out, encode))
-                    }
-                    None => frame::write(&mut self.frame, encode),
-                };
-                match (written, shortcut) {
-                    (Err(error), _) => {
-                        refused = Some(self.schema.header(&msg).clone());
-                        Err(Loss::TooLong(error))
-                    }
-                    // The frame only gives the message's length, so that the limits of links apply.
-                    (Ok(()), Some(Shortcut::Node(node))) => {
-                        match node.push(from, msg, self.frame.len()) {
-                            Ok(()) => {
-                                self.watch.counters.sent(1);
-                                Ok(())
-                            }
-                            Err(Refusal::Closed) => Err(Loss::Stopped),
-                            Err(Refusal::Full(msg)) => {
-                                return Err(Blocked { to, sent, msg: Some(msg) }.into());
-                            }
-                        }
-                    }
-                    (Ok(()), _) => destination.link.push(&self.frame),
-                }
-            }
-        };
-        match posted {
-            Ok(()) => {}
-            Err(Loss::QueueFull) => return Err(Blocked { to, sent, msg: None }.into()),
-            Err(loss) => self.lost(to, refused.as_ref(), &loss, sent),
-        }
-        self.stop_if_last();
-        Ok(())
-    }
-
-    /// Makes one signature for all new values in the messages that the process sends, if there are
-    /// several.
-    fn sign_together(&self, fx: &Effects<P::Msg>) {
-        let (Some(signers), Some(signer)) = (&self.signers, &self.signer) else { return };
-        if fx.sends().len() > 1 {
-            // A node never signs a message to itself.
-            let others = fx.sends().iter().filter(|send| send.to != self.watch.at);
-            signers.prove_together(signer, &*self.schema, others.map(|send| &send.msg));
-        }
-    }
-
-    /// Sends a message whose queue was full, after other tasks have run.
-    async fn retry(&mut self, Blocked { to, sent, msg }: Blocked<P::Msg>) {
-        let from = (self.watch.at, self.message_id);
-        let destination = self.destinations.get_mut(to).expect("a queue has a destination");
-        let posted = match (destination, msg) {
-            (Destination { shortcut: Some(Shortcut::Node(node)), .. }, Some(msg)) => {
-                let handed = node.send(from, msg, self.frame.len(), TURNS_WHEN_FULL).await;
-                handed.map(|()| self.watch.counters.sent(1))
-            }
-            (Destination { link, .. }, _) => link.send(&self.frame).await,
-        };
-        if let Err(loss) = posted {
-            self.lost(to, None, &loss, sent);
-        }
-        self.stop_if_last();
-    }
-
-    /// Ends the run after the output of [`Options::until`], which is already queued and will still
-    /// be sent.
-    fn stop_if_last(&mut self) {
-        if std::mem::take(&mut self.last) {
-            self.stopper.stop();
-        }
-    }
-
-    fn lost(&self, to: Loc, header: Option<&Header>, loss: &Loss, sent: Sent) {
-        self.watch.lost_named(to, header, loss);
-        if let Some(destination) = self.destinations.get(to) {
-            destination.link.skip();
-        }
-        if let Some(recorder) = &self.watch.recorder {
-            recorder.lost(self.watch.at, sent, &loss.to_string());
-        }
-    }
-
     /// Stops accepting messages, and waits until the links have written queued messages or given
     /// up.
     async fn finish(self) {
-        let Self { watch, mut inbox, destinations, mut links, queues, .. } = self;
+        let Self { watch, mut inbox, destinations, mut links, queues, postponed, .. } = self;
         drop(destinations);
         inbox.close();
-        let mut left = BTreeMap::from([(watch.at, queues.own.len())]);
+        let mut left = BTreeMap::from([(watch.at, queues.own.len() + postponed.iter().len())]);
         while inbox.take().is_some() {
             *left.entry(watch.at).or_default() += 1;
         }

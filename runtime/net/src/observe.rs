@@ -141,6 +141,9 @@ pub enum Rejection {
     /// The peer is an external location, which must not send the message.
     #[error("{0}; the configuration has `only-inputs = true`")]
     Input(InputError),
+    /// The peer is a guest, which must not send the message.
+    #[error("{0}; a guest sends only inputs")]
+    Guest(InputError),
     /// A message has an invalid signature.
     #[error("{0}")]
     Signature(SignatureError),
@@ -175,7 +178,7 @@ impl Rejection {
             Self::Frame(FrameError::Truncated) => "rejected: truncated frame",
             Self::Frame(FrameError::TooLong(_)) => "rejected: oversized frame",
             Self::Message(_) | Self::Action(_) => "rejected: message",
-            Self::Input(_) => "rejected: only-inputs",
+            Self::Input(_) | Self::Guest(_) => "rejected: only-inputs",
             Self::Signature(_) => "rejected: signature",
         }
     }
@@ -227,8 +230,9 @@ impl Watch {
             let suppressed = Suppressed(suppressed);
             let named = header.map(|header| format!(" `{header}`")).unwrap_or_default();
             match loss {
-                // Messages that a stopping run or an upgrade leaves out are not an error.
-                Loss::Stopped | Loss::Version(_) => {
+                // Messages that a stopping run, an upgrade or a guest that has left makes
+                // pointless are not an error.
+                Loss::Stopped | Loss::Version(_) | Loss::Value(_) | Loss::Absent => {
                     info!("{}: a message to {to} is not sent: {loss}{suppressed}", self.at)
                 }
                 _ => warn!("{}: a message{named} to {to} is lost: {loss}{suppressed}", self.at),
@@ -237,8 +241,7 @@ impl Watch {
         self.observer.lost(self.at, to, loss);
     }
 
-    /// Reports a message that this version lacks, from a peer that could not know that it is
-    /// lacking.
+    /// Reports a message that this version cannot express, from a peer that has not translated it.
     pub fn skipped(&self, from: Loc, header: &Header) {
         if let Some(suppressed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
             let at = self.at;

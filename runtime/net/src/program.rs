@@ -48,6 +48,13 @@ impl<Params> WithoutConstructors for Params {}
 /// evc_net::program!(Ring, "leader-ring", spec);
 /// ```
 ///
+/// Rust types for the type parameters of the specification follow the module, in the order of their
+/// declarations:
+///
+/// ```text
+/// evc_net::program!(Chain, "chain", spec<Bytes, Encoded<Meta>>);
+/// ```
+///
 /// Two more arguments may follow the module: a function from the parameters to the messages, and
 /// the constructors of data types. Current modules provide both, so this is only for modules of an
 /// older evc:
@@ -61,45 +68,63 @@ macro_rules! program {
     ($Name:ident, $name:literal, $spec:ident) => {
         $crate::program!($Name, $name, $spec, |params| <$spec::Messages>::of(params));
     };
+    ($Name:ident, $name:literal, $spec:ident<$($Type:ty),+ $(,)?>) => {
+        $crate::program!(
+            @typed $Name, $name, $spec,
+            <($($Type,)+) as $spec::ForTypeParameters>::Params,
+            <($($Type,)+) as $spec::ForTypeParameters>::Messages,
+            <($($Type,)+) as $spec::ForTypeParameters>::Node,
+            |params| <<($($Type,)+) as $spec::ForTypeParameters>::Messages>::of(params), &[]
+        );
+    };
     ($Name:ident, $name:literal, $spec:ident, $messages:expr) => {
         $crate::program!($Name, $name, $spec, $messages, &[]);
     };
     ($Name:ident, $name:literal, $spec:ident, $messages:expr, $constructors:expr) => {
+        $crate::program!(
+            @typed $Name, $name, $spec, $spec::Params, $spec::Messages, $spec::Node,
+            $messages, $constructors
+        );
+    };
+    (
+        @typed $Name:ident, $name:literal, $spec:ident, $Params:ty, $Messages:ty, $Node:ty,
+        $messages:expr, $constructors:expr
+    ) => {
         /// The specification with the parameters of a configuration.
         struct $Name {
-            params: $crate::runtime::Fixed<$spec::Params>,
-            messages: $spec::Messages,
+            params: $crate::runtime::Fixed<$Params>,
+            messages: $Messages,
         }
 
         impl $crate::Program for $Name {
-            type Process = $spec::Node;
-            type Schema = $spec::Messages;
+            type Process = $Node;
+            type Schema = $Messages;
 
             const NAME: &'static str = $name;
-            const PARAMETERS: &'static [&'static str] = <$spec::Params>::NAMES;
+            const PARAMETERS: &'static [&'static str] = <$Params>::NAMES;
             const CONSTRUCTORS: &'static [&'static str] = {
                 #[allow(unused_imports, reason = "a module that names some goes before")]
                 use $crate::program::WithoutConstructors as _;
-                match <$spec::Params>::CONSTRUCTORS {
+                match <$Params>::CONSTRUCTORS {
                     [] => $constructors,
                     declared => declared,
                 }
             };
 
             fn new(values: Vec<$crate::runtime::Value>) -> Result<Self, String> {
-                let params = $crate::runtime::Fixed::new(<$spec::Params>::from_values(&values)?);
-                let messages: fn(&_) -> Result<$spec::Messages, String> = $messages;
+                let params = $crate::runtime::Fixed::new(<$Params>::from_values(&values)?);
+                let messages: fn(&_) -> Result<$Messages, String> = $messages;
                 Ok(Self { messages: messages(&params)?, params })
             }
 
-            fn schema(&self) -> $spec::Messages {
+            fn schema(&self) -> $Messages {
                 self.messages.clone()
             }
 
             fn at(
                 &self,
                 loc: $crate::runtime::Loc,
-            ) -> Result<Option<$spec::Node>, $crate::runtime::Fault> {
+            ) -> Result<Option<$Node>, $crate::runtime::Fault> {
                 $spec::at(&self.params, loc)
             }
         }
@@ -264,6 +289,7 @@ struct Request {
     data: Option<PathBuf>,
     /// The values of `--gateway`.
     gateways: Vec<String>,
+    inspect: Option<String>,
     only_inputs: bool,
 }
 
@@ -314,6 +340,7 @@ fn parse(
     let mut trace = None;
     let mut data = None;
     let mut gateways = Vec::new();
+    let mut inspect = None;
     let mut only_inputs = false;
     let mut stepped = false;
     while let Some(argument) = parser.next()? {
@@ -335,6 +362,7 @@ fn parse(
             Long("data") => data = Some(PathBuf::from(parser.value()?)),
             Long("metrics") => metrics = Some(parser.value()?.string()?),
             Long("gateway") => gateways.push(parser.value()?.string()?),
+            Long("inspect") => inspect = Some(parser.value()?.string()?),
             Long("only-inputs") => only_inputs = true,
             Long("stepped") => stepped = true,
             Long("help") | Short('h') => return Ok(Command::Help),
@@ -369,6 +397,7 @@ fn parse(
         trace,
         data,
         gateways,
+        inspect,
         only_inputs,
     }))
 }
@@ -421,6 +450,7 @@ fn serve(
     let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
     let gateways = Gateways::parse(&request.gateways, &config, types)?;
+    let gateways = gateways.inspecting(request.inspect.as_deref())?;
     let (config, program) = configured(specification, config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
@@ -465,6 +495,7 @@ fn help(name: &str, usual: Option<&str>) -> String {
          at a loopback address; repeatable\n      \
          --only-inputs    accept only inputs from clients, as with `only-inputs = true`\n      \
          --metrics ADDR   serve Prometheus metrics at http://ADDR/metrics\n      \
+         --inspect ADDR   serve the states of the nodes at http://ADDR/state, on loopback\n      \
          --trace FILE     append a trace to a file, for `evc sim --replay`\n      \
          --log LEVEL      log this level and above: {} [default: info]\n      \
          --log-time       start each log line with the time (UTC)\n  \

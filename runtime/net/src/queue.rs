@@ -37,6 +37,13 @@ pub enum Loss {
     /// The version at that location has no message with this header.
     #[error("the receiver's version has no message `{0}`")]
     Version(evc_runtime::Header),
+    /// The version at that location lacks a constructor or a field that the message with this
+    /// header uses.
+    #[error("the receiver's version lacks a constructor or field of this `{0}`")]
+    Value(evc_runtime::Header),
+    /// There is no connection to a guest, or for a call to its node.
+    #[error("there is no connection to that location")]
+    Absent,
     /// The sender is an external location, which must not send it.
     #[error("{0}; the configuration has `only-inputs = true`")]
     Input(InputError),
@@ -53,7 +60,8 @@ impl Loss {
             Self::TooLong(_) => "lost: too long",
             Self::NoPlace => "lost: no such location",
             Self::Signature(_) => "lost: signature",
-            Self::Version(_) => "lost: version",
+            Self::Version(_) | Self::Value(_) => "lost: version",
+            Self::Absent => "lost: not connected",
             Self::Input(_) => "lost: only-inputs",
             Self::Stopped => "lost: stopped",
         }

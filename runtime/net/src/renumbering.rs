@@ -1,8 +1,9 @@
-//! The numbers of messages in another version, which may declare them in another order.
+//! Encoded messages for another version, which may declare them in another order, and with more or
+//! fewer constructors and fields.
 
 use std::sync::Arc;
 
-use evc_runtime::upgrade::Table;
+use evc_runtime::upgrade::{Codec, Table, Translation};
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Header, Schema};
 
@@ -10,8 +11,8 @@ use evc_runtime::{Header, Schema};
 #[derive(Clone, Debug)]
 pub(crate) struct Renumbering {
     from: Arc<Table>,
-    /// For each message, its number in the other table, if that table has the message.
-    numbers: Vec<Option<u32>>,
+    /// For each message, its translation, if the other table has the message.
+    translations: Vec<Option<Translation>>,
 }
 
 /// The result of renumbering a message.
@@ -19,24 +20,46 @@ pub(crate) enum Renumbered<'r> {
     Written,
     /// The other table lacks the message with this header.
     Unknown(&'r Header),
+    /// It lacks a constructor or a field that the message with this header uses.
+    Inexpressible(&'r Header),
 }
 
 impl Renumbering {
-    /// The translation between two tables; `None` if they are the same.
-    pub fn between(from: &Arc<Table>, to: &Table) -> Option<Self> {
-        let renumbering = || Self { from: Arc::clone(from), numbers: from.numbers_in(to) };
-        (from.fingerprint != to.fingerprint).then(renumbering)
+    /// The translation between two tables; `None` if they are the same. `codecs` are those of this
+    /// program.
+    pub fn between(from: &Arc<Table>, to: &Table, codecs: &[Codec]) -> Option<Self> {
+        if from.fingerprint == to.fingerprint {
+            return None;
+        }
+        // A module of an older evc provides no codecs.
+        let can_convert = from.rust_types().is_none() || !codecs.is_empty();
+        let usable = |translation: Option<Translation>| {
+            let Translation { number, crossing } = translation?;
+            let crossing = crossing.map(|crossing| crossing.with_codecs(codecs));
+            (can_convert || crossing.is_none()).then_some(Translation { number, crossing })
+        };
+        let translations = from.translations(to).into_iter().map(usable).collect();
+        Some(Self { from: Arc::clone(from), translations })
     }
 
-    /// Appends a message with its number in the other table.
-    pub fn write(&self, message: &[u8], out: &mut Vec<u8>) -> Result<Renumbered<'_>, WireError> {
-        let mut input = Reader::trusting(message);
+    /// Appends the whole input, which is one message, as the other table has it.
+    pub fn write(
+        &self,
+        mut input: Reader<'_>,
+        out: &mut Vec<u8>,
+    ) -> Result<Renumbered<'_>, WireError> {
         let number = input.take_variant()?;
-        let known = self.from.messages.iter().zip(&self.numbers).nth(number as usize);
-        let (declaration, other) = known.ok_or(WireError::UnknownMessage(number))?;
-        let Some(other) = other else { return Ok(Renumbered::Unknown(&declaration.header)) };
-        wire::put_variant(*other, out);
-        out.extend(input.take_bytes(input.remaining())?);
+        let known = self.from.messages.iter().zip(&self.translations).nth(number as usize);
+        let (declaration, translation) = known.ok_or(WireError::UnknownMessage(number))?;
+        let Some(Translation { number, crossing }) = translation else {
+            return Ok(Renumbered::Unknown(&declaration.header));
+        };
+        wire::put_variant(*number, out);
+        match crossing {
+            None => out.extend(input.take_bytes(input.remaining())?),
+            Some(crossing) if crossing.bytes(&mut input, out)? => input.finish()?,
+            Some(_) => return Ok(Renumbered::Inexpressible(&declaration.header)),
+        }
         Ok(Renumbered::Written)
     }
 
@@ -48,8 +71,10 @@ impl Renumbering {
         input: &mut Reader<'_>,
     ) -> Result<S::Msg, WireError> {
         let number = input.take_variant()?;
-        let other = self.numbers.get(number as usize).copied().flatten();
-        let other = other.ok_or(WireError::UnknownMessage(number))?;
+        // Only the version that has handled an event repeats it, so no body has grown.
+        let other = self.translations.get(number as usize).and_then(Option::as_ref);
+        let other = other.filter(|translation| translation.crossing.is_none());
+        let other = other.ok_or(WireError::UnknownMessage(number))?.number;
         let mut length = 1 << 8;
         loop {
             let body = input.clone().take_bytes(length.min(input.remaining()))?;

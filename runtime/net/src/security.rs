@@ -31,6 +31,7 @@ impl Security {
     /// If a certificate or key cannot be used, or this program has no TLS.
     pub fn of(config: &Config, at: Loc) -> Result<Self, ConfigError> {
         let Some(files) = &config.tls else { return Ok(Self::Open) };
+        let at = config.guest_pattern(at).map_or(at, Loc::new);
         #[cfg(feature = "tls")]
         return Ok(Self::Tls(std::sync::Arc::new(Identity::load(files, at)?)));
         #[cfg(not(feature = "tls"))]

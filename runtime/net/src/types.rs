@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use evc_runtime::Header;
-use evc_runtime::schema::sections;
-use evc_runtime::upgrade::{Table, Ty};
+use evc_runtime::upgrade::{Declaration, Table, Ty};
 
 /// A declared message.
 pub(crate) struct Message {
@@ -28,6 +27,8 @@ pub(crate) struct Types {
     pub data: BTreeMap<String, Vec<Constructor>>,
     /// The type parameters that the configuration sets.
     pub parameters: BTreeMap<String, Ty>,
+    /// Whether the program has Rust types for them instead.
+    pub has_rust_types: bool,
 }
 
 impl Types {
@@ -37,10 +38,18 @@ impl Types {
             ty: parse(message.ty()),
             text: message.ty().to_owned(),
         });
-        let declarations = table.messages.iter().flat_map(|message| sections(&message.body));
+        let declarations = table.messages.iter().flat_map(Declaration::data_types);
+        let data = declarations.map(|(name, constructors)| {
+            let typed = |(name, argument): (&str, &str)| Constructor {
+                name: name.to_owned(),
+                argument: parse(argument),
+            };
+            (name.to_owned(), constructors.into_iter().map(typed).collect())
+        });
         Self {
             messages: messages.collect(),
-            data: declarations.filter_map(data_type).collect(),
+            data: data.collect(),
+            has_rust_types: table.rust_types().is_some(),
             parameters: parameters.iter().map(|(name, ty)| (name.clone(), parse(ty))).collect(),
         }
     }
@@ -51,17 +60,4 @@ impl Types {
 pub(crate) fn parse(text: &str) -> Ty {
     let spaced = text.replace('*', " * ").replace('+', " + ");
     Ty::parse(&spaced).unwrap_or_else(|| Ty::Named(text.to_owned()))
-}
-
-/// The name and the constructors in a text of the form `Name = A of Int B of Loc * Int`.
-fn data_type(declaration: &str) -> Option<(String, Vec<Constructor>)> {
-    let (name, mut rest) = declaration.trim().split_once(" = ")?;
-    let mut constructors = Vec::new();
-    while let Some((before, argument)) = rest.rsplit_once(" of ") {
-        let (earlier, word) = before.rsplit_once(' ').unwrap_or(("", before));
-        constructors.push(Constructor { name: word.to_owned(), argument: parse(argument) });
-        rest = earlier;
-    }
-    constructors.reverse();
-    Some((name.to_owned(), constructors))
 }

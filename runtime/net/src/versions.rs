@@ -37,12 +37,15 @@ pub(crate) enum Purpose {
     Inquiry,
     /// It shall give the connection to its application.
     Bulk,
+    /// It shall send its outputs for the guest that connects.
+    Outputs,
 }
 
 impl Purpose {
     /// The purpose with this number.
     pub fn numbered(number: u8) -> Option<Self> {
-        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch, Self::Inquiry, Self::Bulk]
+        use Purpose::{Agree, Bulk, Inquiry, Messages, Outputs, Switch, Withdraw};
+        [Messages, Agree, Withdraw, Switch, Inquiry, Bulk, Outputs]
             .get(usize::from(number))
             .copied()
     }
@@ -161,7 +164,9 @@ impl Versions {
         peer: Introduction,
     ) -> Result<(), String> {
         let wanted = match purpose {
-            Purpose::Messages | Purpose::Inquiry | Purpose::Bulk => return Ok(()),
+            Purpose::Messages | Purpose::Inquiry | Purpose::Bulk | Purpose::Outputs => {
+                return Ok(());
+            }
             Purpose::Agree => Stage::Agreed,
             Purpose::Withdraw => Stage::Open,
             Purpose::Switch => Stage::Switched,

@@ -394,7 +394,7 @@ impl<'t> Parser<'t> {
             "input" => Direction::Input,
             "internal" => Direction::Internal,
             "output" => Direction::Output,
-            "action" | "timer" => Direction::Action,
+            "action" | "timer" | "deadline" => Direction::Action,
             _ => return self.whole(|own| own.expected("a declaration")),
         };
         let message = self.whole(|own| own.message(direction))?;
@@ -429,6 +429,7 @@ impl<'t> Parser<'t> {
 
     fn message(&mut self, direction: Direction) -> Parsed<Message> {
         let has_range = self.is("timer");
+        let is_deadline = self.is("deadline");
         self.advance();
         let name = self.unique("the name of a message")?;
         let header = match self.peek() {
@@ -444,7 +445,7 @@ impl<'t> Parser<'t> {
             _ => Header::Computed(self.atom()?),
         };
         self.expect(":")?;
-        Ok(Message { name, direction, has_range, header, ty: self.ty()? })
+        Ok(Message { name, direction, has_range, is_deadline, header, ty: self.ty()? })
     }
 
     fn function(&mut self) -> Parsed<Function> {

@@ -140,6 +140,7 @@ fn message(
         ty: own.ty.clone(),
         is_input: own.direction == evc_ir::Direction::Input,
         has_range: own.has_range,
+        is_deadline: own.is_deadline,
         naturals: None,
         doc: None,
         span,

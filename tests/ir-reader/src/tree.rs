@@ -163,6 +163,7 @@ pub(super) struct Message {
     pub name: Name,
     pub direction: Direction,
     pub has_range: bool,
+    pub is_deadline: bool,
     pub header: Header,
     pub ty: Ty,
 }

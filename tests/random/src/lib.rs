@@ -20,6 +20,7 @@ pub mod variants;
 
 pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
+pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, specification, specification_of};
 pub use values::{message, parameters, size};

@@ -6,6 +6,7 @@ use evc_runtime::rng::Rng;
 use crate::bodies::Body;
 use crate::claims::Claims;
 
+pub mod leases;
 pub mod reducible;
 
 /// What `evc verify` is given.

@@ -86,6 +86,7 @@ forms! { item, ITEMS, ItemKind:
     ClassRec = ClassRec(_),
     Process = Process(_),
     Enable = Enable { after, .. } if after.is_empty(),
+    EnableWithin = Enable { is_deadline: true, .. },
     EnableAfter = Enable { after, .. } if after.len() == 1,
     EnableRange = Enable { .. },
     Carry = Carry { .. },

@@ -177,7 +177,19 @@ impl Comparison {
             };
             format!("; `{entry}` is gone: new nodes do not get it{waits}")
         });
-        let others: String = added.chain(gone).collect();
+        let grown = messages.grown.iter().map(|entry| {
+            let missing = |from: &Version<'_>, to: &Version<'_>, nodes: &str| {
+                let crossing = from.table.crossing(&entry.header, &to.table);
+                let missing = crossing.expect("the message has grown").growth().missing.clone();
+                let names = Vec::from_iter(missing).join("` or `");
+                (!names.is_empty())
+                    .then(|| format!("{nodes} nodes do not get it if it uses `{names}`"))
+            };
+            let limits = [missing(new, old, "old"), missing(old, new, "new")];
+            let limits: Vec<String> = limits.into_iter().flatten().collect();
+            format!("; `{}` has another body: {}", entry.header, limits.join(", and "))
+        });
+        let others: String = grown.chain(added).chain(gone).collect();
         self.line("messages", &format!("{} the same{others}", messages.same));
     }
 

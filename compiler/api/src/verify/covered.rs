@@ -79,6 +79,11 @@ pub fn environment(network: Network) -> String {
     if copies < u32::MAX && duplicate != Network::ANY {
         parts.push(format!("at most {} in flight to a node", counted(copies, "equal message")));
     }
+    match network.drift {
+        None => {}
+        Some(0) => parts.push("no drift of clocks".to_owned()),
+        Some(drift) => parts.push(format!("a drift of clocks of up to {drift}%")),
+    }
     match lies {
         Network::ANY => {}
         lies => parts.push(format!("at most {}", counted(lies, "lie"))),

@@ -118,6 +118,7 @@ fn compare(
     // The tree of the functions has no `enable`.
     for offer in &graph.offers {
         lowered.messages[offer.action.index()].has_range |= offer.paces.len() > 1;
+        lowered.messages[offer.action.index()].is_deadline |= offer.is_deadline;
     }
     let declarations = declarations(&lowered, system, span)?;
     let defined = Code::new(&lowered);

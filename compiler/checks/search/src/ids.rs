@@ -60,6 +60,10 @@ ids! {
     pub(crate) EventId;
     /// Identifies a distinct duration of a `Clock`.
     pub(crate) SpanId;
+    /// Identifies a distinct `Timing`.
+    pub(crate) TimingId;
+    /// Identifies a distinct `Tick`.
+    pub(crate) TickId;
     /// Identifies a *sight*: a distinct set of values that an [`Observer`](crate::Observer) sees in
     /// a step. Observers number their sights in the order in which they see them.
     pub SightId;

@@ -18,6 +18,7 @@
 //! - The network loses and duplicates as many messages as its [budgets](Network) allow, but none
 //!   that a node sends to itself, because those do not pass through it.
 //! - A step that faults consumes its message, changes no process and sends nothing.
+//! - Actions happen at any time, except that [deadlines](Deadlines) are never late.
 //! - [Liars](Lies) send whatever they can make, at any time.
 //!
 //! # What verdicts depend on
@@ -104,6 +105,7 @@ mod system;
 #[cfg(test)]
 mod tests;
 mod threads;
+mod timing;
 mod walk;
 
 pub use automaton::Automaton;
@@ -136,4 +138,5 @@ pub use search::spill::{Disk, File};
 pub use search::strategies::{Strategy, explore_with};
 pub use state::{Output, State};
 pub use system::{Choice, Colouring, System, Taken};
+pub use timing::Deadlines;
 pub use walk::{Pending, Seeing, Stride, Walk, Work};

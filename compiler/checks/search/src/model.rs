@@ -67,6 +67,9 @@ pub struct Network {
     /// Whether it matters which messages are in flight, because they are expected to arrive.
     /// Otherwise liars replace the network: what they could send need not be in flight.
     pub expects: bool,
+    /// By how many percent the clock of a node may be slower than that of another, if
+    /// [deadlines](crate::Deadlines) count on that.
+    pub drift: Option<u32>,
 }
 
 impl Network {
@@ -86,6 +89,7 @@ impl Network {
         due: 1,
         lies: Self::ANY,
         expects: false,
+        drift: None,
     };
 
     /// A network with fewer states on which the same steps can happen, if there are liars. With any
@@ -160,7 +164,8 @@ impl Network {
         let is_counted = self.copies < u32::MAX && !is_free;
         // A crash frees the messages that other nodes have put on its links until then.
         let cuts_links = self.crash > 0 && self.links == Links::Fifo;
-        self.delays == Delays::Any && !is_counted && !cuts_links
+        // Time orders deadlines and timers of different nodes.
+        self.delays == Delays::Any && self.drift.is_none() && !is_counted && !cuts_links
     }
 
     /// Whether the network loses or duplicates messages, or nodes crash. Only then do messages to

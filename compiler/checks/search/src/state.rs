@@ -13,6 +13,7 @@ use crate::ids::{IdVec, NodeId};
 use crate::lies::Fact;
 use crate::model::Network;
 use crate::offers::offers;
+use crate::timing::Timing;
 
 /// A message that was sent to a location that is not a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -197,6 +198,7 @@ pub struct State<P: Process> {
     pub(crate) outputs: Arc<BTreeSet<Output<P::Msg>>>,
     /// The facts that liars know.
     pub(crate) facts: Arc<BTreeSet<Fact>>,
+    pub(crate) timing: Arc<Timing<P::Msg>>,
     pub(crate) lost: u32,
     pub(crate) duplicated: u32,
     pub(crate) crashed: u32,

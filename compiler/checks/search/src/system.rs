@@ -11,6 +11,7 @@ use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs};
 use crate::state::{InFlight, Node, Output, State};
+use crate::timing::{Deadlines, Tick, Timing};
 
 #[cfg(test)]
 mod tests;
@@ -45,6 +46,16 @@ impl<M> Choice<M> {
             Self::Deliver(flight) | Self::Duplicate(flight) | Self::Lose(flight) => flight.to,
             Self::Lie(lie) => lie.to,
         }
+    }
+
+    /// Whether a process takes a step.
+    fn is_step(&self) -> bool {
+        !matches!(self, Self::Offer(_) | Self::Lose(_) | Self::Crash(_))
+    }
+
+    /// The action, if one is taken.
+    fn action(&self) -> Option<&M> {
+        if let Self::Act(_, action) = self { Some(action) } else { None }
     }
 }
 
@@ -93,6 +104,7 @@ pub struct System<P: Process> {
     failures: Arc<Failures>,
     pub(crate) outputs: Outputs,
     pub(crate) lies: Arc<Lies<P::Msg>>,
+    pub(crate) deadlines: Option<Deadlines<P::Msg>>,
 }
 
 impl<P: Process> System<P> {
@@ -123,6 +135,7 @@ impl<P: Process> System<P> {
             in_flight: InFlight::new(),
             outputs: Arc::default(),
             facts: Arc::default(),
+            timing: Timing::new().into(),
             lost: 0,
             duplicated: 0,
             crashed: 0,
@@ -135,6 +148,7 @@ impl<P: Process> System<P> {
             failures: Arc::default(),
             outputs,
             lies: Lies::none().into(),
+            deadlines: None,
         };
         for (to, msg) in initial {
             system.post(Flight::new(to, msg, false, DeliveryConstraint::Free))?;
@@ -151,6 +165,41 @@ impl<P: Process> System<P> {
         }
         self.failures = failures.into();
         self
+    }
+
+    /// The same system, in which some actions are deadlines if its network has a drift.
+    #[must_use]
+    pub fn with_deadlines(self, deadlines: Deadlines<P::Msg>) -> Self {
+        Self { deadlines: self.network.drift.map(|_| deadlines), ..self }
+    }
+
+    /// The timing after a tick, if the tick may happen.
+    pub(crate) fn timing_after(
+        &self,
+        timing: &Timing<P::Msg>,
+        tick: &Tick<P::Msg>,
+    ) -> Option<Timing<P::Msg>> {
+        timing.after(tick, self.network.drift.expect("a system with deadlines has a drift"))
+    }
+
+    /// The tick of a choice, if it concerns deadlines. The process of its node was `before`, and is
+    /// `after` unless its step has faulted.
+    pub(crate) fn tick(
+        &self,
+        choice: &Choice<P::Msg>,
+        before: &P,
+        after: Option<&P>,
+    ) -> Option<Tick<P::Msg>> {
+        let deadlines = self.deadlines.as_ref()?;
+        match choice {
+            Choice::Crash(loc) if self.recovery(*loc) == Recovery::Fresh => {
+                Some(deadlines.restart(*loc, self.initial.process(*loc)?))
+            }
+            _ if choice.is_step() => {
+                Some(deadlines.step(choice.loc(), choice.action(), before, after))
+            }
+            _ => None,
+        }
     }
 
     /// The same system with further initial messages, each of which departs after a time in
@@ -353,6 +402,13 @@ impl<P: Process> System<P> {
                 lies.filter(|(_, (lie, needs))| needs.is_subset(&state.facts) && is_ready(lie.to));
             moves.extend(heard.map(|(lie, _)| Move::Lie(lie)));
         }
+        if let Some(deadlines) = &self.deadlines {
+            moves.retain(|made| {
+                let choice = self.choice(state, *made);
+                let trigger = deadlines.trigger(choice.action());
+                !choice.is_step() || state.timing.allows(choice.loc(), &trigger)
+            });
+        }
         moves
     }
 
@@ -415,6 +471,15 @@ impl<P: Process> System<P> {
                 self.deliver(&mut next, to, msg, see)
             }
         };
+        if self.deadlines.is_some() {
+            let choice = self.choice(state, made);
+            let after = next.process(choice.loc()).filter(|_| fault.is_none());
+            let before = state.process(choice.loc());
+            if let Some(tick) = before.and_then(|before| self.tick(&choice, before, after)) {
+                let timing = self.timing_after(&state.timing, &tick);
+                next.timing = timing.expect("the move is possible").into();
+            }
+        }
         self.let_time_pass(&mut next);
         (next, fault)
     }

@@ -2,6 +2,7 @@
 //! reductions.
 
 mod actions;
+mod deadlines;
 mod delivery;
 pub(crate) mod fixtures;
 mod lies;

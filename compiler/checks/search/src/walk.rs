@@ -14,6 +14,7 @@ use crate::lies::Fact;
 use crate::model::{Delays, Network};
 use crate::offers::{offers, paces};
 use crate::system::{Choice, System};
+use crate::timing::Timing;
 
 /// Something that a node can do next, or once its turn has come.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +68,10 @@ impl<M, T> Pending<M, T> {
         self.from.is_some_and(|from| from != self.to)
     }
 
+    fn action(&self) -> Option<&M> {
+        if let Work::Action(action) = &self.work { Some(action) } else { None }
+    }
+
     fn link(&self) -> Option<(Loc, Loc)> {
         self.flight()?.link()
     }
@@ -111,6 +116,7 @@ pub struct Walk<'s, P: Process, T> {
     /// The number of requests that each client with a limit may still send.
     requests_left: Vec<u64>,
     facts: BTreeSet<Fact>,
+    timing: Timing<P::Msg>,
     lost: u32,
     duplicated: u32,
     crashed: u32,
@@ -134,6 +140,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             pending: Vec::new(),
             requests_left: Vec::new(),
             facts: BTreeSet::clone(&initial.facts),
+            timing: Timing::new(),
             lost: 0,
             duplicated: 0,
             crashed: 0,
@@ -195,13 +202,24 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         self.pending.len() == other.pending.len()
             && self.pending.iter().zip(&other.pending).all(is_same)
             && self.nodes == other.nodes
+            && self.timing == other.timing
     }
 
     /// Whether some pending work can be done now.
     #[inline]
     pub fn is_ready(&self, pending: &Pending<P::Msg, T>) -> bool {
         let node = &self.nodes[pending.to];
-        !pending.waits && node.listens && node.boots == matches!(pending.work, Work::Boot)
+        !pending.waits
+            && node.listens
+            && node.boots == matches!(pending.work, Work::Boot)
+            && self.is_in_time(node.loc, pending.action())
+    }
+
+    /// Whether the deadlines let a node take an action, or else handle a message.
+    #[inline]
+    fn is_in_time(&self, loc: Loc, action: Option<&P::Msg>) -> bool {
+        let deadlines = self.system.deadlines.as_ref();
+        deadlines.is_none_or(|deadlines| self.timing.allows(loc, &deadlines.trigger(action)))
     }
 
     /// Whether a stride is possible now.
@@ -231,6 +249,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
                     && node.listens
                     && !node.boots
                     && needs.is_subset(&self.facts)
+                    && self.is_in_time(node.loc, None)
             }
         }
     }
@@ -290,6 +309,23 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
     /// # Errors
     /// If the step of the process faults. It has consumed its message, and the walk can go on.
     pub fn make(&mut self, stride: Stride, see: &mut Seeing<'_, P::Msg>) -> Result<(), Fault> {
+        if self.system.deadlines.is_none() {
+            return self.make_untimed(stride, see);
+        }
+        let choice = self.choice(stride);
+        let node = self.node(choice.loc()).expect("choices are made at nodes");
+        let before = self.nodes[node].process.clone();
+        let done = self.make_untimed(stride, see);
+        let after = self.process(node).filter(|_| done.is_ok());
+        if let Some(tick) = before.and_then(|before| self.system.tick(&choice, &before, after)) {
+            let timing = self.system.timing_after(&self.timing, &tick);
+            self.timing = timing.expect("the stride is possible");
+        }
+        done
+    }
+
+    /// Takes a stride, apart from its effect on the timing.
+    fn make_untimed(&mut self, stride: Stride, see: &mut Seeing<'_, P::Msg>) -> Result<(), Fault> {
         let done = match stride {
             Stride::Take(index) => self.take(index, see),
             Stride::Duplicate(index) => {

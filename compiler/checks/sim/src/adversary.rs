@@ -117,7 +117,7 @@ impl<P: Process> Adversary<P> {
 
     /// The next step of the world, which may be a lie.
     pub fn step<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
-        let is_turn = !world.boots() && self.rng.below(2) == 0;
+        let is_turn = !world.boots() && !world.has_due_deadline() && self.rng.below(2) == 0;
         let lie = if is_turn { self.lie(world) } else { None };
         let step = lie.or_else(|| world.step());
         // The run only ends when no lie changes any process.

@@ -1,6 +1,7 @@
 //! Runs a simulation with one of the engines: the interpreter, generated Rust, or the definition.
 
 use evc_deployment::{installed, machines};
+use evc_hir::{Hir, MessageId};
 use evc_interp::Message;
 use evc_ir::System;
 use evc_reference::{Reference, ReferenceProcess};
@@ -21,15 +22,16 @@ impl Simulation<'_> {
 
     /// Runs the processes of a generated program.
     pub fn generated(&self, program: &Remote) -> Outcome<Run> {
-        let schema = program.schema().with_ranges(self.ranges()?);
+        let schema = program.schema().with_ranges(self.actions(Hir::has_range)?);
+        let schema = schema.with_deadlines(self.actions(Hir::is_deadline)?);
         self.run(schema, installed(self.places(), |loc| program.at(loc))?)
     }
 
-    /// The headers of the actions that have a range.
-    fn ranges(&self) -> Outcome<Vec<Header>> {
+    /// The headers of the actions that pass a test.
+    fn actions(&self, is_meant: fn(&Hir, MessageId) -> bool) -> Outcome<Vec<Header>> {
         let analysis = &self.deployment.analysis;
         let ids = analysis.hir.enables.iter().map(|enable| enable.action);
-        let ids: Vec<_> = ids.filter(|id| analysis.hir.has_range(*id)).collect();
+        let ids: Vec<_> = ids.filter(|id| is_meant(&analysis.hir, *id)).collect();
         if ids.is_empty() {
             return Ok(Vec::new());
         }

@@ -146,7 +146,8 @@ impl Simulation<'_> {
             crashes: self.environment.crashes(self.seed),
             boot: config.boot,
         };
-        let mut world = World::new(schema, nodes, config.external().collect(), options);
+        let drift = self.deployment.environment.drift;
+        let mut world = World::drifting(schema, nodes, config.external().collect(), options, drift);
         let first = world.summary().pending + messages.len() as u64;
         injector.requests = first..first + requests.len() as u64;
         for (time_ms, (to, msg)) in messages.into_iter().chain(requests) {

@@ -25,6 +25,7 @@ use crate::interpreted::Interpreted;
 use crate::ledger::Ledger;
 use crate::lockstep::{Definition, Difference, Lockstep, Miscompilation};
 use crate::sent::content;
+use crate::upgrade::Numbering;
 
 /// The work for the smallest search, in expressions that the definition evaluates: about a tenth of
 /// a second.
@@ -62,8 +63,8 @@ pub(crate) struct Subject {
     definition: Definition,
     /// The initial process of each location.
     installed: BTreeMap<Loc, Option<Interpreted>>,
-    /// The number that each of its messages has in histories, if that is another one.
-    numbers: Option<Vec<u32>>,
+    /// The places of its messages among those of histories, if these have others.
+    numbering: Option<Numbering>,
 }
 
 /// Recorded steps, with the programs that have taken them.
@@ -84,7 +85,7 @@ impl Subject {
         installed: BTreeMap<Loc, Option<Interpreted>>,
     ) -> Self {
         let definition = Definition { reference: reference.clone(), observed: [].into() };
-        Self { schema: program.schema(), definition, installed, numbers: None }
+        Self { schema: program.schema(), definition, installed, numbering: None }
     }
 
     /// A program with new processes at some locations.
@@ -104,18 +105,14 @@ impl Subject {
         Self { definition: Definition { observed: observed.into(), ..self.definition }, ..self }
     }
 
-    /// The same program, which receives only the messages that have these numbers in histories.
-    pub(crate) fn receiving(self, numbers: Vec<u32>) -> Self {
-        Self { numbers: Some(numbers), ..self }
+    /// The same program, which receives only the messages of histories that a numbering gives it.
+    pub(crate) fn receiving(self, numbering: Numbering) -> Self {
+        Self { numbering: Some(numbering), ..self }
     }
 
     /// A message of a history as the program receives it, if it does.
     fn received(&self, msg: &Message) -> Option<Message> {
-        let (Some(numbers), Some(index)) = (&self.numbers, msg.index) else {
-            return Some(msg.clone());
-        };
-        let index = numbers.iter().position(|number| *number == index)?;
-        Some(Message { index: Some(index as u32), ..msg.clone() })
+        self.numbering.as_ref().map_or_else(|| Some(msg.clone()), |it| it.received(msg))
     }
 
     fn miscompilation(&self, history: &History, difference: Difference) -> Miscompilation {

@@ -52,6 +52,17 @@ pub enum Conflict {
          timed delays do not cover every time"
     )]
     TimedUpgrade,
+    /// Deadlines and `[verify.forget]`.
+    #[error(
+        "`[verify.forget]` cannot be combined with `within`: it would forget which deadlines are due"
+    )]
+    ForgottenDeadlines,
+    /// An upgrade in which a deadline is gone, or an action becomes one.
+    #[error(
+        "`--from` needs each action with `within` of one version to have `within` in the other, \
+         unless the action is new"
+    )]
+    ChangedDeadline,
     /// Mixed runs and generated Rust.
     #[error("mixed runs use the interpreter: leave out `--engine native`")]
     MixedNative,

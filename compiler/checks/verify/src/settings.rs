@@ -113,6 +113,14 @@ impl Settings {
                 return Err(Conflict::TimedLiars.into());
             }
         }
+        let mut reductions = &BTreeSet::from(ReductionKind::ALL) - &settings.without;
+        if network.drift.is_some() {
+            if !deployment.configuration.forget.is_empty() {
+                return Err(Conflict::ForgottenDeadlines.into());
+            }
+            // The others rely on steps of different nodes being independent.
+            reductions.retain(|kind| *kind == ReductionKind::Proof);
+        }
         let Resources { threads, memory, disk } = resources;
         let limits = settings.limits;
         let states_max = limits.states.or(settings.states_default);
@@ -142,7 +150,7 @@ impl Settings {
             seconds_max: limits.seconds,
             disk,
             threads,
-            reductions: &BTreeSet::from(ReductionKind::ALL) - &settings.without,
+            reductions,
             route: settings.route,
             mixing: settings.mixing,
             runs: settings.runs.unwrap_or(RUNS),
@@ -183,6 +191,7 @@ impl Settings {
             due: 1,
             lies: self.limits.lies.unwrap_or(Network::ANY),
             expects: false,
+            drift: deployment.analysis.hir.has_deadlines().then_some(failures.drift),
         }
     }
 }

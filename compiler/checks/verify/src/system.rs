@@ -6,7 +6,7 @@ use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed
 use evc_interp::{Machine, Message, Program};
 use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
-use evc_search::{Client, Delays, Failures, Lies, Model, Network, Outputs, System};
+use evc_search::{Client, Deadlines, Delays, Failures, Lies, Model, Network, Outputs, System};
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
@@ -136,7 +136,7 @@ impl Setup<'_> {
         })
     }
 
-    /// Adds the failures of single nodes and links, and the messages from outside.
+    /// Adds the failures of single nodes and links, the deadlines, and the messages from outside.
     fn environment(
         &self,
         system: System<DifferentialProcess>,
@@ -149,6 +149,11 @@ impl Setup<'_> {
         let clients =
             self.deployment.clients(&self.program.schema())?.into_iter().map(client).collect();
         let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
+        let schema = self.program.schema();
+        let system = system.with_deadlines(Deadlines {
+            is_deadline: Arc::new(move |action| schema.is_deadline(action)),
+            takeover: self.upgrade.map(|upgrading| upgrading.upgrade.takeover()),
+        });
         let system = system.with_late(self.first_messages()?).map_err(input)?;
         system.with_clients(clients).map_err(input)
     }

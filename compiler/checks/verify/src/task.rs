@@ -271,8 +271,9 @@ impl<'a> Task<'a> {
             return Ok(vec![Subject::new(program, &self.reference, installed).observing(observed)]);
         };
         let mut subjects = Vec::new();
-        for Alone { program, reference, numbers } in upgrade.versions() {
-            subjects.push(Subject::install(program, reference, nodes())?.receiving(numbers));
+        for Alone { program, reference, numbering } in upgrade.versions() {
+            subjects
+                .push(Subject::install(program, reference, nodes())?.receiving(numbering.clone()));
         }
         if !observed.is_empty() {
             let Analysis { hir, sources, .. } = &Shadow::text(&self.deployment.analysis);
@@ -365,7 +366,14 @@ impl<'a> Task<'a> {
 
     /// Whether a choice has to be made in the end if it is possible again and again.
     pub(crate) fn is_strongly_fair(&self, choice: &Choice<Message>) -> bool {
-        matches!(fairness::of(choice, &self.reference, &self.plain), Some((_, Fairness::Strong)))
+        match choice {
+            // A deadline that is due holds a message back, but not for ever.
+            Choice::Deliver(flight) => self.bounds.network.drift.is_some() && !flight.lossy,
+            _ => {
+                let fairness = fairness::of(choice, &self.reference, &self.plain);
+                matches!(fairness, Some((_, Fairness::Strong)))
+            }
+        }
     }
 
     /// Whether large searches use transactions, which merge a node's unnoticed steps with its next

@@ -7,6 +7,7 @@
 
 mod claims;
 mod mixed;
+mod numbering;
 mod shadow;
 mod versions;
 
@@ -26,6 +27,7 @@ use claims::expressions;
 use mixed::Handled;
 
 pub(crate) use mixed::Mixed;
+pub(crate) use numbering::Numbering;
 pub(crate) use shadow::Shadow;
 pub use versions::Upgrade;
 
@@ -33,19 +35,16 @@ pub use versions::Upgrade;
 pub(crate) struct Alone<'u> {
     pub(crate) program: &'u Program,
     pub(crate) reference: &'u Reference,
-    /// The number in the common table of each message that it declares.
-    pub(crate) numbers: Vec<u32>,
+    pub(crate) numbering: &'u Numbering,
 }
 
 impl Upgrade {
     /// The old version and the new one.
     pub(crate) fn versions(&self) -> [Alone<'_>; 2] {
-        let old = self.numbers.clone();
-        let new = (0..self.declared).collect();
-        [(&self.old, old), (&self.new, new)].map(|(version, numbers)| Alone {
+        [&self.old, &self.new].map(|version| Alone {
             program: &version.program,
             reference: &version.reference,
-            numbers,
+            numbering: &version.numbering,
         })
     }
 

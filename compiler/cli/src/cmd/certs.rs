@@ -9,6 +9,7 @@ use evc_driver::config::string;
 use evc_net::Config;
 use evc_net::config::Tls;
 use evc_net::tls::{Time, Validity};
+use evc_runtime::Loc;
 
 use crate::credentials::comments;
 use crate::failure::{Outcome, environment, status};
@@ -52,8 +53,10 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let policy = Policy { days: arguments.days, renew: arguments.renew, force: arguments.force };
     let now = Time::now();
     let mut told = String::new();
-    let actions =
-        config.places.iter().map(|place| (place.loc, action(&files, place.loc, policy, now)));
+    let patterns = config.guests.iter().map(|pattern| Loc::new(pattern));
+    let patterns = patterns.filter(|pattern| config.place(*pattern).is_none());
+    let names = config.locations().into_iter().chain(patterns);
+    let actions = names.map(|name| (name, action(&files, name, policy, now)));
     certify(&files, &actions.collect::<Vec<_>>(), policy, now, &mut told)?;
     let ending = ending_authority(&files.authority, now);
     let path = files.authority.display();

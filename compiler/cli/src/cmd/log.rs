@@ -2,6 +2,7 @@
 
 mod folders;
 mod listing;
+mod state;
 
 use std::fs;
 use std::path::PathBuf;
@@ -33,6 +34,9 @@ pub struct Arguments {
     /// The older version that has written the folder
     #[arg(long, value_name = "OLD", requires = "file")]
     from: Option<String>,
+    /// Show the state of each node instead of its events, or one part, as in `--state Server.view`
+    #[arg(long, value_name = "PART", requires = "file", conflicts_with = "trace")]
+    state: Option<Option<String>>,
     /// Write the events to a file, for `evc sim --replay`
     #[arg(long, value_name = "FILE", requires = "file")]
     trace: Option<PathBuf>,
@@ -67,6 +71,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         deployment,
         old: predecessor.as_ref(),
     });
+    if let (Some(path), Some(reader)) = (&arguments.state, &reader) {
+        return print(&state::states(&nodes, reader, path.as_deref())?);
+    }
     let Listing { text, trace, refusals } = Listing::of(&nodes, reader.as_ref())?;
     if !refusals.is_empty() {
         print(&text)?;

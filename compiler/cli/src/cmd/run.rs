@@ -38,5 +38,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 /// The gateways to serve.
 fn gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
     let types = deployment.config.type_parameters.iter().cloned().collect();
-    Gateways::parse(&arguments.gateway, &deployment.config, types).map_err(environment)
+    let gateways = Gateways::parse(&arguments.gateway, &deployment.config, types);
+    gateways.and_then(|it| it.inspecting(arguments.inspect.as_deref())).map_err(environment)
 }

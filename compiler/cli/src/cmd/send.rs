@@ -32,14 +32,17 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let body = body(&deployment, arguments, output)?;
     let schema = deployment.program()?.schema();
     let header = Header::new(arguments.header.split_whitespace());
-    let msg = schema.message(&header, &body).map_err(input)?;
+    schema.message(&header, &body).map_err(input)?;
     let patience = Duration::from_secs(arguments.timeout);
     let exchange = async {
         let schema = as_at_node(&deployment, from, to, schema, patience).await?;
-        if schema.message(&header, &body).is_err() {
+        let Ok(msg) = schema.message(&header, &body) else {
             let problem = "the body contains a value for which the nodes have a Rust type";
-            return Err(input(problem).help("send it from a Rust program, with `evc_net::Client`"));
-        }
+            return Err(input(problem).help(
+                "for `Bytes` and `Encoded`, set the type parameter to `String` in the \
+                 configuration, and write a string; send other types from a Rust program",
+            ));
+        };
         exchange(&deployment, from, to, &msg, schema, arguments, patience).await
     };
     evc_net::block_on(exchange).map_err(environment)?

@@ -28,14 +28,13 @@ pub fn module(rust: &Rust<'_>, analysis: &Analysis) -> String {
 fn texts(analysis: &Analysis) -> Option<String> {
     let name = &analysis.sources.source(analysis.file).name;
     let folder = name.rfind(['/', '\\']).and_then(|end| name.get(..=end)).unwrap_or_default();
-    let files = std::iter::once(&analysis.file).chain(&analysis.included);
-    let line = |file: &FileId| {
-        let source = analysis.sources.source(*file);
+    let line = |file: FileId| {
+        let source = analysis.sources.source(file);
         let path = source.name.strip_prefix(folder)?;
         let is_file = path != STDIN && !path.contains(char::is_control);
         is_file.then(|| format!("{TEXT}{} {path}\n", digest(&source.text)))
     };
-    files.map(line).collect()
+    analysis.file_ids().map(line).collect()
 }
 
 /// The digest of a text: 64-bit FNV-1a, independent of line ends and of a byte order mark.

@@ -29,8 +29,10 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     let schema = project_file(out, SCHEMA)?;
     let schema_has = |method: &str| schema.as_ref().is_some_and(|text| text.contains(method));
     let rust = if schema_has("fn inputs(") { rust } else { rust.without_inputs() };
+    let rust = if schema_has("fn codecs(") { rust } else { rust.without_codecs() };
     let has_actions = system.messages.iter().any(|message| message.direction == Direction::Action);
     let has_ranges = system.messages.iter().any(|message| message.has_range);
+    let has_deadlines = system.messages.iter().any(|message| message.is_deadline);
     let module = rust.module();
     let has_records = module.contains("\nevc_runtime::record!");
     let missing = match imports(&module).find(|item| !has(item)) {
@@ -39,6 +41,7 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
         None if has_records && !runtime.contains("pub mod record;") => "records".to_owned(),
         None if is_oldest && has_actions => "actions".to_owned(),
         None if has_ranges && !schema_has("fn has_range(") => "`after t..u`".to_owned(),
+        None if has_deadlines && !schema_has("fn is_deadline(") => "`within`".to_owned(),
         None => return Ok(rust),
     };
     let problem = format!(

@@ -3,6 +3,7 @@
 //! A module is named after a command, or after a topic that concerns all commands.
 //! `UPDATE_EXPECT=1 cargo test --test cli` updates the expected texts.
 
+mod blocks;
 mod build;
 mod cases;
 mod conform;
@@ -12,6 +13,7 @@ mod docs;
 mod drive;
 mod encodings;
 mod examples;
+mod history;
 mod kit;
 mod laws;
 mod library;

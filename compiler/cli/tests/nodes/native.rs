@@ -4,6 +4,7 @@
 //! Compiling is slow, so all packages share one target folder, which is kept between runs, and are
 //! built one at a time.
 
+mod service;
 #[cfg(unix)]
 mod variants;
 

@@ -8,6 +8,9 @@ mod gateways;
 #[cfg(unix)]
 mod growth;
 mod inputs;
+mod inspection;
+#[cfg(unix)]
+mod leases;
 mod liars;
 mod names;
 #[cfg(unix)]

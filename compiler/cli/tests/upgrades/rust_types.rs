@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use evc_runtime::{Bytes, Datum, Encoded, Parameter};
 use expect_test::expect;
 
 use crate::cluster::free_port;
@@ -135,6 +136,28 @@ fn nodes_work_together_while_a_type_moves() {
 }
 
 #[test]
+fn commands_send_and_show_payloads() {
+    fn said<T: Datum + Parameter>(name: &str) -> String {
+        let site = site(name);
+        let _node = start::<T>(&site, "a").expect("the folder is new");
+        let sent = send(&site, "a", &["request", r#"Put "[\"é\"]""#]);
+        assert_eq!(sent.status, Some(0), "{}", sent.err);
+        let shown = send(&site, "a", &["show", "--wait", "twice"]);
+        let state = command(&site, &["log", "data"], &["--state"]);
+        [shown.out, shown.err, state.out, state.err].concat()
+    }
+    expect![[r#"
+        a  first (7, bytes "[\"Ã©\"]")
+        a  twice (bytes "[\"Ã©\"]", bytes "[\"Ã©\"]")
+        a: Notes = [bytes "[\"Ã©\"]"; bytes "hello"]
+        a  first (7, json "[\"é\"]")
+        a  twice (json "[\"é\"]", json "[\"é\"]")
+        a: Notes = [json "[\"é\"]"; json "hello"]
+    "#]]
+    .assert_eq(&(said::<Bytes>("bytes") + &said::<Encoded<Vec<String>>>("json")));
+}
+
+#[test]
 fn commands_show_the_values_of_rust_types_as_bytes() {
     let site = site("commands");
     let _node = start::<named::Note>(&site, "a").expect("the folder is new");
@@ -154,7 +177,7 @@ fn commands_show_the_values_of_rust_types_as_bytes() {
         a  first (7, bytes "hello\000")
         a  twice bytes "hello\000hello\000"
         error: the body contains a value for which the nodes have a Rust type
-          help: send it from a Rust program, with `evc_net::Client`
+          help: for `Bytes` and `Encoded`, set the type parameter to `String` in the configuration, and write a string; send other types from a Rust program
         error: only the program of `a` can repeat its events: it has the Rust types `(upgrades::notes::named::Note,)`
           help: leave out `--from` and `--trace`
           its program has the Rust types `(upgrades::notes::named::Note,)`, so sends are not shown

@@ -181,3 +181,51 @@ fn the_takeover_is_an_event_for_a_version_that_declares_it() {
         "{used}{unseen}"
     );
 }
+
+#[test]
+fn a_value_reaches_an_old_node_only_if_its_type_can_express_it() {
+    let old = r"specification grow
+parameter first : Loc
+parameter last : Loc
+parameter nodes : Loc Bag
+parameter user : Loc
+data Kind = Plain of Unit
+input stand : Unit
+internal note : {kind : Kind; n : Int}
+output told : Tok
+let note = {kind := Plain (); n := 1} ;;
+class Tell = (\slf. \(). {note'send last note}) o stand'base ;;
+class Hear = (\slf. \_. {told'send user `old`}) o note'base ;;
+let unheard = forall e : Event. forall it : Tok. told'base observes it @ e => it <> `old` ;;
+guarantee unheard
+main (Tell || Hear) @ nodes
+";
+    // Only new nodes send, and only old ones violate the claim.
+    let silent = edited(old, &[("{note'send last note}", "{note'send last note | false}")]);
+    let new = |note| {
+        let changes = [
+            ("Plain of Unit", "Plain of Unit | Rich of Unit"),
+            ("n : Int}", "n : Int; more : Int}"),
+            ("{kind := Plain (); n := 1}", note),
+            ("user `old`", "user `new`"),
+        ];
+        edited(old, &changes)
+    };
+    let notes = [
+        ("zero", "{kind := Plain (); n := 1; more := 0}"),
+        ("field", "{kind := Plain (); n := 1; more := 1}"),
+        ("constructor", "{kind := Rich (); n := 1; more := 0}"),
+    ];
+    let said =
+        notes.map(|(name, note)| verify(name, Some(&silent), &new(note), &["n1 stand"], &[]));
+    expect![[r#"
+        zero: status 1
+          guarantee unheard: violated
+          This run violates the guarantee `unheard`; no run with fewer than 3 steps does.
+        field: status 0
+          guarantee unheard: held
+        constructor: status 0
+          guarantee unheard: held
+    "#]]
+    .assert_eq(&said.concat());
+}

@@ -14,11 +14,13 @@ mod imports;
 mod library;
 mod lists;
 mod literals;
+mod locals;
 mod machine;
 mod machine_context;
 mod messages;
 mod names;
 mod node;
+mod options;
 mod order;
 mod params;
 mod print;
@@ -28,6 +30,7 @@ mod rollback;
 mod scope;
 mod shapes;
 mod shared;
+mod slices;
 mod spawned;
 mod step;
 mod storage;
@@ -57,6 +60,8 @@ struct Context<'a> {
     has_upgrades: bool,
     /// Whether the runtime's schemas can say what clients may send.
     has_inputs: bool,
+    /// Whether the runtime's schemas can describe the values of type parameters.
+    has_codecs: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
 }
@@ -96,6 +101,12 @@ impl Rust<'_> {
     #[must_use]
     pub fn without_inputs(self) -> Self {
         Self(Context { has_inputs: false, ..self.0 })
+    }
+
+    /// Leaves out the codecs of type parameters, which the schemas of older runtimes do not have.
+    #[must_use]
+    pub fn without_codecs(self) -> Self {
+        Self(Context { has_codecs: false, ..self.0 })
     }
 
     /// Makes the text of the module allow the lints about needless code, for a system that was
@@ -140,6 +151,7 @@ impl<'a> Context<'a> {
             storage: Some(storage),
             has_upgrades: true,
             has_inputs: true,
+            has_codecs: true,
             is_simplified: true,
         }
     }
@@ -183,9 +195,11 @@ impl<'a> Context<'a> {
         let sections = [
             quote!(#(#state_types)*),
             quote!(#(#declarations)*),
+            root.accessors(),
             root.actions(),
             root.process(),
             root.generator(),
+            self.instances(),
             quote!(#(#spawned)*),
             self.functions(),
         ];
@@ -216,6 +230,30 @@ impl<'a> Context<'a> {
         let first = print::items(quote!(#imports #site));
         module.items.splice(0..0, first.items);
         module
+    }
+
+    /// The trait through which `program!` finds the module's types for a tuple of type arguments.
+    /// Each of these types takes only the arguments that it needs.
+    fn instances(&self) -> TokenStream {
+        let types: Vec<_> = self.type_params().map(|(_, name)| name).collect();
+        if types.is_empty() {
+            return TokenStream::new();
+        }
+        quote! {
+            #[doc(hidden)]
+            #[allow(dead_code, reason = "only `program!` with type arguments needs it")]
+            pub trait ForTypeParameters {
+                type Params;
+                type Messages;
+                type Node;
+            }
+
+            impl ForTypeParameters for (#(#types,)*) {
+                type Params = Params;
+                type Messages = Messages;
+                type Node = Node;
+            }
+        }
     }
 
     /// The expression for a fault's `Site`; it names the file only if that is not the

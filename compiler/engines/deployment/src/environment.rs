@@ -29,6 +29,8 @@ pub struct Environment {
     pub kept: BTreeSet<Loc>,
     /// The links that may be cut and repaired at any time, each with the lesser node first.
     pub cuts: BTreeSet<[Loc; 2]>,
+    /// By how many percent the clock of a node may be slower than that of another.
+    pub drift: u32,
 }
 
 /// A maximum number of failures, and the nodes to which they may happen.
@@ -87,6 +89,7 @@ impl Environment {
             crashes: quota(failures.crashes.as_ref())?,
             kept,
             cuts,
+            drift: failures.drift.unwrap_or(0),
         })
     }
 

@@ -34,6 +34,7 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
         only_inputs: configuration.only_inputs,
         drop: configuration.drop.clone(),
         retired: configuration.retired.iter().map(|name| evc_runtime::Loc::new(name)).collect(),
+        guests: configuration.guests.clone(),
         places: configuration.places.locations.iter().map(Place::from).collect(),
         parameters: configuration.parameters.iter().map(parameter).collect(),
         type_parameters: types.collect(),

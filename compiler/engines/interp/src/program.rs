@@ -6,6 +6,7 @@ use evc_base::SourceMap;
 use evc_ir::recursion::Recursion;
 use evc_ir::{self as ir, Header as Declared, System, Trigger, VarId};
 use evc_runtime::dynamic::Message;
+use evc_runtime::rust_type::TypeNames;
 use evc_runtime::{Fault, Fixed, Header, Loc, Tok, Value};
 
 use crate::branches::Branches;
@@ -146,6 +147,21 @@ impl Program {
         let compiled = self.compiled.into_inner().expect("the program is new");
         let compiled = Compiled { stored: Some(Stored::new(system, sources)), ..compiled };
         Self { messages: self.messages, compiled: Fixed::new(compiled), branches: self.branches }
+    }
+
+    /// Like [`Self::stored`], with the bytes of a program that has Rust types with these labels;
+    /// `None` unless all of them are [payloads](evc_runtime::payload).
+    ///
+    /// # Panics
+    /// As [`Self::stored`].
+    pub fn stored_as(self, system: &System, sources: &SourceMap, labels: &str) -> Option<Self> {
+        let mut stored = Stored::new(system, sources);
+        stored.types =
+            Some(stored.types.in_rust(system, labels)).filter(Types::has_only_payloads)?;
+        let compiled = self.compiled.into_inner().expect("the program is new");
+        let compiled = Fixed::new(Compiled { stored: Some(stored), ..compiled });
+        let messages = self.messages.with_rust_types(system, labels, TypeNames::default());
+        Some(Self { messages, compiled, branches: self.branches })
     }
 
     /// The branches that its processes have taken, if it counts them.

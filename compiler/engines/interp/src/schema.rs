@@ -4,7 +4,7 @@ use evc_ir::{Direction, System, Ty};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::schema::{bodies, fingerprint, mentions_signed, typed};
-use evc_runtime::upgrade::Table;
+use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Header, Schema, SchemaError, Value};
 
@@ -21,6 +21,7 @@ struct Declared {
     carries: bool,
     is_action: bool,
     has_range: bool,
+    is_deadline: bool,
     is_input: bool,
     /// Its declared type as evml text, if that contains a `Nat`.
     naturals: Option<String>,
@@ -61,6 +62,7 @@ impl Messages {
             carries: types.holds_messages(&message.ty),
             is_action: message.direction == Direction::Action,
             has_range: message.has_range,
+            is_deadline: message.is_deadline,
             is_input: message.is_input,
             naturals: message.naturals.clone(),
         });
@@ -73,11 +75,11 @@ impl Messages {
     }
 
     /// The same messages, for a client of programs that have Rust types for the type parameters of
-    /// the system. A message with a value of such a type cannot be made. It is decoded only to be
-    /// shown, and has to fill the input.
+    /// the system. Unless such a type is a [payload](evc_runtime::payload), a message with a value
+    /// of it cannot be made. It is decoded only to be shown, and has to fill the input.
     #[must_use]
     pub fn with_rust_types(self, system: &System, labels: &str, type_names: TypeNames) -> Self {
-        let types = self.types.in_rust(system);
+        let types = self.types.in_rust(system, labels);
         Self { types, labels: Some(labels.to_owned()), type_names, ..self }
     }
 
@@ -143,6 +145,10 @@ impl Schema for Messages {
         self.type_names.clone()
     }
 
+    fn codecs(&self) -> Vec<Codec> {
+        self.types.codecs()
+    }
+
     fn inputs(&self) -> Option<Vec<&Header>> {
         let inputs = self.declared.iter().filter(|message| message.is_input);
         Some(inputs.map(|message| &message.header).collect())
@@ -163,6 +169,10 @@ impl Schema for Messages {
 
     fn is_action(&self, msg: &Message) -> bool {
         self.declared(msg).is_some_and(|declared| declared.is_action)
+    }
+
+    fn is_deadline(&self, msg: &Message) -> bool {
+        self.declared(msg).is_some_and(|declared| declared.is_deadline)
     }
 
     fn has_range(&self, msg: &Message) -> bool {

@@ -5,9 +5,11 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use evc_ir::{System, Ty, TypeKind};
+use evc_runtime::payload::Payload;
 use evc_runtime::record::Fields;
+use evc_runtime::upgrade::Codec;
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Datum, Digest, Map, Signed, Tok, Value};
+use evc_runtime::{Bytes, Datum, Digest, Map, Signed, Tok, Value};
 use smol_str::SmolStr;
 
 /// The declared types of a system. Those that are no data types are opaque.
@@ -20,13 +22,28 @@ pub(crate) struct Types {
     /// The type parameters for which the other program has Rust types. No value here has such a
     /// type, and a decoder takes all remaining bytes for one.
     in_rust: Arc<BTreeSet<SmolStr>>,
+    /// The type parameters for which it has payloads instead.
+    payloads: Arc<BTreeMap<SmolStr, Payload>>,
+}
+
+/// The labels in the text of a tuple of them.
+fn labels(tuple: &str) -> impl Iterator<Item = &str> {
+    let inner = tuple.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(tuple);
+    let mut depth = 0_usize;
+    let labels = inner.split(move |sign| {
+        match sign {
+            '(' | '<' | '[' => depth += 1,
+            ')' | '>' | ']' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        sign == ',' && depth == 0
+    });
+    labels.map(str::trim).filter(|label| !label.is_empty())
 }
 
 /// All remaining bytes as a value, to be shown: a string with a character for each.
 pub(crate) fn remaining_bytes(input: &mut Reader<'_>) -> Result<Value, WireError> {
-    let bytes = input.take_bytes(input.remaining())?;
-    let text: String = bytes.iter().copied().map(char::from).collect();
-    Ok(Value::Data(Tok::new("bytes"), Value::Str(text.into()).into()))
+    Ok(Bytes::copy_from_slice(input.take_bytes(input.remaining())?).to_value())
 }
 
 impl Types {
@@ -48,9 +65,44 @@ impl Types {
     }
 
     /// The same types, for a program that has Rust types for the type parameters of the system.
-    pub fn in_rust(self, system: &System) -> Self {
+    /// `tuple` has the labels of those in messages.
+    pub fn in_rust(self, system: &System, tuple: &str) -> Self {
         let parameters = system.types.iter().filter(|def| def.kind == TypeKind::Parameter);
-        Self { in_rust: Arc::new(parameters.map(|def| def.name.clone()).collect()), ..self }
+        let parameters: Vec<SmolStr> = parameters.map(|def| def.name.clone()).collect();
+        let mut sent = BTreeSet::new();
+        for message in &system.messages {
+            self.each_part(&message.ty, &mut |ty| {
+                if let Ty::Named(name) = ty {
+                    sent.insert(name.clone());
+                }
+            });
+        }
+        let sent: Vec<_> = parameters.iter().filter(|name| sent.contains(*name)).collect();
+        // Another version may have other type parameters.
+        let fits = sent.len() == labels(tuple).count();
+        let labelled = sent.into_iter().zip(labels(tuple)).filter(|_| fits);
+        let payloads: BTreeMap<_, _> = labelled
+            .filter_map(|(name, label)| Some((name.clone(), Payload::labelled(label)?)))
+            .collect();
+        let in_rust = parameters.into_iter().filter(|name| !payloads.contains_key(name));
+        Self { in_rust: Arc::new(in_rust.collect()), payloads: Arc::new(payloads), ..self }
+    }
+
+    /// Whether the other program has no Rust types but payloads.
+    pub fn has_only_payloads(&self) -> bool {
+        self.in_rust.is_empty()
+    }
+
+    /// The codecs of the type parameters for which the other program has Rust types.
+    pub fn codecs(&self) -> Vec<Codec> {
+        let payloads = self.payloads.iter().map(|(name, payload)| payload.codec(name));
+        // No message has a value of the others.
+        payloads.chain(self.in_rust.iter().map(|name| Codec::of::<Value>(name))).collect()
+    }
+
+    /// The codec of a type parameter that is a payload.
+    fn codec(&self, name: &str) -> Option<Codec> {
+        self.payloads.get(name).map(|payload| payload.codec(name))
     }
 
     /// Whether values of a type may contain those of Rust types.
@@ -69,7 +121,7 @@ impl Types {
     }
 
     /// Converts a value from outside to the type `ty`; `None` if it does not fit. A text may give
-    /// the fields of a record in any order.
+    /// the fields of a record in any order, and a string for a payload.
     pub fn fitted(&self, value: &Value, ty: &Ty) -> Option<Value> {
         if self.has(value, ty) {
             return Some(value.clone());
@@ -103,6 +155,9 @@ impl Types {
             (Value::Inr(inner), Ty::Sum(_, ty)) => Value::Inr(self.in_order(inner, ty).into()),
             (Value::Signed(signed), Ty::Signed(ty)) if !self.has(signed.content(), ty) => {
                 Value::Signed(Signed::new(*signed.signer(), self.in_order(signed.content(), ty)))
+            }
+            (Value::Str(text), Ty::Named(name)) if let Some(payload) = self.payloads.get(name) => {
+                payload.of_text(text)
             }
             (Value::Data(tag, inner), Ty::Named(name)) => {
                 let mut constructors = self.data.get(name).into_iter().flatten();
@@ -198,6 +253,9 @@ impl Types {
                     found.is_some_and(|(_, ty)| self.has(inner, ty))
                 }
                 (Some(_), _) => false,
+                (None, _) if let Some(codec) = self.codec(name) => {
+                    codec.encode(value, &mut Vec::new()).is_some()
+                }
                 (None, _) => !self.in_rust.contains(name),
             },
             _ => false,
@@ -255,6 +313,9 @@ impl Types {
                     self.encode(inner, ty, out);
                 }
             }
+            (value, Ty::Named(name)) if let Some(codec) = self.codec(name) => {
+                codec.encode(value, out).expect("a value in a message is of its type");
+            }
             // The encoding of these values includes their structure.
             (value, Ty::Named(_) | Ty::Msg) => value.encode(out),
             (value, ty) => panic!("a value in a message is of its type: {value} is not {ty}"),
@@ -311,6 +372,7 @@ impl Types {
                 0 => return Err(WireError::Truncated),
                 _ => remaining_bytes(input)?,
             },
+            Ty::Named(name) if let Some(codec) = self.codec(name) => codec.decode(input)?,
             Ty::Named(_) => Value::decode(input)?,
             Ty::Msg => match Value::decode(input)? {
                 // Messages from outside are not authentic, whatever they claim.

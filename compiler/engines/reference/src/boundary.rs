@@ -127,7 +127,7 @@ fn enter_declared(
                 let value = enter(reference, v, *item)?;
                 Some((structure(&key)?, (key, value)))
             });
-            Some(Meaning::Map(Arc::new(entries.collect::<Option<_>>()?)))
+            Some(Meaning::Map(entries.collect::<Option<_>>()?))
         }
         (
             TypeDefKind::Parameter { .. }
@@ -172,7 +172,7 @@ fn enter_any(value: &Value) -> Meaning {
         Value::Map(entries) => {
             let entries = entries.iter();
             let entries = entries.map(|(k, v)| (k.clone(), (enter_any(k), enter_any(v))));
-            Meaning::Map(Arc::new(entries.collect()))
+            Meaning::Map(entries.collect())
         }
         Value::Msg(msg) => {
             Meaning::Msg(Arc::new(Message { content: (**msg).clone(), delay_span: None }))

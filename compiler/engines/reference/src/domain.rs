@@ -1,7 +1,5 @@
 //! The domains of types: how many values a type has, and which.
 
-use std::sync::Arc;
-
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{LibraryType, TypeDefId, TypeDefKind};
 use evc_runtime::Tok;
@@ -151,7 +149,7 @@ fn maps(keys: &[Meaning], items: &[Meaning]) -> Option<Vec<Meaning>> {
         let entries = items.iter().map(|item| Some((place.clone(), (key.clone(), item.clone()))));
         columns.push([None].into_iter().chain(entries).collect());
     }
-    let map = |row: Vec<Option<_>>| Meaning::Map(Arc::new(row.into_iter().flatten().collect()));
+    let map = |row: Vec<Option<_>>| Meaning::Map(row.into_iter().flatten().collect());
     Some(rows(&columns).into_iter().map(map).collect())
 }
 

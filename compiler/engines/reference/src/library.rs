@@ -3,7 +3,6 @@
 //! None recurses over a list. Folds from the end of a list evaluate every step, but a step that
 //! faults is only a fault if its result is used, as the library documents.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_base::Span;
@@ -92,21 +91,17 @@ impl Reference {
     fn map_primitive(&self, primitive: Primitive, args: &[Meaning], span: Span) -> Evaluated {
         let place = |key: &Meaning| structure(key).ok_or_else(|| self.ill_typed(span));
         match (primitive, args) {
-            (Primitive::MapEmpty, []) => Ok(Meaning::Map(Arc::new(BTreeMap::new()))),
+            (Primitive::MapEmpty, []) => Ok(Meaning::Map(rpds::RedBlackTreeMap::new_sync())),
             (Primitive::MapFind, [key, Meaning::Map(map)]) => {
                 Ok(Meaning::found(map.get(&place(key)?).map(|(_, value)| value.clone())))
             }
             (Primitive::MapPut, [key, value, Meaning::Map(map)]) => {
-                let mut map = (**map).clone();
-                map.insert(place(key)?, (key.clone(), value.clone()));
-                Ok(Meaning::Map(map.into()))
+                Ok(Meaning::Map(map.insert(place(key)?, (key.clone(), value.clone()))))
             }
             (Primitive::MapRemove, [key, Meaning::Map(map)]) => {
-                let mut map = (**map).clone();
-                map.remove(&place(key)?);
-                Ok(Meaning::Map(map.into()))
+                Ok(Meaning::Map(map.remove(&place(key)?)))
             }
-            (Primitive::MapSize, [Meaning::Map(map)]) => self.count(map.len(), span),
+            (Primitive::MapSize, [Meaning::Map(map)]) => self.count(map.size(), span),
             (Primitive::MapEntries, [Meaning::Map(map)]) => {
                 let pairs = map.values();
                 let pairs =

@@ -1,6 +1,5 @@
 //! The values that expressions denote.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_base::Span;
@@ -9,6 +8,7 @@ use evc_hir::{Builtin, Component, DataFunction, Expr, FunctionName, LocalId, Mes
 use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Function, Header, Loc, Tok, Value};
+use rpds::RedBlackTreeMapSync;
 
 mod class;
 mod primitive;
@@ -37,7 +37,7 @@ pub(crate) enum Meaning {
     /// A data constructor with its argument.
     Data(Tok, Arc<Meaning>),
     /// A finite map: under the structure of each key, the key and its value.
-    Map(Arc<BTreeMap<Value, (Meaning, Meaning)>>),
+    Map(RedBlackTreeMapSync<Value, (Meaning, Meaning)>),
     /// A signed value.
     Signed(Arc<Signed>),
     /// A function of the specification.

@@ -59,6 +59,11 @@ impl Schema for Messages {
         msg.index.is_some_and(|index| hir.has_range(evc_hir::MessageId(index)))
     }
 
+    fn is_deadline(&self, msg: &Message) -> bool {
+        let hir = &self.reference.program.hir;
+        msg.index.is_some_and(|index| hir.is_deadline(evc_hir::MessageId(index)))
+    }
+
     fn authentic(&self, msg: &Message) -> bool {
         msg.authentic
     }

@@ -59,7 +59,10 @@ impl Files for Disk {
     }
 
     fn reader(&self, path: &Path) -> io::Result<Box<dyn BufRead>> {
-        Ok(Box::new(BufReader::new(File::open(path)?)))
+        match path == Path::new("-") {
+            true => Ok(Box::new(io::stdin().lock())),
+            false => Ok(Box::new(BufReader::new(File::open(path)?))),
+        }
     }
 
     fn is_file(&self, path: &Path) -> bool {

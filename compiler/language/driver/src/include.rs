@@ -1,13 +1,16 @@
 //! Finding and reading the texts that a specification includes.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
 
 use evc_base::{Diagnostic, FileId, Label, SourceMap, Span, codes};
 use evc_sema::{Includes, NotIncluded};
+use evc_spec::BLOCK_FOLDER;
+use evc_stdlib::BLOCKS;
 use evc_syntax::ast::{self, ItemKind, Program};
 use evc_syntax::{Fields, format_including, parse_including, tight_cons};
 
-use crate::loader::Loader;
+use crate::loader::{Loader, normalized};
 
 /// The extensions that are tried for an included file, in order.
 const ENDINGS: &[&str] = &[".evml", ".esh", ".eml"];
@@ -120,7 +123,7 @@ pub fn load(loader: &dyn Loader, sources: &mut SourceMap, program: &Program) -> 
     let mut places = Vec::new();
     let mut left: VecDeque<ast::Name> = refined(program).chain(names(program)).cloned().collect();
     if let Some(root) = left.front().map(|name| name.span.file) {
-        known.insert(sources.source(root).name.clone(), root);
+        known.insert(normalized(Path::new(&sources.source(root).name)), root);
     }
     while let Some(name) = left.pop_front() {
         let by = name.span.file;
@@ -168,27 +171,25 @@ fn refined(program: &Program) -> impl Iterator<Item = &ast::Name> {
 fn find(
     loader: &dyn Loader,
     sources: &mut SourceMap,
-    known: &mut BTreeMap<String, FileId>,
+    known: &mut BTreeMap<PathBuf, FileId>,
     name: &ast::Name,
 ) -> Result<(FileId, bool), NotIncluded> {
+    let folder = folder(&sources.source(name.span.file).name);
+    let included = ast::Included::of(&name.text);
     let mut tried = Vec::new();
-    // An operator is also a name, but no file has such a name.
-    let is_file = name.text.starts_with(char::is_alphabetic);
-    let folder = folder(&sources.source(name.span.file).name).to_owned();
-    let text = &name.text;
-    let beside = |ending: &&str| format!("{folder}{text}{ending}");
-    // A specification with configurations is in a folder of its own.
-    let own_folder = format!("{folder}../{text}/{text}.evml");
-    let usual = ENDINGS.iter().map(beside).chain([own_folder]).map(|path| (path, true));
-    let paths = usual.chain(OTHER_ENDINGS.iter().map(beside).map(|path| (path, false)));
-    for (path, is_usual) in paths.filter(|_| is_file) {
-        if let Some(file) = known.get(&path) {
+    for Candidate { path, is_usual } in candidates(folder, &included) {
+        let key = normalized(Path::new(&path));
+        if let Some(file) = known.get(&key) {
             return Ok((*file, false));
         }
-        match loader.load(&path) {
+        let text = match &included {
+            ast::Included::Standard(name) => Ok(block(name)?.to_owned()),
+            ast::Included::Name(_) | ast::Included::Path(_) => loader.load(&path),
+        };
+        match text {
             Ok(text) => {
-                let file = sources.add(path.as_str(), text);
-                known.insert(path, file);
+                let file = sources.add(path, text);
+                known.insert(key, file);
                 return Ok((file, true));
             }
             Err(error) if error.is_not_found() => tried.extend(is_usual.then_some(path)),
@@ -196,6 +197,42 @@ fn find(
         }
     }
     Err(NotIncluded::Missing(tried))
+}
+
+/// A path at which an included file may be.
+struct Candidate {
+    path: String,
+    /// Whether the message about a missing file lists it.
+    is_usual: bool,
+}
+
+/// The paths that are tried for a file that a text in a folder includes, in order.
+fn candidates(folder: &str, included: &ast::Included) -> Vec<Candidate> {
+    let usual = |path| Candidate { path, is_usual: true };
+    match included {
+        ast::Included::Standard(name) => vec![usual(format!("{BLOCK_FOLDER}{name}.evml"))],
+        ast::Included::Path(path) if Path::new(path).has_root() => vec![usual(path.to_string())],
+        // The path `-` would be standard input.
+        ast::Included::Path(path) if path == "-" => vec![usual(format!("{folder}./-"))],
+        ast::Included::Path(path) => vec![usual(format!("{folder}{path}"))],
+        // An operator is also a name, but no file has such a name.
+        ast::Included::Name(name) if !name.starts_with(char::is_alphabetic) => Vec::new(),
+        ast::Included::Name(name) => {
+            let beside = |ending: &&str| format!("{folder}{name}{ending}");
+            // A specification with configurations is in a folder of its own.
+            let own_folder = format!("{folder}../{name}/{name}.evml");
+            let others = OTHER_ENDINGS.iter().map(beside);
+            let others = others.map(|path| Candidate { path, is_usual: false });
+            ENDINGS.iter().map(beside).chain([own_folder]).map(usual).chain(others).collect()
+        }
+    }
+}
+
+/// The text of the building block with a name.
+fn block(name: &str) -> Result<&'static str, NotIncluded> {
+    let names = || BLOCKS.iter().map(|(name, _)| (*name).to_owned()).collect();
+    let found = BLOCKS.iter().find(|(known, _)| *known == name);
+    found.map(|(_, text)| *text).ok_or_else(|| NotIncluded::NoBlock(names()))
 }
 
 /// The folder of a file, with a trailing separator. For a text from standard input it is the

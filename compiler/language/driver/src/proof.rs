@@ -62,7 +62,7 @@ impl Reader<'_> {
         let mut misplaced: Vec<_> = proof.main.iter().map(|main| main.span).collect();
         for item in proof.items.into_iter().chain(proof.properties) {
             match &item.kind {
-                ItemKind::Include { file: name, args } if args.is_empty() => {
+                ItemKind::Include { file: name, alias: None, args } if args.is_empty() => {
                     let refusal = self.include(name, subject).err();
                     self.included.diagnostics.extend(refusal.map(|refusal| *refusal));
                 }

@@ -188,7 +188,7 @@ fn included_files_stand_beside_the_one_that_includes_them() {
           │         ^^^ not found
           │
           = looked for `b/one.evml`, `b/one.esh`, `b/one.eml`, `b/../one/one.evml`
-          = help: write the name of a file in the same folder, without its ending
+          = help: write the name of a file in the same folder without its ending, or a path in quotes
 
     "#]]
     .assert_eq(&included(&[("b/top.evml", "include one main one_main"), ("one.evml", part)]));

@@ -97,6 +97,16 @@ impl Hir {
         self.enables.iter().any(|enable| enable.action == action && enable.after.len() > 1)
     }
 
+    /// Whether an action is a deadline: its only `enable` has `within`.
+    pub fn is_deadline(&self, action: MessageId) -> bool {
+        self.enables.iter().any(|enable| enable.action == action && enable.is_deadline)
+    }
+
+    /// Whether any action is a deadline.
+    pub fn has_deadlines(&self) -> bool {
+        self.enables.iter().any(|enable| enable.is_deadline)
+    }
+
     /// Which type of the library a type is, with its arguments.
     pub fn library_type(&self, ty: TyId) -> Option<(LibraryType, &[TyId])> {
         let View::Con(Con::Named(id, _), args) = self.types.view(ty) else { return None };
@@ -365,6 +375,8 @@ pub struct Enable {
     /// The paces in milliseconds, each an `Int`: none, one, or both ends of `after t..u`. Each
     /// value is offered once for each pace.
     pub after: Vec<Expr>,
+    /// Whether its one pace follows `within`: the action may be early, but is never late.
+    pub is_deadline: bool,
     /// The class as formatted evml text.
     pub text: String,
     /// The include that declares it, if it is not the specification itself.
@@ -529,7 +541,8 @@ pub enum DefKind {
 /// An included specification.
 #[derive(Clone, Debug)]
 pub struct Include {
-    /// Its specification name.
+    /// The name after `as`, or else that of its specification. Inside an include with `as`, the
+    /// name of that include precedes it.
     pub name: SmolStr,
     /// The include that contains it, if it is not the specification itself.
     pub parent: Option<IncludeId>,

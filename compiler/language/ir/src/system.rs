@@ -143,6 +143,8 @@ pub struct Message {
     pub is_input: bool,
     /// Whether it is an action whose wait is drawn between the paces with which it is offered.
     pub has_range: bool,
+    /// Whether it is an action that may happen before its pace is over, but not later.
+    pub is_deadline: bool,
     /// The declared type of its body as evml text, followed by the data types in it, if it contains
     /// a `Nat`. In a [`Ty`], a `Nat` is an integer.
     pub naturals: Option<String>,

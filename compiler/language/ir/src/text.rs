@@ -166,6 +166,7 @@ fn direction(message: &Message) -> &'static str {
         Direction::Internal => "internal",
         Direction::Output => "output",
         Direction::Action if message.has_range => "timer",
+        Direction::Action if message.is_deadline => "deadline",
         Direction::Action => "action",
     }
 }

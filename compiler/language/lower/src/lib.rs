@@ -388,6 +388,7 @@ impl<'a> Lowering<'a> {
                 ty,
                 is_input: direction == ir::Direction::Input || message.input_of.contains(&None),
                 has_range: hir.has_range(hir::MessageId(index as u32)),
+                is_deadline: hir.is_deadline(hir::MessageId(index as u32)),
                 naturals: naturals::declared_type(hir, message.ty),
                 doc: message.doc.clone(),
                 span: message.span,

@@ -221,6 +221,7 @@ impl<'a> Lowering<'a> {
                 ty: selected_ty(&ty, observation.selection),
                 is_input: false,
                 has_range: false,
+                is_deadline: false,
                 naturals: None,
                 doc: None,
                 span: *span,

@@ -186,6 +186,8 @@ pub struct Includes {
 pub enum NotIncluded {
     /// It does not exist; the paths that were tried, in order.
     Missing(Vec<String>),
+    /// It is no building block of evc; the names of all blocks.
+    NoBlock(Vec<String>),
     /// It exists but cannot be read; the error of the system.
     Unreadable(String),
 }

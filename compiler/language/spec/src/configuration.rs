@@ -32,6 +32,8 @@ pub struct Configuration {
     pub drop: Vec<String>,
     /// The locations that nodes refuse for good.
     pub retired: Vec<String>,
+    /// The patterns of the names of guests, which only nodes know.
+    pub guests: Vec<String>,
     /// The locations.
     pub places: Places,
     /// The values of the type parameters, in the order of the file.

@@ -43,11 +43,16 @@ pub struct Analysis {
 }
 
 impl Analysis {
-    /// The paths of the files that the analysis depends on, except the library: the specification
-    /// first, then the files that it includes.
+    /// The files that the analysis depends on, except the texts that come with evc: the
+    /// specification first, then the files that it includes.
+    pub fn file_ids(&self) -> impl Iterator<Item = FileId> {
+        let files = std::iter::once(&self.file).chain(&self.included).copied();
+        files.filter(|file| !self.sources.source(*file).name.starts_with(BLOCK_FOLDER))
+    }
+
+    /// The paths of these files.
     pub fn files(&self) -> impl Iterator<Item = &str> {
-        let files = std::iter::once(&self.file).chain(&self.included);
-        files.map(|file| self.sources.source(*file).name.as_str())
+        self.file_ids().map(|file| self.sources.source(file).name.as_str())
     }
 
     /// Whether no diagnostic is an error.
@@ -55,6 +60,9 @@ impl Analysis {
         !self.diagnostics.iter().any(Diagnostic::is_error)
     }
 }
+
+/// The beginning of the name by which diagnostics and faults cite a building block of `std`.
+pub const BLOCK_FOLDER: &str = "<std>/";
 
 /// Lowers a sound specification to message automata.
 ///

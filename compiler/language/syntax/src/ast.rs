@@ -180,10 +180,12 @@ pub enum ItemKind {
     Guarantee(Vec<Name>),
     /// `options o1 o2`
     Options(Vec<Name>),
-    /// `include F where …`
+    /// `include F as a where …`
     Include {
-        /// The file's name without its ending.
+        /// The file as it is written, which [`Included::of`] reads.
         file: Name,
+        /// The name after `as`.
+        alias: Option<Name>,
         /// The arguments after `where`.
         args: Vec<IncludeArg>,
     },
@@ -212,6 +214,8 @@ pub enum ItemKind {
         action: Name,
         /// The paces in milliseconds: none, the one after `after`, or both ends of `after t..u`.
         after: Vec<Expr>,
+        /// Whether its one pace follows `within`.
+        is_deadline: bool,
         /// The class of the values with which the action may happen.
         class: Expr,
     },
@@ -267,6 +271,40 @@ pub struct Overloads {
     pub vars: Vec<Name>,
     /// Each choice: the library's own name for it, and one type for each variable.
     pub choices: Vec<(Option<Name>, Vec<Type>)>,
+}
+
+/// The file that an `include` names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Included {
+    /// `F`: the name of a file without its ending.
+    Name(SmolStr),
+    /// `"blocks/F.evml"`: a path from the folder of the including file.
+    Path(SmolStr),
+    /// `std/F`: a building block that comes with evc.
+    Standard(SmolStr),
+}
+
+impl Included {
+    /// Reads the text after `include`.
+    pub fn of(written: &str) -> Self {
+        let quoted = written.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+        match (written.strip_prefix("std/"), quoted) {
+            (Some(name), _) => Self::Standard(name.into()),
+            (_, Some(path)) => Self::Path(crate::literal::value(path)),
+            (None, None) => Self::Name(written.into()),
+        }
+    }
+
+    /// The name of the file, without its folder and ending.
+    pub fn stem(&self) -> &str {
+        match self {
+            Self::Name(name) | Self::Standard(name) => name,
+            Self::Path(path) => {
+                let file = path.rsplit(['/', '\\']).next().unwrap_or(path);
+                file.split_once('.').map_or(file, |(stem, _)| stem)
+            }
+        }
+    }
 }
 
 /// One argument of an `include`.

@@ -22,6 +22,7 @@ const AMBIGUOUS: [&str; 3] = ["enable", "carry", "strongly"];
 
 /// Turns names into keywords where the context reserves them.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
+    reserve_in_includes(tokens);
     let is_used =
         |token: &Spanned<'_>| matches!(token.1, Token::Ident(name) if word(name).is_some());
     if !tokens.iter().any(is_used) {
@@ -46,6 +47,27 @@ pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
             written.1 = reserved;
         }
         scan.pass(reserved.unwrap_or(token));
+    }
+}
+
+/// Reserves `std`, `/` and `as` after `include`, where no name could stand.
+fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
+    for at in 0..tokens.len() {
+        if tokens.get(at).is_none_or(|(_, token, _)| *token != Token::Include) {
+            continue;
+        }
+        let rest = tokens.iter_mut().skip(at + 1).map(|(_, token, _)| token);
+        let mut next: Vec<_> = rest.filter(|token| **token != Token::Comment).take(4).collect();
+        let after_file = match &mut next[..] {
+            [first @ Token::Ident("std"), second @ Token::Ident("/"), ..] => {
+                (**first, **second) = (Token::Standard, Token::Slash);
+                3
+            }
+            _ => 1,
+        };
+        if let Some(word @ Token::Ident("as")) = next.get_mut(after_file) {
+            **word = Token::As;
+        }
     }
 }
 
@@ -129,6 +151,9 @@ impl<'s> Scan<'s> {
         match self.place {
             Place::Enable { count: 1, .. } if name == "after" && self.depth == 0 => {
                 return Some(Token::After);
+            }
+            Place::Enable { count: 1, .. } if name == "within" && self.depth == 0 => {
+                return Some(Token::Within);
             }
             // `after` takes one operand, which may be named `from`.
             Place::Enable { count, is_paced }
@@ -272,7 +297,8 @@ impl<'s> Scan<'s> {
                 Place::Enable { count: 2, is_paced: true }
             }
             Place::Enable { count, is_paced } => {
-                Place::Enable { count: count + 1, is_paced: is_paced || token == Token::After }
+                let is_paced = is_paced || matches!(token, Token::After | Token::Within);
+                Place::Enable { count: count + 1, is_paced }
             }
             Place::Carry { .. } if token == Token::By => Place::Terminated,
             Place::Carry { has_from, .. } => Place::Carry {
@@ -360,7 +386,7 @@ fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
                 && is_message(3)
         }
         Some(Token::Ident("enable")) => {
-            is_named(1) && matches!(next(2), Some(Token::Ident("from" | "after")))
+            is_named(1) && matches!(next(2), Some(Token::Ident("from" | "after" | "within")))
         }
         Some(Token::Ident("refines")) => {
             is_named(1) && matches!(next(2), Some(Token::Where | Token::With))

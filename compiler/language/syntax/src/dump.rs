@@ -185,8 +185,10 @@ fn item_kind(kind: &ItemKind) -> Node {
         ItemKind::Assume(list_of) => list("assume", names(list_of)),
         ItemKind::Guarantee(list_of) => list("guarantee", names(list_of)),
         ItemKind::Options(list_of) => list("options", names(list_of)),
-        ItemKind::Include { file, args } => {
-            list("include", std::iter::once(leaf(file)).chain(args.iter().map(include_arg)))
+        ItemKind::Include { file, alias, args } => {
+            let alias = alias.iter().map(|alias| list("as", [leaf(alias)]));
+            let parts = [leaf(file)].into_iter().chain(alias);
+            list("include", parts.chain(args.iter().map(include_arg)))
         }
         ItemKind::TypeOf(name) => list("typeof", [leaf(name)]),
         ItemKind::Fixity(f) => fixity(f),
@@ -196,7 +198,9 @@ fn item_kind(kind: &ItemKind) -> Node {
             binding(if *single { "class*" } else { "class" }, b, [])
         }
         ItemKind::ClassRec(b) => binding("classrec", b, []),
-        ItemKind::Enable { action, after, class } => enable(action, after, class),
+        ItemKind::Enable { action, after, is_deadline, class } => {
+            enable(action, if *is_deadline { "within" } else { "after" }, after, class)
+        }
         ItemKind::Carry { part, from, by } => {
             list("carry", [part, from].into_iter().chain(by).map(expr))
         }
@@ -261,8 +265,8 @@ fn quantifier(quantifier: Quantifier) -> &'static str {
     }
 }
 
-fn enable(action: &Name, after: &[Expr], class: &Expr) -> Node {
-    let after = (!after.is_empty()).then(|| list("after", after.iter().map(expr)));
+fn enable(action: &Name, word: &'static str, after: &[Expr], class: &Expr) -> Node {
+    let after = (!after.is_empty()).then(|| list(word, after.iter().map(expr)));
     list("enable", [leaf(action)].into_iter().chain(after).chain([expr(class)]))
 }
 

@@ -141,8 +141,9 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ItemKind::Assume(names)
         | ItemKind::Guarantee(names)
         | ItemKind::Options(names) => names.iter().for_each(|name| visit(Part::Name(name))),
-        ItemKind::Include { file, args } => {
+        ItemKind::Include { file, alias, args } => {
             visit(Part::Name(file));
+            alias.iter().for_each(|alias| visit(Part::Name(alias)));
             args.iter().for_each(|arg| in_include(arg, visit));
         }
         ItemKind::TypeOf(name) => visit(Part::Name(name)),
@@ -176,7 +177,7 @@ fn in_behaviour<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         ItemKind::Carry { part, from, by } => {
             [part, from].into_iter().chain(by).for_each(|expr| visit(Part::Expr(expr)));
         }
-        ItemKind::Enable { action, after, class } => {
+        ItemKind::Enable { action, after, class, .. } => {
             visit(Part::Name(action));
             after.iter().for_each(|pace| visit(Part::Expr(pace)));
             visit(Part::Expr(class));

@@ -103,6 +103,14 @@ pub enum Token<'s> {
     Convergence,
     /// `after` in an `enable`.
     After,
+    /// `within` in an `enable`.
+    Within,
+    /// `as` in an `include`.
+    As,
+    /// `std` in `include std/NAME`.
+    Standard,
+    /// `/` in `include std/NAME`.
+    Slash,
     /// `from` in an `enable`, a `refines` or a `carry`.
     From,
     /// `process` where a declaration begins.

@@ -76,6 +76,7 @@ fn config(
         only_inputs: document.only_inputs,
         drop: document.drop.clone(),
         retired: document.retired.iter().map(|name| Loc::new(&name.text)).collect(),
+        guests: document.guests.clone(),
         places: places.locations.iter().map(Place::from).collect(),
         type_parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
         parameters,

@@ -136,7 +136,7 @@ folder = 'certs'
         "5: two locations have the address `h:1`; give one of the two another port",
         "6: the address of `r` cannot be read; an address is a host and a port, as in \
          \"127.0.0.1:7001\"",
-        "8: there is no group `internal`; the only group is `external`",
+        "8: there is no group `internal`; the groups are `external` and `guests`",
         "9: unknown location `pp`; did you mean `p`?",
         "9: unknown location `nobody`; add it under `[locations]`, as in `nobody = \
          \"127.0.0.1:7000\"`",

@@ -40,6 +40,7 @@ impl Tables {
             "dup" if field.as_str() == Some("any") => failures.dup = Some(u32::MAX),
             "dup" => failures.dup = Some(count(field)?),
             "drop" => failures.drop = Some(count(field)?),
+            "drift" => failures.drift = Some(field.number(Failures::DRIFT_MAX.into())? as u32),
             "stops" => failures.stops = self.selection(field)?,
             "crashes" => failures.crashes = self.selection(field)?,
             "recovery" => {

@@ -49,7 +49,7 @@ fn a_small_run() {
     assert!(ordering.first(2) && !ordering.first(3));
     assert_eq!(ordering.loc(3), Some(Loc::new("n1")));
     assert_eq!(ordering.at(Loc::new("n1")), [1, 3]);
-    assert_eq!(ordering.at(Loc::new("nowhere")), []);
+    assert!(ordering.at(Loc::new("nowhere")).is_empty());
 }
 
 /// n0 tells a liar something, then n2 something else, between which the liar tells n1 something.

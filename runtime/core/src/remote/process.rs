@@ -59,6 +59,8 @@ pub struct Messages {
     boot: Msg,
     /// The headers of the actions with a range.
     ranges: Vec<Header>,
+    /// The headers of the deadlines.
+    deadlines: Vec<Header>,
 }
 
 impl Messages {
@@ -67,6 +69,12 @@ impl Messages {
     #[must_use]
     pub fn with_ranges(self, ranges: Vec<Header>) -> Self {
         Self { ranges, ..self }
+    }
+
+    /// The same schema, in which the actions with these headers are deadlines.
+    #[must_use]
+    pub fn with_deadlines(self, deadlines: Vec<Header>) -> Self {
+        Self { deadlines, ..self }
     }
 }
 
@@ -133,7 +141,7 @@ impl Remote {
         let header = Header::boot();
         let body = Value::Unit;
         let boot = Msg { number: 0, header, body, authentic: false, is_action: false };
-        Messages { remote: self.clone(), boot, ranges: Vec::new() }
+        Messages { remote: self.clone(), boot, ranges: Vec::new(), deadlines: Vec::new() }
     }
 
     /// Why the program can no longer be asked, if that has happened. All later questions have
@@ -270,6 +278,10 @@ impl Schema for Messages {
 
     fn has_range(&self, msg: &Msg) -> bool {
         self.ranges.contains(&msg.header)
+    }
+
+    fn is_deadline(&self, msg: &Msg) -> bool {
+        self.deadlines.contains(&msg.header)
     }
 
     fn authentic(&self, msg: &Msg) -> bool {

@@ -78,8 +78,10 @@ macro_rules! schema {
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
             $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(deadlines($($Deadline:ident),+))?
             $(inputs($($input:ident),*))?
-            $(naturals($($natural:ident $declared:literal),+))?;
+            $(naturals($($natural:ident $declared:literal),+))?
+            $(types($($Open:ident $open:literal),+))?;
         $($number:literal $field:ident [$($token:literal),+] $ty:literal =>
             $Variant:ident $(($($part:ident),+))?,)*
     ) => {
@@ -87,8 +89,9 @@ macro_rules! schema {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
                 $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
-                $(ranges($($Ranged),+))?
-                $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
+                $(ranges($($Ranged),+))? $(deadlines($($Deadline),+))?
+                $(inputs($($input),*))? $(naturals($($natural $declared),+))?
+                $(types($($Open $open),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
 
@@ -122,8 +125,10 @@ macro_rules! schema {
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
             $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(deadlines($($Deadline:ident),+))?
             $(inputs($($input:ident),*))?
-            $(naturals($($natural:ident $declared:literal),+))? with $params:ident: $Params:ty;
+            $(naturals($($natural:ident $declared:literal),+))?
+            $(types($($Open:ident $open:literal),+))? with $params:ident: $Params:ty;
         $($number:literal $field:ident $(as $name:literal)? $([$($token:literal),+])?
             $({ $tokens:expr })? $ty:literal =>
             $Variant:ident $(($($part:ident),+))?,)*
@@ -132,8 +137,9 @@ macro_rules! schema {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
                 $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
-                $(ranges($($Ranged),+))?
-                $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
+                $(ranges($($Ranged),+))? $(deadlines($($Deadline),+))?
+                $(inputs($($input),*))? $(naturals($($natural $declared),+))?
+                $(types($($Open $open),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
 
@@ -185,8 +191,10 @@ macro_rules! schema {
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
             $(actions($($Action:ident),+))? $(ranges($($Ranged:ident),+))?
+            $(deadlines($($Deadline:ident),+))?
             $(inputs($($input:ident),*))?
-            $(naturals($($natural:ident $declared:literal),+))?;
+            $(naturals($($natural:ident $declared:literal),+))?
+            $(types($($Open:ident $open:literal),+))?;
         $($number:literal $field:ident $ty:literal => $Variant:ident $(($($part:ident),+))?,)*
     ) => {
         $(#[$doc])*
@@ -216,6 +224,10 @@ macro_rules! schema {
             fn type_names(&self) -> $crate::rust_type::TypeNames {
                 $crate::rust_type::TypeNames::of(&$crate::schema!(@types $($($Param)+)?))
             }
+
+            $(fn codecs(&self) -> Vec<$crate::schema::Codec> {
+                vec![$($crate::schema::Codec::of::<$Open>($open)),+]
+            })?
 
             $(fn inputs(&self) -> Option<Vec<&$crate::Header>> {
                 Some(vec![$(&self.$input),*])
@@ -255,6 +267,10 @@ macro_rules! schema {
 
             $(fn has_range(&self, msg: &Self::Msg) -> bool {
                 matches!(msg, $($Msg::$Ranged { .. })|+)
+            })?
+
+            $(fn is_deadline(&self, msg: &Self::Msg) -> bool {
+                matches!(msg, $($Msg::$Deadline { .. })|+)
             })?
 
             fn authentic(&self, msg: &Self::Msg) -> bool {

@@ -221,6 +221,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             self.boot(number);
         }
         self.offer(number, false);
+        if recovery == Recovery::Kept {
+            self.offers.expire(number, self.now_ms);
+        }
         self.totals.recovered += 1;
         Some(self.incident(Happening::Recovered(loc, recovery)))
     }

@@ -4,6 +4,10 @@
 //! longer offers it. It keeps its place in the schedule as long as the node offers it. The network
 //! neither delays, loses nor duplicates it. It gets the number of a message only when it happens,
 //! because a trace does not say what nodes have offered.
+//!
+//! A deadline precedes all else that is due at its time, and those of a node that recovers with its
+//! state are due at once. A schedule that ignores time takes a deadline instead of a timer that
+//! [outlasts](pace::outlasts) it.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -43,7 +47,22 @@ pub struct Offered {
 struct Offer<M> {
     place: usize,
     moment: Moment,
+    wait: Wait,
     msg: M,
+}
+
+/// The wait of an action, as it was when the node began to offer it.
+#[derive(Clone, Copy)]
+struct Wait {
+    /// Its length in virtual milliseconds.
+    ms: u64,
+    /// Its length on the clock of the node.
+    pace_ms: u64,
+    /// The number of steps before it began.
+    since_step: u64,
+    is_deadline: bool,
+    /// Whether it is a deadline that began before the last crash of its node.
+    is_expired: bool,
 }
 
 /// The place of an action in the schedule.
@@ -67,6 +86,8 @@ pub(super) struct Offers<M> {
     offering: usize,
     /// How many actions have been offered.
     count: u64,
+    /// Whether any of them was a deadline.
+    has_deadlines: bool,
 }
 
 /// The actions that a node has offered before an event. Afterwards, it offers most of them again in
@@ -109,7 +130,7 @@ pub(super) type Next = (NodeId, usize);
 
 impl<M: Clone + Ord> Offers<M> {
     pub(super) fn new() -> Self {
-        Self { nodes: Vec::new(), offering: 0, count: 0 }
+        Self { nodes: Vec::new(), offering: 0, count: 0, has_deadlines: false }
     }
 
     /// Whether no node offers any.
@@ -121,14 +142,14 @@ impl<M: Clone + Ord> Offers<M> {
     /// Replaces the actions of a node. Of equal actions, the first counts. `from` is the place in
     /// the schedule that a new action without a delay gets. If the node has `acted`, all its
     /// actions wait for their next turn: at most one happens in a millisecond, and messages are not
-    /// kept waiting. `wait` gives the milliseconds for which a new action waits.
+    /// kept waiting. Only deadlines keep their time. `wait` gives the wait of a new action.
     fn replace(
         &mut self,
         node: NodeId,
         sends: &[Send<M>],
         from: Moment,
         acted: bool,
-        mut wait: impl FnMut(&Send<M>) -> u64,
+        mut wait: impl FnMut(&Send<M>) -> Wait,
     ) {
         let (turn_ms, turn) = match acted {
             true => (from.due_ms.saturating_add(1), from.messages),
@@ -144,25 +165,29 @@ impl<M: Clone + Ord> Offers<M> {
         let mut is_offered = vec![false; before.len()];
         let mut new = BTreeSet::new();
         for send @ Send { msg, .. } in sends {
-            let mut moment = match known.find(msg) {
+            let (mut moment, wait) = match known.find(msg) {
                 // Actions that the node has offered before keep their place in the schedule.
                 Some((index, offer)) => {
                     let is_offered = is_offered.get_mut(index).expect("each action has an entry");
                     if std::mem::replace(is_offered, true) {
                         continue;
                     }
-                    offer.moment
+                    (offer.moment, offer.wait)
                 }
                 None if new.insert(msg) => {
-                    let due_ms = from.due_ms.saturating_add(wait(send));
+                    let wait = wait(send);
+                    let due_ms = from.due_ms.saturating_add(wait.ms);
                     self.count += 1;
-                    Moment { due_ms, number: self.count, ..from }
+                    self.has_deadlines |= wait.is_deadline;
+                    (Moment { due_ms, number: self.count, ..from }, wait)
                 }
                 None => continue,
             };
-            moment.due_ms = moment.due_ms.max(turn_ms);
+            if !wait.is_deadline {
+                moment.due_ms = moment.due_ms.max(turn_ms);
+            }
             moment.messages = moment.messages.max(turn);
-            offers.push(Offer { place: offers.len(), moment, msg: msg.clone() });
+            offers.push(Offer { place: offers.len(), moment, wait, msg: msg.clone() });
         }
         self.offering += usize::from(!offers.is_empty());
     }
@@ -186,6 +211,37 @@ impl<M: Clone + Ord> Offers<M> {
             offers.iter().enumerate().map(move |(index, offer)| ((node, index), offer.moment))
         });
         all.min_by_key(|(_, moment)| key(moment))
+    }
+
+    /// The deadlines of all nodes.
+    fn deadlines(&self) -> impl Iterator<Item = (Next, &Offer<M>)> {
+        let all = self.of_nodes().flat_map(|(node, offers)| {
+            offers.iter().enumerate().map(move |(index, offer)| ((node, index), offer))
+        });
+        all.filter(|(_, offer)| offer.wait.is_deadline)
+    }
+
+    /// Makes the deadlines of a node due at a time.
+    pub(super) fn expire(&mut self, node: NodeId, now_ms: u64) {
+        let offers = self.nodes.get_mut(node.index()).into_iter().flatten();
+        for offer in offers.filter(|offer| offer.wait.is_deadline) {
+            offer.moment.due_ms = now_ms;
+            offer.wait.is_expired = true;
+        }
+    }
+
+    /// A deadline that has to happen before an action, or else that action.
+    fn or_outlasted(&self, next @ (node, index): Next, drift: u32) -> Next {
+        let offer = self.nodes.get(node.index()).and_then(|offers| offers.get(index));
+        let timer = offer.expect("the schedule has chosen an offer").wait;
+        if !self.has_deadlines || timer.is_deadline {
+            return next;
+        }
+        let outlasted = self.deadlines().find(|(_, Offer { wait, .. })| {
+            wait.since_step <= timer.since_step
+                && pace::outlasts(timer.pace_ms, wait.pace_ms, drift)
+        });
+        outlasted.map_or(next, |(deadline, _)| deadline)
     }
 
     /// When the next one is due, for the timed schedule.
@@ -263,13 +319,48 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
         let from = Moment { due_ms: self.now_ms, messages: self.in_flight.puts(), number: 0 };
         let sends = self.fx.sends();
-        let wait = |send: &Send<P::Msg>| match self.schema.has_range(&send.msg) {
-            true => pace::draw(&send.msg, sends, &mut self.rng),
-            false => send.delay_ms,
+        let wait = |send: &Send<P::Msg>| {
+            let counted_ms = match self.schema.has_range(&send.msg) {
+                true => pace::draw(&send.msg, sends, &mut self.rng),
+                false => send.delay_ms,
+            };
+            Wait {
+                ms: self.clocks.duration_ms(node, counted_ms),
+                pace_ms: counted_ms,
+                since_step: self.steps,
+                is_deadline: self.schema.is_deadline(&send.msg),
+                is_expired: false,
+            }
         };
         self.offers.replace(node, sends, from, acted, wait);
         self.fx.clear();
         done.err()
+    }
+
+    /// Whether a deadline is due, so that nothing else may happen now.
+    pub fn has_due_deadline(&self) -> bool {
+        self.offers.has_deadlines && self.deadline_by(self.now_ms).is_some()
+    }
+
+    /// A deadline that is due no later than all else.
+    pub(super) fn due_deadline(&mut self) -> Option<Next> {
+        if !self.offers.has_deadlines {
+            return None;
+        }
+        let next_ms = match self.is_timed() {
+            true => self.in_flight.due_ms().into_iter().chain(self.offers.due_ms()).min()?,
+            false => self.now_ms,
+        };
+        self.deadline_by(next_ms.max(self.now_ms))
+    }
+
+    /// The first deadline that is due by a time.
+    fn deadline_by(&self, ms: u64) -> Option<Next> {
+        let is_due = |offer: &Offer<P::Msg>| {
+            offer.wait.is_expired || self.is_timed() && offer.moment.due_ms <= ms
+        };
+        let due = self.offers.deadlines().filter(|(_, offer)| is_due(offer));
+        due.min_by_key(|(_, offer)| offer.moment).map(|(deadline, _)| deadline)
     }
 
     /// The action that the schedule puts before all messages in flight.
@@ -284,13 +375,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
                 let (next, moment) =
                     self.offers.first_by(|moment| (moment.messages, moment.number))?;
                 let oldest = self.in_flight.oldest();
-                oldest.is_none_or(|message| moment.messages <= message).then_some(next)
+                let is_next = oldest.is_none_or(|message| moment.messages <= message);
+                is_next.then(|| self.offers.or_outlasted(next, self.clocks.drift))
             }
             // A node with many actions counts as one message, so that it does not delay the others.
             Schedule::Random => {
                 let messages = self.in_flight.len();
                 let chosen = self.rng.below((messages + self.offers.offering) as u64) as usize;
-                self.offers.random(chosen.checked_sub(messages)?, &mut self.rng)
+                let next = self.offers.random(chosen.checked_sub(messages)?, &mut self.rng)?;
+                Some(self.offers.or_outlasted(next, self.clocks.drift))
             }
         }
     }
@@ -298,7 +391,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Lets an action happen.
     pub(super) fn act(&mut self, next: Next, record: Recorder<'_>) {
         let node = next.0;
-        let Offer { place, moment, msg } = self.offers.take(next);
+        let Offer { place, moment, msg, .. } = self.offers.take(next);
         self.tick(moment.due_ms);
         let flight = self.flight(0, Some(node), node, None, msg);
         let flight = Flight { id: self.in_flight.number(), ..flight };

@@ -196,6 +196,14 @@ pub(crate) struct Carry {
 }
 
 impl Layout {
+    /// Whether a part or a data type contains the type with a name.
+    pub(crate) fn mentions(&self, name: &str) -> bool {
+        let parts = self.kinds.iter().flat_map(|kind| &kind.parts);
+        let typed = parts.filter_map(|part| part.typed.as_ref()).map(|typed| &typed.ty);
+        let arguments = self.types.data.values().flatten().map(|(_, ty)| ty);
+        typed.chain(arguments).any(|ty| ty.mentions(name))
+    }
+
     /// The machine of a location.
     pub(crate) fn root(&self) -> &Kind {
         self.kinds.first().expect("a layout has a machine")

@@ -2,59 +2,19 @@
 
 use std::fmt;
 
+use super::crossing::Crossing;
+use super::declaration::Declaration;
+use super::growth::Appendable;
+use super::ty::Codec;
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
 use crate::rust_type::TypeNames;
-use crate::schema::{Schema, mentions_signed, sections, split_labels};
+use crate::schema::{Schema, mentions_signed};
 use crate::wire::{self, Reader, WireError};
 
 /// The only token in the header of a last entry of an encoded table, which has the names of Rust
 /// types. An older evc takes that entry for a message that only the other side has.
 const NAMES: &str = "evc names of types";
-
-/// A declared message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Declaration {
-    /// Its header.
-    pub header: Header,
-    /// The type of its body as evml text, followed by the data types in it, each after a `;`.
-    pub body: String,
-}
-
-impl Declaration {
-    /// The type of its body, without the declarations of data types.
-    pub fn ty(&self) -> &str {
-        sections(&self.body).next().unwrap_or_default()
-    }
-
-    /// Its body without the Rust types of the program.
-    pub fn evml(&self) -> &str {
-        split_labels(&self.body).0
-    }
-
-    /// The labels of the Rust types that the program has for type parameters, if it has any.
-    pub fn rust_types(&self) -> Option<&str> {
-        split_labels(&self.body).1
-    }
-
-    /// The body with bars between the constructors of its data types.
-    fn declared_types(&self) -> String {
-        let mut words: Vec<&str> = Vec::new();
-        for word in self.evml().split(' ') {
-            if word == "of" && matches!(words[..], [.., before, _] if before != "=") {
-                words.insert(words.len() - 1, "|");
-            }
-            words.push(word);
-        }
-        words.join(" ")
-    }
-}
-
-impl fmt::Display for Declaration {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} : {}", self.header, self.ty())
-    }
-}
 
 /// The messages of a version, in the order of their numbers on the wire.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,20 +25,36 @@ pub struct Table {
     pub messages: Vec<Declaration>,
     /// The names of the program's Rust types.
     pub type_names: TypeNames,
+    /// The codecs of its type parameters, if it is a table of this program.
+    pub codecs: Vec<Codec>,
+}
+
+/// The way in which a message reaches another version.
+#[derive(Clone, Debug)]
+pub struct Translation {
+    /// Its number there.
+    pub number: u32,
+    /// The conversion of its body, unless the two versions have the same.
+    pub crossing: Option<Crossing>,
 }
 
 impl Table {
     /// A table with only a fingerprint.
     pub fn unlisted(fingerprint: u128) -> Self {
-        Self { fingerprint, messages: Vec::new(), type_names: TypeNames::default() }
+        let type_names = TypeNames::default();
+        Self { fingerprint, messages: Vec::new(), type_names, codecs: Vec::new() }
     }
 
     /// The messages of a schema.
     pub fn of(schema: &impl Schema) -> Self {
         let declared = schema.headers().into_iter().zip(schema.bodies());
         let messages = declared.map(|(header, body)| Declaration { header: header.clone(), body });
-        let type_names = schema.type_names();
-        Self { fingerprint: schema.fingerprint(), messages: messages.collect(), type_names }
+        Self {
+            fingerprint: schema.fingerprint(),
+            messages: messages.collect(),
+            type_names: schema.type_names(),
+            codecs: schema.codecs(),
+        }
     }
 
     /// The labels of the Rust types that the program has for type parameters, if it has any.
@@ -93,7 +69,7 @@ impl Table {
             body: self.type_names.translate(&message.body, &other.type_names),
         };
         let messages = self.messages.iter().map(translated).collect();
-        Self { fingerprint: self.fingerprint, messages, type_names: other.type_names.clone() }
+        Self { messages, type_names: other.type_names.clone(), ..Self::unlisted(self.fingerprint) }
     }
 
     /// The message with a header.
@@ -106,12 +82,40 @@ impl Table {
         self.messages.iter().any(|message| mentions_signed(&message.body))
     }
 
-    /// For each message, its number in `other`, if `other` has the message with the same body.
-    pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
+    /// For each message, its translation for `other`, if `other` has the message with the same body
+    /// or one that has only grown.
+    pub fn translations(&self, other: &Self) -> Vec<Option<Translation>> {
         let these = self.labelled_as(other);
         let other = other.labelled_as(other);
-        let number = |message| other.messages.iter().position(|known| known == message);
-        these.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
+        let appendable = these.appendable(&other);
+        let translation = |here: &Declaration| {
+            let number = other.messages.iter().position(|there| there.header == here.header)?;
+            let crossing = match other.messages.get(number)? {
+                there if there == here => None,
+                there if there.rust_types() != here.rust_types() => return None,
+                there => Some(Crossing::between(here, there, appendable)?),
+            };
+            Some(Translation { number: number as u32, crossing })
+        };
+        these.messages.iter().map(translation).collect()
+    }
+
+    /// The conversion of the values of a message for `other`, if its body has only grown. Values
+    /// do not depend on Rust types.
+    pub fn crossing(&self, header: &Header, other: &Self) -> Option<Crossing> {
+        Crossing::between(self.find(header)?, other.find(header)?, self.appendable(other))
+    }
+
+    /// The parts that may be appended between two versions. A field changes the digest of its
+    /// record, and no conversion reaches into a carried message.
+    fn appendable(&self, other: &Self) -> Appendable {
+        let mention =
+            |name| self.messages.iter().chain(&other.messages).any(|it| it.mentions(name));
+        match () {
+            () if mention("Msg") => Appendable::Nothing,
+            () if mention("Digest") => Appendable::Constructors,
+            () => Appendable::All,
+        }
     }
 
     /// Compares these messages with those of another version.
@@ -131,12 +135,26 @@ impl Table {
         };
         let only_here = only(self, other);
         let only_there = only(other, self);
-        let changed = self.messages.iter().filter_map(|here| {
-            let there = other.find(&here.header).filter(|there| there.body != here.body)?;
-            Some(Conflict::Body { here: here.clone(), there: there.clone() })
-        });
-        let mut conflicts: Vec<Conflict> = changed.collect();
-        let same = self.messages.len() - only_here.len() - conflicts.len();
+        let appendable = self.appendable(other);
+        let mut grown = Vec::new();
+        let mut conflicts = Vec::new();
+        for here in &self.messages {
+            match other.find(&here.header) {
+                None => {}
+                Some(there) if there.body == here.body => {}
+                Some(there)
+                    if there.rust_types() == here.rust_types()
+                        && Crossing::between(here, there, appendable).is_some() =>
+                {
+                    grown.push(here.clone());
+                }
+                Some(there) => {
+                    conflicts.push(Conflict::Body { here: here.clone(), there: there.clone() });
+                }
+            }
+        }
+        let shared = self.messages.len() - only_here.len();
+        let same = shared - grown.len() - conflicts.len();
         let renamed = only_here.iter().find_map(|here| {
             let rest = other.unknown_name(&here.header)?;
             let there = only_there.iter().find(|it| self.unknown_name(&it.header) == Some(rest));
@@ -145,10 +163,10 @@ impl Table {
         if let Some((here, there)) = renamed {
             conflicts
                 .push(Conflict::Name { here: here.header.clone(), there: there.header.clone() });
-        } else if same == 0 && conflicts.is_empty() && self.fingerprint != other.fingerprint {
+        } else if shared == 0 && self.fingerprint != other.fingerprint {
             conflicts.push(Conflict::Unrelated);
         }
-        Comparison { same, only_here, only_there, conflicts }
+        Comparison { same, grown, only_here, only_there, conflicts }
     }
 
     /// The tokens of a header after the first, if the first is a specification name that this table
@@ -188,7 +206,7 @@ impl Table {
             Some(names) => TypeNames::parse(&names.body).ok_or(WireError::CarriedMessage)?,
             None => TypeNames::default(),
         };
-        Ok(Self { fingerprint, messages, type_names })
+        Ok(Self { fingerprint, messages, type_names, codecs: Vec::new() })
     }
 }
 
@@ -197,6 +215,8 @@ impl Table {
 pub struct Comparison {
     /// The number of messages with the same header and body.
     pub same: usize,
+    /// The messages whose bodies differ only in appended constructors and fields.
+    pub grown: Vec<Declaration>,
     /// The messages that only this version has.
     pub only_here: Vec<Declaration>,
     /// The messages that only the other one has.
@@ -208,7 +228,8 @@ pub struct Comparison {
 impl Comparison {
     /// Whether the messages differ at most in their order.
     pub fn is_same(&self) -> bool {
-        self.only_here.is_empty() && self.only_there.is_empty() && self.conflicts.is_empty()
+        [&self.grown, &self.only_here, &self.only_there].iter().all(|messages| messages.is_empty())
+            && self.conflicts.is_empty()
     }
 }
 

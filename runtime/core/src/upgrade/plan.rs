@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::growth::{Appendable, Growth, Versions};
 use super::layout::{Kind, Layout, Part, Role, Typed, is_ambiguous, is_same_name};
 use super::report::{Change, Refusal};
 use super::ty::Widening;
@@ -36,6 +37,8 @@ pub(crate) enum Source {
     Initial,
     /// The old part of this number.
     Old(usize),
+    /// The old part of this number, whose type has grown or shrunk.
+    Grown(usize),
     /// The function of its `carry`, applied to the old part of this number.
     Computed(usize),
 }
@@ -91,6 +94,11 @@ impl<'l> Plan<'l> {
             }
         }
         found
+    }
+
+    /// The declared types of both layouts.
+    pub(crate) fn versions(&self) -> Versions<'l> {
+        Versions { from: &self.old.types, to: &self.new.types }
     }
 
     pub(crate) fn root(&self) -> &Pairing {
@@ -200,7 +208,7 @@ impl Matcher<'_> {
     }
 
     /// The source of a new part: the old part with the same name, or else the old part that its
-    /// `carry` names.
+    /// `carry` names. A `carry` takes precedence over the zeros of appended fields.
     fn source(&mut self, part: &Part) -> Source {
         let mut names =
             part.names().filter(|name| !is_ambiguous(name) || self.plan.is_one_version());
@@ -225,6 +233,11 @@ impl Matcher<'_> {
             return source;
         }
         if let Some(number) = namesake.filter(|_| !self.plan.drops(&self.name(part))) {
+            if let Some(growth) = self.growth(self.old.part(number), part) {
+                self.accounted.insert(number);
+                self.pairing.changes.push(Change::Grown { part: self.name(part), growth });
+                return Source::Grown(number);
+            }
             let old = self.old.part(number).type_text().to_owned();
             let new = part.type_text().to_owned();
             self.accounted.insert(number);
@@ -237,6 +250,13 @@ impl Matcher<'_> {
             .changes
             .push(Change::Begins { part: self.prefix.clone() + &declaration, value });
         self.initial(part, &format!("it has no value for `{}`", part.name))
+    }
+
+    /// The growth of the type of a part. A stored digest would not fit a record with more fields.
+    fn growth(&self, old: &Part, new: &Part) -> Option<Growth> {
+        let has_digests = self.plan.old.mentions("Digest") || self.plan.new.mentions("Digest");
+        let appendable = if has_digests { Appendable::Constructors } else { Appendable::All };
+        self.plan.versions().growth(&old.typed.as_ref()?.ty, &new.typed.as_ref()?.ty, appendable)
     }
 
     /// The initial value as a source. In a spawned machine, the initial value is known only if it

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::growth::Growth;
 use crate::fault::Fault;
 use crate::value::Value;
 
@@ -36,12 +37,22 @@ pub enum Change {
         /// The constructors.
         constructors: Vec<String>,
     },
+    /// Its records have more or fewer fields at their ends.
+    Grown {
+        /// Its name.
+        part: String,
+        /// The fields that it gains, and the fields and constructors that it loses.
+        growth: Growth,
+    },
 }
 
 impl Change {
     /// Whether a node accepts the change only for some states.
     pub fn is_conditional(&self) -> bool {
-        matches!(self, Self::Gone(_) | Self::Narrowed { .. })
+        match self {
+            Self::Grown { growth, .. } => !growth.missing.is_empty(),
+            _ => matches!(self, Self::Gone(_) | Self::Narrowed { .. }),
+        }
     }
 
     /// The changes on one line, with the number of the parts that are kept.
@@ -72,6 +83,18 @@ impl fmt::Display for Change {
             }
             Self::Narrowed { part, constructors } => {
                 write!(f, "`{part}` is kept unless it contains `{}`", constructors.join("` or `"))
+            }
+            Self::Grown { part, growth: Growth { filled, missing } } => {
+                write!(f, "`{part}` is kept")?;
+                if !filled.is_empty() {
+                    let fields: Vec<&str> = filled.iter().map(String::as_str).collect();
+                    write!(f, " with a zero as `{}`", fields.join("` and `"))?;
+                }
+                if !missing.is_empty() {
+                    let names: Vec<&str> = missing.iter().map(String::as_str).collect();
+                    write!(f, " unless it uses `{}`", names.join("` or `"))?;
+                }
+                Ok(())
             }
         }
     }
@@ -125,6 +148,8 @@ pub enum Refusal {
     Gone(String),
     /// The value of this part contains a constructor that is gone.
     Constructor(String),
+    /// The value of this part has a field that is gone and not zero, or such a constructor.
+    Field(String),
     /// A sub-process cannot go on.
     Running {
         /// The name of its kind.
@@ -211,6 +236,11 @@ impl fmt::Display for Refusal {
                 f,
                 "`{part}` contains a constructor that is gone. Keep the constructor for one more \
                  version"
+            ),
+            Self::Field(part) => write!(
+                f,
+                "`{part}` uses a field or a constructor that is gone. Keep it, or convert the part \
+                 with a `carry`"
             ),
             Self::Running { kind, group, why } => write!(
                 f,

@@ -82,20 +82,21 @@ fn table(fingerprint: u128, messages: &[(&str, &str)]) -> Table {
 fn messages_are_matched_by_their_headers() {
     let old = table(1, &[("put", "Int"), ("s ask", "Loc"), ("s size", "T; T = A of Int")]);
     let added = table(2, &[("s tell", "Unit"), ("s ask", "Loc"), ("put", "Int")]);
-    assert_eq!(old.numbers_in(&added), [Some(2), Some(1), None]);
+    let numbers = old.translations(&added).into_iter().map(|found| Some(found?.number));
+    assert_eq!(Vec::from_iter(numbers), [Some(2), Some(1), None]);
     let conflicts = |new: &Table| -> String {
         old.compare(new).conflicts.iter().map(|conflict| format!("{conflict}\n")).collect()
     };
     assert_eq!(conflicts(&added), "");
     let others = [
         table(3, &[("put", "Bool")]),
-        table(4, &[("s size", "T; T = A of Int B of Int * Int")]),
+        table(4, &[("s size", "T; T = B of Int * Int A of Int")]),
         table(5, &[("put", "Int"), ("t ask", "Loc")]),
         table(6, &[("get", "Int")]),
     ];
     expect![[r#"
         the message `put` has the body `Int` in one version and `Bool` in the other. Declare a second message beside it, and remove the old message in the next version
-        the message `s size` has the body `T; T = A of Int` in one version and `T; T = A of Int | B of Int * Int` in the other. Declare a second message beside it, and remove the old message in the next version
+        the message `s size` has the body `T; T = A of Int` in one version and `T; T = B of Int * Int | A of Int` in the other. Declare a second message beside it, and remove the old message in the next version
         the specifications have different names, so the message `s ask` is `t ask` in the other. Keep the name
         the two specifications have no message in common
     "#]].assert_eq(&others.iter().map(conflicts).collect::<String>());

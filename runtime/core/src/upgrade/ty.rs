@@ -42,6 +42,18 @@ impl Ty {
         let mut words = spaced.split_whitespace().peekable();
         sum(&mut words).filter(|_| words.next().is_none())
     }
+
+    /// Whether it contains the type with a name. It does not look into data types.
+    pub(crate) fn mentions(&self, name: &str) -> bool {
+        match self {
+            Self::Named(own) => own == name,
+            Self::Tuple(types) | Self::Record(_, types) => types.iter().any(|ty| ty.mentions(name)),
+            Self::List(ty) | Self::Bag(ty) | Self::Signed(ty) => ty.mentions(name),
+            Self::Map(one, other) | Self::Sum(one, other) => {
+                one.mentions(name) || other.mentions(name)
+            }
+        }
+    }
 }
 
 type Words<'t> = std::iter::Peekable<std::str::SplitWhitespace<'t>>;
@@ -129,6 +141,19 @@ impl Codec {
         }
     }
 
+    /// Reads a value of the Rust type.
+    ///
+    /// # Errors
+    /// If the bytes are not of that type.
+    pub fn decode(&self, input: &mut Reader<'_>) -> Result<Value, WireError> {
+        (self.decode)(input)
+    }
+
+    /// Appends a value; `None` if it is not of the Rust type.
+    pub fn encode(&self, value: &Value, out: &mut Vec<u8>) -> Option<()> {
+        (self.encode)(value, out)
+    }
+
     /// The types with a name or a version in the Rust type.
     pub(crate) fn rust_types(&self) -> Vec<RustType> {
         (self.rust_types)()
@@ -206,7 +231,7 @@ impl Types {
             },
             Ty::Named(name) => {
                 let Some(constructors) = self.data.get(name) else {
-                    return (self.codec(name).decode)(input);
+                    return self.codec(name).decode(input);
                 };
                 let variant = input.take_variant()?;
                 let constructor = constructors.get(variant as usize);
@@ -244,7 +269,7 @@ impl Types {
                 self.encode(inner, ty, out)
             }
             (_, Ty::Named(name)) => match (self.data.get(name), value) {
-                (None, _) => (self.codec(name).encode)(value, out),
+                (None, _) => self.codec(name).encode(value, out),
                 (Some(constructors), Value::Data(constructor, argument)) => {
                     let mut numbered = constructors.iter().zip(0..);
                     let ((_, ty), number) =

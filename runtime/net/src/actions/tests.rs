@@ -5,7 +5,8 @@ use std::time::Duration;
 use evc_runtime::{Effects, Fault, Loc, Process, Value};
 use tokio::time::advance;
 
-use super::{Actions, IN_A_ROW};
+use super::clocks::Reading;
+use super::{Actions, IN_A_ROW, Pacing};
 
 /// A process that always offers these actions: pace and number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -31,8 +32,19 @@ impl Process for Offering {
 /// The action that has a range.
 const RANGED: u32 = 1000;
 
+/// The action that is a deadline.
+const DEADLINE: u32 = 2000;
+
+/// A time that the wall clock does not count during a test.
+const HOUR_MS: u64 = 3_600_000;
+
 fn offer(actions: &mut Actions<u32>, offers: &[(u64, u32)]) {
-    actions.ask(&Offering(offers.to_vec()), |action| *action == RANGED).unwrap();
+    let pacing = |action: &u32| match *action {
+        RANGED => Pacing::Range,
+        DEADLINE => Pacing::Deadline,
+        _ => Pacing::Fixed,
+    };
+    actions.ask(&Offering(offers.to_vec()), pacing).unwrap();
 }
 
 async fn pass(ms: u64) {
@@ -109,4 +121,46 @@ async fn a_wait_is_drawn_from_its_range_when_the_offer_begins() {
         waits.insert(waited);
     }
     assert_eq!(Vec::from_iter(waits), [5, 6, 7, 8]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deadline_precedes_timers_that_are_due() {
+    for run in 0..20 {
+        let mut actions = Actions::new(Loc::new("a"), run);
+        offer(&mut actions, &[(1, 1), (HOUR_MS, DEADLINE), (2, 2)]);
+        pass(HOUR_MS - 1).await;
+        assert_eq!(actions.take_deadline(), None);
+        pass(1).await;
+        assert_eq!(actions.take(), Some((1, DEADLINE)));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deadline_counts_the_time_of_a_suspended_machine() {
+    let mut actions = Actions::new(Loc::new("a"), 1);
+    offer(&mut actions, &[(HOUR_MS, DEADLINE)]);
+    let now = Reading::now();
+    let hour = Duration::from_millis(HOUR_MS);
+    assert_eq!(actions.take_deadline_at(Reading { wall: now.wall - hour, ..now }), None);
+    let woken = Reading { wall: now.wall + hour, ..now };
+    assert_eq!(actions.take_deadline_at(woken), Some((0, DEADLINE)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deadline_begins_when_the_node_has_looked_for_one() {
+    let mut actions = Actions::new(Loc::new("a"), 1);
+    assert_eq!(actions.take_deadline(), None);
+    pass(HOUR_MS).await;
+    offer(&mut actions, &[(HOUR_MS, DEADLINE)]);
+    assert_eq!(actions.take_deadline(), Some((0, DEADLINE)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deadline_stays_expired_and_a_timer_does_not_expire() {
+    let mut actions = Actions::new(Loc::new("a"), 1);
+    let offers = [(HOUR_MS, 1), (HOUR_MS, DEADLINE)];
+    offer(&mut actions, &offers);
+    actions.expire();
+    offer(&mut actions, &offers);
+    assert_eq!([actions.take(), actions.take()], [Some((1, DEADLINE)), None]);
 }

@@ -45,6 +45,14 @@ pub enum RunError {
         /// The operating system's error.
         source: std::io::Error,
     },
+    /// Cannot listen at the address for inspection.
+    #[error("cannot show states at {address}: {source}")]
+    Inspection {
+        /// The address.
+        address: std::net::SocketAddr,
+        /// The operating system's error.
+        source: std::io::Error,
+    },
     /// Nodes may lie only on a cluster whose nodes all run on this machine.
     #[error(
         "`{loc}` has the address {address}, which may belong to another machine: nodes lie only \
@@ -113,6 +121,7 @@ impl RunError {
             | Self::Listen(_)
             | Self::Bind { .. }
             | Self::Metrics { .. }
+            | Self::Inspection { .. }
             | Self::Elsewhere { .. }
             | Self::Trace { .. }
             | Self::TraceWithData

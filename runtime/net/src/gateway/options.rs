@@ -1,4 +1,4 @@
-//! The gateways that a command line asks for.
+//! The gateways that a command line asks for, and the address for inspection.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -15,11 +15,13 @@ pub struct Gateways {
     pub(crate) addresses: BTreeMap<Loc, SocketAddr>,
     /// The types that the configuration gives to type parameters, as evml text.
     pub(crate) type_parameters: BTreeMap<String, String>,
+    /// The loopback address at which the states of the nodes are served, if any.
+    pub(crate) inspection: Option<SocketAddr>,
 }
 
-/// Why a value of the option `--gateway` cannot be used.
+/// Why a value of the option `--gateway` or `--inspect` cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[error("`--gateway {option}`: {problem}")]
+#[error("`{option}`: {problem}")]
 pub struct GatewayError {
     option: String,
     problem: String,
@@ -40,30 +42,40 @@ impl Gateways {
     ) -> Result<Self, GatewayError> {
         let mut addresses = BTreeMap::new();
         for option in options {
-            let wrong = |problem| GatewayError { option: option.clone(), problem };
+            let wrong = |problem| GatewayError { option: format!("--gateway {option}"), problem };
             let (name, address) = match option.rsplit_once('=') {
                 Some((name, address)) => (Some(name), address),
                 None => (None, option.as_str()),
             };
-            let address = loopback(address).map_err(wrong)?;
+            let address = loopback(address, "a gateway").map_err(wrong)?;
             let at = external(name, config).map_err(wrong)?;
             if addresses.insert(at, address).is_some() {
                 return Err(wrong(format!("`{at}` has a gateway already")));
             }
         }
-        Ok(Self { addresses, type_parameters })
+        Ok(Self { addresses, type_parameters, inspection: None })
+    }
+
+    /// Adds the value of the option `--inspect`, if it has one.
+    ///
+    /// # Errors
+    /// If it is not a loopback address.
+    pub fn inspecting(self, option: Option<&str>) -> Result<Self, GatewayError> {
+        let Some(option) = option else { return Ok(self) };
+        let wrong = |problem| GatewayError { option: format!("--inspect {option}"), problem };
+        Ok(Self { inspection: Some(loopback(option, "inspection").map_err(wrong)?), ..self })
     }
 }
 
 /// The socket address in a text, if it is a loopback address. No name is looked up, because the
 /// answer could be any address.
-fn loopback(text: &str) -> Result<SocketAddr, String> {
+fn loopback(text: &str, service: &str) -> Result<SocketAddr, String> {
     let port = text.strip_prefix("localhost:").and_then(|port| port.parse().ok());
     let local = port.map(|port| SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port));
     match local.or_else(|| text.parse().ok()) {
         Some(address) if address.ip().is_loopback() => Ok(address),
         Some(address) => Err(format!(
-            "{} is not a loopback address, and a gateway has no authentication; use \
+            "{} is not a loopback address, and {service} has no authentication; use \
              127.0.0.1:{port} or [::1]:{port}",
             address.ip(),
             port = address.port()

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use evc_base::{alternatives, listed};
 use evc_runtime::digest::DIGEST_BYTES;
 use evc_runtime::json::Json;
+use evc_runtime::payload::Payload;
 use evc_runtime::record::Fields;
 use evc_runtime::upgrade::Ty;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, text};
@@ -95,10 +96,17 @@ impl<'a> Reader<'a> {
             "Loc" => location(json, self.locations, ("location", "locations")).map(Value::Loc),
             _ => match (self.types.data.get(name), self.types.parameters.get(name)) {
                 (Some(constructors), _) => self.data(json, constructors),
+                (None, _)
+                    if self.types.has_rust_types
+                        && let Some(value) = payload(json) =>
+                {
+                    Ok(value)
+                }
                 (None, Some(ty)) => self.read(json, ty),
                 (None, None) => Err(Mismatch::new(format!(
                     "values of the type `{name}` cannot be read from JSON; a type parameter needs \
-                     its type in [parameters], made of built-in types and those of messages"
+                     its type in [parameters], made of built-in types and those of messages, \
+                     or is written as {{\"bytes\":\"…\"}} or {{\"json\":\"…\"}} for `Bytes` or `Encoded`"
                 ))),
             },
         }
@@ -255,4 +263,10 @@ pub(super) fn describe(json: &Json) -> String {
 pub(super) fn shortened(text: &str) -> String {
     let start: String = text.chars().take(QUOTED_MAX).collect();
     if start.len() < text.len() { start + "…" } else { start }
+}
+
+/// The payload that an object with the one member `bytes` or `json` denotes.
+fn payload(json: &Json) -> Option<Value> {
+    let (constructor, text) = only_member(json)?;
+    Some(Payload::constructed(constructor)?.value(text.as_str()?.into()))
 }

@@ -4,14 +4,15 @@ use std::path::Path;
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::wire::Reader;
-use evc_runtime::{Header, Loc, Process, Schema, Value};
+use evc_runtime::{Effects, Header, Loc, Process, Schema, Value};
 use evc_store::{Disk, read};
 
 use crate::config::{Config, file_name};
 use crate::journal::entry::{self, Entry};
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
-use crate::journal::past;
+use crate::journal::past::{self, Past, Stored};
+use crate::journal::replay::Replay;
 use crate::journal::restore::{Predecessor, Restorer};
 use crate::journal::takeover::Report;
 
@@ -94,6 +95,67 @@ pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     let kept = read(&Disk::reader(&path))?;
     let restorer = Restorer { at, config, schema, process, predecessor };
     Ok(restorer.restore(&path.display().to_string(), &kept, Some(see))?.takeover)
+}
+
+/// The process with which a node would start, without changing its folder.
+///
+/// # Errors
+/// The errors that would keep the node from starting.
+pub fn process<P: Process, S: Schema<Msg = P::Msg>>(
+    folder: &Path,
+    node: Node<'_, P, S>,
+) -> Result<P, DataError> {
+    let Node { at, config, schema, process, predecessor } = node;
+    let path = folder.join(file_name(at));
+    let kept = read(&Disk::reader(&path))?;
+    let restorer = Restorer { at, config, schema, process, predecessor };
+    Ok(restorer.restore(&path.display().to_string(), &kept, None)?.past.process)
+}
+
+/// The process after all events in the folder of a program with Rust types. The schema and the
+/// process of `node` have the bytes of these types, but not their names.
+///
+/// # Errors
+/// If the folder is damaged, or another version or other parameters have written it.
+pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
+    folder: &Path,
+    node: Node<'_, P, S>,
+) -> Result<P, DataError> {
+    let Node { at, config, schema, mut process, .. } = node;
+    let path = folder.join(file_name(at));
+    let name = path.display().to_string();
+    let unreadable = |error| DataError::unreadable(&name, error);
+    let kept = read(&Disk::reader(&path))?;
+    let heads = Head::read_all(&kept.logs).map_err(unreadable)?;
+    let signs = config.signers.iter().any(|signer| signer.loc == at);
+    let own = Head::of(at, &config.parameters, signs, schema, &process);
+    let table = Table::of(schema);
+    let is_own = |head: &Head| {
+        head.version() == own.version() && head.has_parameters_of(&own) && head.has_messages(&table)
+    };
+    if !heads.iter().all(is_own) {
+        let problem = "another version or other parameters have written it: name the \
+                       specification and the configuration that its node had";
+        return Err(DataError::unreadable(&name, problem));
+    }
+    let past = match &kept.state {
+        None => Past::none(process),
+        Some(state) => {
+            let stored = Stored::read(state).map_err(unreadable)?;
+            let mut input = Reader::trusting(stored.process);
+            process.restore(&mut input).and_then(|()| input.finish()).map_err(unreadable)?;
+            stored.with(process, |msg| {
+                let read = schema.message(&msg.header, &msg.body);
+                Some(schema.mark(read.expect("this version has stored it"), msg.authentic))
+            })
+        }
+    };
+    let run = kept.run.expect("a folder with a log has a run");
+    let mut replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see: None };
+    for batch in kept.logs.iter().flat_map(|log| &log.batches) {
+        replay.batch(batch, None).map_err(|problem| DataError::unreadable(&name, problem))?;
+    }
+    Ok(replay.past.process)
 }
 
 /// An event as a log has it.

@@ -472,7 +472,8 @@ fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
     let table = Table::of(replay.schema);
     for (head, batches) in folder.events() {
         let stored = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
-        let numbers = stored.and_then(|stored| Renumbering::between(&stored, &table));
+        let numbers =
+            stored.and_then(|stored| Renumbering::between(&stored, &table, &table.codecs));
         for batch in batches {
             let repeated = replay.batch(batch, numbers.as_ref());
             repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;

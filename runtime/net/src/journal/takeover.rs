@@ -8,7 +8,7 @@ use evc_runtime::takeover::Takeover;
 use evc_runtime::upgrade::{Change, Codec, Description, Plan};
 use evc_runtime::value::Msg;
 use evc_runtime::wire::Reader;
-use evc_runtime::{Header, Process, Schema};
+use evc_runtime::{Header, Process, Schema, SchemaError};
 
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
@@ -52,6 +52,9 @@ impl fmt::Display for Report {
         let done = self.changes.iter().filter_map(|change| match change {
             Change::Gone(part) => Some(Change::Dropped(part.clone())),
             Change::Narrowed { .. } => None,
+            Change::Grown { part, growth } if growth.filled.is_empty() => {
+                Some(Change::Kept(part.clone()))
+            }
             change => Some(change.clone()),
         });
         f.write_str(&Change::summary(&done.collect::<Vec<_>>()))
@@ -179,10 +182,17 @@ impl<S: Schema> Heir<'_, S> {
             |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.evml().to_owned());
         let old = declared(&author.head);
         let new = declared(self.head);
-        match self.schema.message(&msg.header, &msg.body) {
-            Err(evc_runtime::SchemaError::UnknownHeader(_)) => Err(Unfit::Gone),
-            Ok(read) if old.is_none() || old == new => Ok(self.schema.mark(read, msg.authentic)),
-            _ => Err(Unfit::Body),
+        let crossed = match (&author.head.details, &self.head.details) {
+            (Some(from), Some(to)) if old.is_some() && new.is_some() && old != new => {
+                let crossing = from.table.crossing(&msg.header, &to.table).ok_or(Unfit::Body)?;
+                Some(crossing.value(&msg.body).ok_or(Unfit::Value)?)
+            }
+            _ => None,
+        };
+        match self.schema.message(&msg.header, crossed.as_ref().unwrap_or(&msg.body)) {
+            Ok(read) => Ok(self.schema.mark(read, msg.authentic)),
+            Err(SchemaError::UnknownHeader(_)) => Err(Unfit::Gone),
+            Err(SchemaError::BodyType { .. }) => Err(Unfit::Body),
         }
     }
 
@@ -199,6 +209,9 @@ impl<S: Schema> Heir<'_, S> {
             let why = match self.message(author, msg).err()? {
                 Unfit::Gone if what == OUTPUT => return None,
                 Unfit::Gone => "does not have. Keep the message for one more version",
+                Unfit::Value => {
+                    "has without a constructor or field of the value. Keep it for one more version"
+                }
                 Unfit::Body => "has with another body. Declare a second message beside it",
             };
             Some(format!("{what} `{name}`, which this version {why}"))
@@ -214,4 +227,6 @@ const OUTPUT: &str = "a client in the program may still need";
 enum Unfit {
     Gone,
     Body,
+    /// The body has shrunk, and cannot express the value.
+    Value,
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use super::server::READERS_MAX;
+use crate::http::READERS_MAX;
 use crate::tests::kit::{self, Running, Seen, client, config, exchange, msg, player, send, within};
 use crate::{Cluster, Options};
 

@@ -1,4 +1,4 @@
-//! The links of a node, which follow its directory.
+//! The links of a node, which follow its directory and its guests.
 
 use std::sync::PoisonError;
 
@@ -7,6 +7,7 @@ use evc_runtime::{Loc, Process, Schema};
 use super::Node;
 use crate::destination::{Destination, Shortcut};
 use crate::link::Link;
+use crate::observe::Loss;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Opens a link to each new location, and closes those to retired ones. `shortcut` gives the
@@ -30,12 +31,32 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Takes over the changes of the directory, if there are any.
+    /// Takes over the changes of the directory, and the links to guests that have connected.
     #[cold]
     pub(super) fn follow_directory(&mut self) {
         if self.changes.has_changed().expect("the routes keep the directory") {
             self.connect(|_| None);
         }
+        if self.arrivals.has_links() {
+            for (guest, link) in self.arrivals.take() {
+                self.destinations
+                    .insert(guest, Destination { link, shortcut: None, external: true });
+            }
+        }
+    }
+
+    /// The loss that is reported for a message. A guest has no link, or a closed one, while it is
+    /// not connected.
+    pub(super) fn reported(&self, to: Loc, loss: Loss) -> Loss {
+        match loss {
+            Loss::NoPlace | Loss::Stopped if self.routes.directory.is_guest(to) => Loss::Absent,
+            loss => loss,
+        }
+    }
+
+    /// Whether a location is a client: listed as external, or a guest.
+    pub(super) fn is_external(&self, loc: Loc) -> bool {
+        self.destinations.is_external(loc) || self.routes.directory.is_guest(loc)
     }
 
     /// Notes that a message is lost because its destination has no link. A data folder has counted

@@ -57,8 +57,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             header: self.schema.header(&send.msg).clone(),
             value: self.schema.body(&send.msg),
             signed: self.schema.authentic(&send.msg),
-            external: destination.is_some_and(|destination| destination.external),
-            unknown: destination.is_none() && send.to != self.watch.at,
+            external: self.is_external(send.to),
+            unknown: destination.is_none()
+                && !self.is_external(send.to)
+                && send.to != self.watch.at,
         }
     }
 
@@ -70,7 +72,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         };
         match from {
             None => Origin::Start,
-            Some((from, _)) if self.destinations.is_external(from) => Origin::Client(from),
+            Some((from, _)) if self.is_external(from) => Origin::Client(from),
             Some((from, MessageId { run, number })) => Origin::Node { from, run, number },
         }
     }

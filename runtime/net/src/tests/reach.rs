@@ -11,7 +11,7 @@ use super::kit::{
     start, watch, within,
 };
 use crate::Stopper;
-use crate::client::listen;
+use crate::client::{Listening, listen};
 use crate::connection::LocalDialer;
 use crate::directory::{Address, Moves};
 use crate::frame;
@@ -269,7 +269,7 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
     let keys = PublicKeys::of(&config, schema.fingerprint()).unwrap();
     let listening =
         listen(&config, &schema, &keys, &Security::Open, watch, stopper.stopping()).await;
-    let (listener, mut inbox) = listening.unwrap();
+    let Listening { listener, mut inbox, .. } = listening.unwrap();
     tokio::spawn(listener.run());
     let from = Loc::new("a");
     let to = Loc::new("client");

@@ -245,7 +245,8 @@ impl Subject {
     /// the same states.
     ///
     /// Only initial states may differ: a process that never asks whether an event is its first one
-    /// does not keep track. So each variant also runs from the initial states of the other one.
+    /// does not keep track, and a class that is not placed at a node has any value there. So each
+    /// variant also runs from the initial states of the other one.
     fn without_passes(
         &self,
         runner: &Runner<'_>,
@@ -263,7 +264,13 @@ impl Subject {
         assert_eq!(continued.trace, variant.trace, "{context}");
         let from_variant = Runner { initial: &variant.initial, ..*runner };
         let continued = generated::run(self.key, &from_variant, &given).expect(context);
-        assert_eq!(continued, *usual, "{context}");
+        // A state that no step has written yet is still an initial one.
+        assert_eq!(continued.stored.len(), usual.stored.len(), "{context}");
+        for (at, stored) in continued.stored.iter().enumerate() {
+            let known = [&usual.stored[at], &variant.stored[at]];
+            assert!(known.contains(&stored), "state {at}: {stored:?}, {known:?}: {context}");
+        }
+        assert_eq!(continued.trace, usual.trace, "{context}");
         variant
     }
 

@@ -85,7 +85,7 @@ macro_rules! compared {
 twins! {
     absent boot carried choices conditions converted counter entered factored functions generic
     given guarded idle keyed lints literals loops machines named names offered opaque quiet quorums
-    shortcuts types undone updates values
+    readable shortcuts types undone updates values
 }
 
 #[test]

@@ -104,6 +104,9 @@ impl Writer<'_> {
     pub fn earlier(&mut self, ty: &Ty, depth: u32) -> String {
         let less = depth.saturating_sub(1);
         match self.below(if depth == 0 { 2 } else { 9 }) {
+            0 | 1 if *ty == Ty::Bool && self.one_in(2) => {
+                format!("(Flips ({}))", self.class_of(&Ty::Int, less))
+            }
             0 => format!("Prior({})", self.class_of(ty, less)),
             1 => self.state("Memory", ty, less),
             2 => format!("({} || {})", self.earlier(ty, less), self.earlier(ty, less)),

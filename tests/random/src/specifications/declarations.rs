@@ -277,10 +277,13 @@ impl Writer<'_> {
     fn enables(&mut self) -> Vec<String> {
         let action = self.messages.iter().find(|message| message.direction == Direction::Action);
         let Some(Message { name, ty, .. }) = action.cloned() else { return Vec::new() };
-        let enables = (0..self.one_of(&[1, 1, 2])).map(|_| {
+        let count = self.one_of(&[1, 1, 2]);
+        let enables = (0..count).map(|_| {
             let pace = match self.one_in(4).then(|| self.delay()) {
                 // The second end may be the smaller one.
                 Some(pace) if pace != "0" && self.one_in(2) => format!("after {pace}..7 "),
+                // A deadline has only one `enable`.
+                Some(pace) if count == 1 && self.one_in(2) => format!("within {pace} "),
                 Some(pace) => format!("after {pace} "),
                 None => String::new(),
             };

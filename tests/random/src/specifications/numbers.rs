@@ -30,7 +30,7 @@ impl Writer<'_> {
         if *ty != Ty::Int || self.mixture.faults == 0 {
             return None;
         }
-        if self.one_in(100) {
+        if self.one_in(25) {
             let operands = [self.leaf(ty), "1".to_owned(), "2".to_owned()];
             let row = (0..ROW).map(|_| self.one_of(&operands));
             return Some(format!("({})", row.collect::<Vec<_>>().join(" + ")));

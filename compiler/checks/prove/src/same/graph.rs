@@ -88,6 +88,8 @@ pub(super) struct Offer {
     pub(super) action: MessageId,
     pub(super) class: NodeId,
     pub(super) paces: Vec<Pure>,
+    /// Whether its pace follows `within`.
+    pub(super) is_deadline: bool,
 }
 
 /// The classes of a specification.
@@ -124,7 +126,7 @@ impl Graph {
             let paces = enable.after.iter().map(|pace| builder.constant(pace, &outermost));
             let paces = paces.collect();
             let action = MessageId(enable.action.0);
-            offers.push(Offer { action, class, paces });
+            offers.push(Offer { action, class, paces, is_deadline: enable.is_deadline });
         }
         let Builder { hir, nodes, functions, .. } = builder;
         Ok(Self { nodes, main, offers, functions, hir })

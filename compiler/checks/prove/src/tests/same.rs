@@ -158,6 +158,7 @@ fn the_specifications_of_the_repository() {
     assert!(table.lines().filter(|line| line.ends_with(": equal")).count() >= 13);
     expect![[r#"
         examples/aneris/aneris.evml: not checked: it spawns machines
+        examples/blobs/chain.evml: equal
         examples/byzantine-aneris/byzantine-aneris.evml: not checked: it spawns machines
         examples/byzantine-paxos/byzantine.evml: equal
         examples/byzantine-paxos/consensus.evml: equal
@@ -175,6 +176,7 @@ fn the_specifications_of_the_repository() {
         examples/jobs/jobs.evml: equal
         examples/kv/kv.evml: not checked: it spawns machines
         examples/leader-ring/leader-ring.evml: equal
+        examples/lease/caches.evml: equal
         examples/paxos/batching.evml: not checked: it spawns machines
         examples/paxos/paxos.evml: not checked: it spawns machines
         examples/pbft/atomic-object.evml: equal
@@ -264,11 +266,11 @@ fn mistakes_in_protocols_are_seen_or_change_nothing() {
     ];
     let counts = judge_mistakes(&paths.map(from_file), 100, &mut solver);
     expect![[r#"
-        differs, runs agree: 20
-        differs, runs differ: 67
+        differs, runs agree: 19
+        differs, runs differ: 68
         equal, runs agree: 5
-        undecided, runs agree: 4
-        undecided, runs differ: 4
+        undecided, runs agree: 5
+        undecided, runs differ: 3
     "#]]
     .assert_eq(&counts);
 }

@@ -1,6 +1,6 @@
 //! Changes of a component that steps of other nodes cause.
 
-use crate::ids::{Id as _, MessageId, NodeId, OutputId, SpanId};
+use crate::ids::{Id as _, MessageId, NodeId, OutputId, SpanId, TickId, TimingId};
 use crate::lies::Fact;
 use crate::space::packed::BUDGETS;
 
@@ -17,6 +17,9 @@ const REQUEST: u32 = 0b11 << 30;
 
 /// In changes of the environment, the bit that distinguishes facts from outputs.
 const FACT: u32 = 1 << 31;
+
+/// The kind of a tick among the changes of the environment, and of the timing in its component.
+const TIMING: u32 = 0b01 << 30;
 
 /// A change of a node's component.
 pub(crate) enum Change {
@@ -64,6 +67,26 @@ impl Addition {
     /// Liars learn a fact.
     pub(crate) fn fact(fact: Fact) -> Self {
         Self(FACT | fact)
+    }
+
+    /// Deadlines and timers begin or end.
+    pub(crate) fn tick(tick: TickId) -> Self {
+        Self::tagged(TIMING, tick.number())
+    }
+
+    /// The tick of a change of the environment, if it is one.
+    pub(crate) fn as_tick(self) -> Option<TickId> {
+        (self.0 & KIND == TIMING).then(|| TickId::new(self.0 & !KIND))
+    }
+
+    /// The number that represents a timing in the environment's component.
+    pub(crate) fn of_timing(timing: TimingId) -> u32 {
+        Self::tagged(TIMING, timing.number()).0
+    }
+
+    /// The timing of a number in the environment's component, if it is one.
+    pub(crate) fn as_timing(number: u32) -> Option<TimingId> {
+        (number & KIND == TIMING).then(|| TimingId::new(number & !KIND))
     }
 
     /// The fact of a number in the environment's component; `None` for an output.

@@ -121,6 +121,8 @@ pub(crate) struct CollapsedStates {
     network: Network,
     /// How long each component stays unchanged, if delays are timed.
     clock: Option<Clock>,
+    /// The environment's component after a tick that may not happen, if there are deadlines.
+    refused: Option<ComponentId>,
 }
 
 impl CollapsedStates {
@@ -131,9 +133,12 @@ impl CollapsedStates {
     ) -> (Self, Vec<u32>) {
         let (network, outputs) = cache.environment();
         let nodes = cache.nodes();
-        // If the environment has no budgets, outputs are not kept and liars need no facts, states
-        // need no component for it.
-        let remembers = network.is_harmful() || outputs == Outputs::Kept || cache.remembers_lies();
+        // Without budgets, kept outputs, facts for liars and deadlines, states need no component
+        // for the environment.
+        let remembers = network.is_harmful()
+            || outputs == Outputs::Kept
+            || cache.remembers_lies()
+            || cache.has_deadlines();
         let mut places = Self {
             columns: (0..=nodes).map(|_| ComponentTable::new()).collect(),
             nodes,
@@ -148,8 +153,13 @@ impl CollapsedStates {
             open: IdVec::new(),
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
+            refused: None,
         };
         let row = places.fold(cache, initial);
+        if cache.has_deadlines() {
+            places.refused =
+                Some(places.number(cache, places.environment(), &environment::REFUSED));
+        }
         (places, row)
     }
 
@@ -336,8 +346,9 @@ impl CollapsedStates {
             (Ok(()), Some(clock)) => self.wait(clock, made),
             (added, _) => added.map(|()| false),
         };
+        let is_refused = self.refused.is_some_and(|it| component(made, self.environment()) == it);
         match passes {
-            Ok(passes) if passes && found.is_hasty => found.rows.truncate(start),
+            Ok(passes) if passes && found.is_hasty || is_refused => found.rows.truncate(start),
             Ok(_) => found.events.push(step.event),
             Err(missing) => {
                 found.rows.truncate(start);

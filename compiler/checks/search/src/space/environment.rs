@@ -1,7 +1,7 @@
-//! The component of the environment: its used budgets, followed by the outputs and the facts that
-//! liars know, sorted.
+//! The component of the environment: its used budgets, followed by the outputs, the timing and
+//! the facts that liars know, sorted.
 
-use crate::ids::{Id as _, OutputId};
+use crate::ids::{Id as _, OutputId, TimingId};
 use crate::lies::Fact;
 use crate::model::Network;
 use crate::space::addition::Addition;
@@ -11,14 +11,31 @@ use crate::space::packed::{BUDGETS, PackedState};
 pub(crate) fn of(state: &PackedState) -> Vec<u32> {
     let outputs = state.outputs.iter().map(|output| Addition::output(*output).number());
     let facts = state.facts.iter().map(|fact| Addition::fact(*fact).number());
-    state.spent.iter().copied().chain(outputs).chain(facts).collect()
+    let timing = state.timing.map(Addition::of_timing);
+    state.spent.iter().copied().chain(outputs).chain(timing).chain(facts).collect()
+}
+
+/// The component after a tick that may not happen. No state has it.
+pub(crate) const REFUSED: [u32; BUDGETS] = [u32::MAX; BUDGETS];
+
+/// The timing in a component, unless it is the initial one.
+pub(crate) fn timing(component: &[u32]) -> Option<TimingId> {
+    component[BUDGETS..].iter().copied().find_map(Addition::as_timing)
+}
+
+/// The same component with another timing.
+pub(crate) fn with_timing(component: &[u32], timing: Option<TimingId>) -> Vec<u32> {
+    let mut state = PackedState::default();
+    unfold(component, &mut state);
+    of(&PackedState { timing, ..state })
 }
 
 /// Adds what a component says to a state.
 pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
     let (spent, outputs) = component.split_at(BUDGETS);
     state.spent.copy_from_slice(spent);
-    for number in outputs {
+    state.timing = timing(component);
+    for number in outputs.iter().filter(|number| Addition::as_timing(**number).is_none()) {
         match Addition::as_fact(*number) {
             Some(fact) => state.facts.push(fact),
             None => state.outputs.push(OutputId::new(number - BUDGETS as u32)),

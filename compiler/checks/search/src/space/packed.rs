@@ -1,6 +1,6 @@
 //! States whose processes, messages and outputs are interned numbers.
 
-use crate::ids::{IdVec, MessageId, NodeId, NodeState, OutputId};
+use crate::ids::{IdVec, MessageId, NodeId, NodeState, OutputId, TimingId};
 use crate::lies::Fact;
 
 /// The number of budgets of the environment.
@@ -17,6 +17,8 @@ pub(crate) struct PackedState {
     pub(crate) outputs: Vec<OutputId>,
     /// The facts that liars know, sorted.
     pub(crate) facts: Vec<Fact>,
+    /// The timing, unless it is the initial one.
+    pub(crate) timing: Option<TimingId>,
     /// The distinct messages in flight with their counts, sorted. With FIFO links, they are in the
     /// order of their nodes' components.
     pub(crate) flights: Vec<(MessageId, u32)>,

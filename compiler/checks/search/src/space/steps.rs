@@ -10,7 +10,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
     EffectId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, OutputId, ProcessId, SightId,
-    messages,
+    TickId, TimingId, messages,
 };
 use crate::lies::Fact;
 use crate::model::{Delays, Links, Outputs};
@@ -24,12 +24,14 @@ use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
 use crate::state::{InFlight, Node, Output, State};
 use crate::system::{Choice, System};
+use crate::timing::{Tick, Timing};
 use ahead::{Ahead, taken};
 
 mod ahead;
 pub(crate) mod choices;
 mod distinct_lies;
 mod network;
+pub(crate) mod ticks;
 
 /// The result of a process step.
 pub(crate) struct Outcome {
@@ -128,6 +130,8 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     /// For each pending message, how it reaches its node.
     routes: IdVec<MessageId, Route>,
     outputs: Interner<OutputId, Output<P::Msg>>,
+    timings: Interner<TimingId, Timing<P::Msg>>,
+    ticks: Interner<TickId, Tick<P::Msg>>,
     steps: Pairs,
     outcomes: IdVec<OutcomeId, Outcome>,
     /// For each outcome, the process and the message of the step.
@@ -142,7 +146,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     effects: Interner<EffectId, Sent<P::Msg>>,
     /// The meaning of each effect in this system.
     done: IdVec<EffectId, Arc<Effect>>,
-    /// Whether the steps of actions are cached, because reductions follow them.
+    /// Whether the steps of actions are cached, because reductions or ticks follow them.
     keeps_actions: bool,
     /// The messages that liars can send.
     lies: KnownLies,
@@ -170,6 +174,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             pending: Interner::new(),
             routes: IdVec::new(),
             outputs: Interner::new(),
+            timings: Interner::new(),
+            ticks: Interner::new(),
             steps: Pairs::new(),
             outcomes: IdVec::new(),
             made: IdVec::new(),
@@ -178,7 +184,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             offers: IdVec::new(),
             effects: Interner::new(),
             done: IdVec::new(),
-            keeps_actions: false,
+            keeps_actions: system.deadlines.is_some(),
             lies: KnownLies::default(),
             ahead: Ahead::new(),
             quotient: None,
@@ -300,7 +306,12 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let things = self.processes.bytes() + self.pending.bytes() + self.outputs.bytes();
         let outcome = size_of::<Outcome>() + size_of::<(ProcessId, MessageId)>();
         let outcomes = (self.outcomes.len() * outcome) as u64 + self.steps.bytes();
-        outcomes + things + self.effects.bytes() + self.effects_bytes
+        outcomes
+            + things
+            + self.timings.bytes()
+            + self.ticks.bytes()
+            + self.effects.bytes()
+            + self.effects_bytes
     }
 
     /// Whether there is room for what the next few thousand states may need.
@@ -622,6 +633,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             in_flight,
             outputs: Arc::new(said.collect()),
             facts: Arc::new(packed.facts.iter().copied().collect()),
+            timing: Arc::clone(self.timing(packed.timing)),
             lost,
             duplicated,
             crashed,

@@ -61,28 +61,33 @@ fn choices<P: Process>(walk: &Walk<'_, P, ()>) -> Vec<Choice<P::Msg>> {
     strides.filter(|stride| walk.allows(*stride)).map(|stride| walk.choice(stride)).collect()
 }
 
-/// Takes the same random choices in a system and in its walk.
+/// Compares random systems of a model with their walks.
 pub(super) fn agree<P: Process>(msg: &P::Msg, model: impl Fn(Network) -> Model<P>) {
     for seed in 0..RUNS {
         let rng = &mut Rng::new(seed);
         let system = system(model(network(rng)), msg.clone(), rng);
-        let mut state = system.initial().clone();
-        let mut walk = Walk::new(&system);
-        for step in 0..LENGTH {
-            let expected = system.choices(&state);
-            let found = choices(&walk);
-            assert!(found.iter().all(|it| expected.contains(it)), "seed {seed}, step {step}");
-            assert!(expected.iter().all(|it| found.contains(it)), "seed {seed}, step {step}");
-            let Some(choice) = expected.get(rng.below(expected.len() as u64) as usize) else {
-                break;
-            };
-            let taken = system.take(&state, choice).unwrap();
-            let done = walk.make(walk.stride(choice).unwrap(), &mut |_, _| {});
-            assert_eq!(done.err(), taken.fault, "seed {seed}, step {step}");
-            state = taken.state;
-            let is_same = |(node, loc)| walk.process(node) == state.process(loc);
-            assert!(walk.locs().enumerate().all(is_same), "seed {seed}, step {step}");
-        }
+        follow(&system, seed, rng);
+    }
+}
+
+/// Takes the same random choices in a system and in its walk.
+pub(super) fn follow<P: Process>(system: &System<P>, seed: u64, rng: &mut Rng) {
+    let mut state = system.initial().clone();
+    let mut walk = Walk::new(system);
+    for step in 0..LENGTH {
+        let expected = system.choices(&state);
+        let found = choices(&walk);
+        assert!(found.iter().all(|it| expected.contains(it)), "seed {seed}, step {step}");
+        assert!(expected.iter().all(|it| found.contains(it)), "seed {seed}, step {step}");
+        let Some(choice) = expected.get(rng.below(expected.len() as u64) as usize) else {
+            break;
+        };
+        let taken = system.take(&state, choice).unwrap();
+        let done = walk.make(walk.stride(choice).unwrap(), &mut |_, _| {});
+        assert_eq!(done.err(), taken.fault, "seed {seed}, step {step}");
+        state = taken.state;
+        let is_same = |(node, loc)| walk.process(node) == state.process(loc);
+        assert!(walk.locs().enumerate().all(is_same), "seed {seed}, step {step}");
     }
 }
 

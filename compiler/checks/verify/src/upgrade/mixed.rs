@@ -8,6 +8,7 @@ use evc_runtime::takeover::Takeover;
 use evc_runtime::upgrade::Plan;
 use evc_runtime::{Effects, Fault, FaultKind, Fixed, Loc, Process, Send, Site, Tok, Value};
 
+use super::numbering::Numbering;
 use super::shadow::Shadow;
 use super::versions::Upgrade;
 
@@ -90,7 +91,7 @@ impl Mixed {
             self.token = self.token.max(Token::Here);
             is_for_process = false;
         }
-        if let Some(received) = self.received(&msg).filter(|_| is_for_process) {
+        if let Some(received) = self.numbering().received(&msg).filter(|_| is_for_process) {
             self.event(received, msg, fx)?;
             handled.is_event = true;
         }
@@ -98,27 +99,16 @@ impl Mixed {
         Ok(handled)
     }
 
-    /// A message with its number in the node's version, if that version has the message.
-    fn received(&self, msg: &Message) -> Option<Message> {
-        let Upgrade { numbers, declared, .. } = &*self.shared.upgrade;
-        let index = match msg.index {
-            None => None,
-            Some(index) if self.stage == Stage::New => {
-                Some(Some(index).filter(|it| it < declared)?)
-            }
-            Some(index) => Some(numbers.iter().position(|number| *number == index)? as u32),
-        };
-        Some(Message { index, ..msg.clone() })
+    /// The places of the messages of the node's version in the common table.
+    fn numbering(&self) -> &Numbering {
+        let Upgrade { old, new, .. } = &*self.shared.upgrade;
+        if self.stage == Stage::New { &new.numbering } else { &old.numbering }
     }
 
-    /// Adds what the node's version sends or offers, with the numbers of the common table.
+    /// Adds what the node's version sends or offers, as messages of the common table.
     fn sent(&self, mut sent: Effects<Message>, fx: &mut Effects<Message>) {
-        let numbers = &self.shared.upgrade.numbers;
-        for Send { delay_ms, to, mut msg } in sent.drain() {
-            if self.stage != Stage::New {
-                msg.index = msg.index.map(|index| numbers[index as usize]);
-            }
-            fx.send_after(delay_ms, to, msg);
+        for Send { delay_ms, to, msg } in sent.drain() {
+            fx.send_after(delay_ms, to, self.numbering().sent(msg));
         }
     }
 

@@ -11,11 +11,12 @@ use evc_interp::{Message, Messages, Program};
 use evc_ir::storage::Storage;
 use evc_ir::{PartName, System, Ty, VarId};
 use evc_reference::Reference;
-use evc_runtime::upgrade::{Change, Description, Layout, Plan};
+use evc_runtime::upgrade::{Change, Description, Layout, Plan, Table};
 use evc_runtime::{Header, Loc, Schema, Value};
 use evc_spec::Novelty;
 
-use crate::error::{Outcome, VerifyError, input};
+use super::numbering::{Entry, Grown, Numbering};
+use crate::error::{Conflict, Outcome, VerifyError, input};
 
 /// An upgrade from an older version of a specification.
 pub struct Upgrade {
@@ -23,10 +24,6 @@ pub struct Upgrade {
     pub(super) new: Version,
     /// The parts that may be lost.
     pub(super) drop: Vec<String>,
-    /// The number in the common table of each message of the old version. The messages of the new
-    /// one keep their numbers, and come first.
-    pub(super) numbers: Vec<u32>,
-    pub(super) declared: u32,
     /// The action with which a node turns to the new version.
     pub(super) upgraded: Message,
     /// The messages that wait until all nodes are new.
@@ -43,6 +40,7 @@ pub(super) struct Version {
     pub program: Program,
     pub reference: Reference,
     pub layout: Layout,
+    pub numbering: Numbering,
 }
 
 /// Messages that a client sends when all nodes are new. A token travels along `nodes`: each node
@@ -79,7 +77,9 @@ impl Upgrade {
         held: Option<&Header>,
     ) -> Outcome<Arc<Self>> {
         let novelties = evc_spec::novelties(&old.analysis, &new.analysis);
-        let (before, _) = Version::of(old)?;
+        let (mut before, _) = Version::of(old)?;
+        let old_table = Table::of(&before.program.schema());
+        let new_table = Table::of(&Version::of(new)?.0.program.schema());
         let declared = new.analysis.hir.messages.len() as u32;
         let mut headers = new.headers();
         let hir = &mut new.analysis.hir;
@@ -90,13 +90,39 @@ impl Upgrade {
             }
             headers.iter().position(|known| known == header).expect("it is declared") as u32
         };
-        let messages = old.headers().into_iter().zip(&old.analysis.hir.messages);
-        let numbers = messages.map(|(header, message)| number(&header, Some(message))).collect();
+        let mut entries = Vec::new();
+        for (own, message) in old_table.messages.iter().zip(&old.analysis.hir.messages) {
+            let header = &own.header;
+            let is_changed = new_table.find(header).is_some_and(|other| other != own);
+            let crossings =
+                old_table.crossing(header, &new_table).zip(new_table.crossing(header, &old_table));
+            let grown = crossings.filter(|_| is_changed).map(|(to_common, from_common)| {
+                let tokens = header.tokens().iter().map(|token| token.as_str());
+                let twin = Header::new(["evc", "old"].into_iter().chain(tokens));
+                let is_lossy = !to_common.growth().missing.is_empty();
+                Grown {
+                    to_common,
+                    from_common,
+                    twin: is_lossy.then(|| number(&twin, Some(message))),
+                }
+            });
+            entries.push(Entry { number: number(header, Some(message)), grown });
+        }
         let unit = |index| Message { index: Some(index), body: Value::Unit, authentic: false };
         let upgraded = unit(number(&Header::upgraded(), None));
         let token = held.map(|_| unit(number(&Header::new(["evc", "agreed"]), None)));
+        let is_alike = |(id, Entry { number, grown }): (u32, &Entry)| {
+            let mut numbers = grown.iter().filter_map(|grown| grown.twin).chain([*number]);
+            let was_deadline = old.analysis.hir.is_deadline(hir::MessageId(id));
+            numbers.all(|it| new.analysis.hir.is_deadline(hir::MessageId(it)) == was_deadline)
+        };
+        if !(0..).zip(&entries).all(is_alike) {
+            return Err(Conflict::ChangedDeadline.into());
+        }
+        before.numbering = Numbering(entries);
 
-        let (after, system) = Version::of(new)?;
+        let (mut after, system) = Version::of(new)?;
+        after.numbering = Numbering::first(declared);
         let switch = held.zip(token).map(|(held, token)| Switch::take(new, &after, held, token));
         let switch = switch.transpose()?;
         // States are shown as variables, because the two versions have different ones.
@@ -107,23 +133,17 @@ impl Upgrade {
         let old = before;
         let new = after;
         let doubt = Mutex::default();
-        Ok(Arc::new(Self {
-            old,
-            new,
-            drop,
-            numbers,
-            declared,
-            upgraded,
-            switch,
-            novelties,
-            variables,
-            doubt,
-        }))
+        Ok(Arc::new(Self { old, new, drop, upgraded, switch, novelties, variables, doubt }))
     }
 
     /// The messages of both versions.
     pub(super) fn schema(&self) -> Messages {
         self.new.program.schema()
+    }
+
+    /// The action by which a node turns to the new version.
+    pub(crate) fn takeover(&self) -> Message {
+        self.upgraded.clone()
     }
 
     /// Notes why observations cannot be trusted.
@@ -144,7 +164,9 @@ impl Version {
         let description = Description::new(&Storage::of(&system, sources).description, &[]);
         let program = deployment.counting_program(&system)?.stored(&system, sources);
         let reference = deployment.reference().map_err(input)?;
-        Ok((Self { program, reference, layout: description.layout().map_err(input)? }, system))
+        let layout = description.layout().map_err(input)?;
+        let numbering = Numbering::first(system.messages.len() as u32);
+        Ok((Self { program, reference, layout, numbering }, system))
     }
 }
 

@@ -59,6 +59,9 @@ pub struct Arguments {
     /// Serve Prometheus metrics at http://ADDR/metrics
     #[arg(long, value_name = "ADDR")]
     pub metrics: Option<String>,
+    /// Serve the states of the nodes as JSON at http://ADDR/state; ADDR is a loopback address
+    #[arg(long, value_name = "ADDR", conflicts_with = "byzantine")]
+    pub inspect: Option<String>,
     /// Append a trace to a file, for `evc sim --replay`
     #[arg(long, value_name = "FILE")]
     pub trace: Option<PathBuf>,

@@ -45,6 +45,9 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     if let Some(metrics) = &arguments.metrics {
         command.args(["--metrics", metrics]);
     }
+    if let Some(inspect) = &arguments.inspect {
+        command.args(["--inspect", inspect]);
+    }
     if let Some(data) = &arguments.data {
         command.arg("--data").arg(data);
     }

@@ -63,6 +63,7 @@ const PBFT_PAPER: Example = medium("pbft/pbft-paper", "pbft-paper-full");
 
 const EXAMPLES: &[Example] = &[
     Example { checks: &["termination"], ..large("aneris/aneris", "full") },
+    medium("blobs/chain", "full"),
     Example { checks: &["termination"], ..large("byzantine-aneris/byzantine-aneris", "full") },
     medium("byzantine-paxos/decree", "decree-full"),
     Example { liar: Some("a4"), ..medium("byzantine-paxos/signed-decree", "signed-decree-full") },
@@ -74,6 +75,7 @@ const EXAMPLES: &[Example] = &[
     medium("jobs/jobs", "full"),
     medium("kv/kv", "full"),
     medium("leader-ring/leader-ring", "full"),
+    medium("lease/caches", "full"),
     Example { checks: &["served"], ..large("paxos/batching", "batching-full") },
     Example { checks: &["served"], ..large("paxos/paxos", "full") },
     // It has no liar: at this size, listing the lies takes too long.

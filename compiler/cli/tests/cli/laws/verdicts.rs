@@ -24,6 +24,7 @@ use super::campaign::{self, now};
 use crate::solver::has_solver;
 
 mod case;
+mod deadlines;
 mod fairness;
 mod laws;
 mod lemmas;
@@ -58,6 +59,10 @@ const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS
 const LEMMAS: Comparison = Comparison { generate: with_proof, compare: lemmas::twins };
 const FAIRNESS: Comparison =
     Comparison { generate: fairness::protocol, compare: fairness::verdicts };
+const DEADLINES: Comparison =
+    Comparison { generate: deadlines::protocol, compare: deadlines::simulations };
+const RELATIONS_OF_DEADLINES: Comparison =
+    Comparison { generate: deadlines::protocol, ..RELATIONS };
 const UNREACHED: Comparison = Comparison { generate: protocol, compare: unreached::check };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
@@ -138,6 +143,15 @@ fn verdicts_on_infinite_runs_are_those_of_all_fair_cycles() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in [fairness::NEEDS_STRONG, fairness::STRONG_CYCLE] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
+    }
+}
+
+#[test]
+fn each_timed_simulation_is_a_run_of_the_checker() {
+    let tally = compare(0..2 * PROTOCOLS, "deadlines", DEADLINES);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in [deadlines::RESTRICTED, deadlines::NEEDS_DRIFT] {
+        assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
     }
 }
 
@@ -299,6 +313,18 @@ fn unreached_for_long() {
 #[ignore = "it takes as long as one wants"]
 fn laws_for_long() {
     compare_for_long("laws-for-long", RELATIONS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn deadlines_for_long() {
+    compare_for_long("deadlines-for-long", DEADLINES);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn laws_of_deadlines_for_long() {
+    compare_for_long("laws-of-deadlines-for-long", RELATIONS_OF_DEADLINES);
 }
 
 #[test]

@@ -108,10 +108,15 @@ impl VisitMut for Renamed {
             let calls = self.names.values().any(|name| body.contains(&format!("self . {name} (")));
             let calls = calls && !reads_record(&arm.body);
             let same = arms
-                .iter_mut()
-                .find(|other| calls && other.body.to_token_stream().to_string() == body);
+                .iter()
+                .position(|other| calls && other.body.to_token_stream().to_string() == body);
             match same {
-                Some(other) => other.pat = either(&other.pat, &arm.pat),
+                // A wildcard must stay behind all other patterns. It covers the earlier arm.
+                Some(index) if matches!(arm.pat, Pat::Wild(_)) => {
+                    arms.remove(index);
+                    arms.push(arm);
+                }
+                Some(index) => arms[index].pat = either(&arms[index].pat, &arm.pat),
                 None => arms.push(arm),
             }
         }

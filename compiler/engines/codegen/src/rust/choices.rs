@@ -83,7 +83,10 @@ impl Scope<'_> {
                 _ => (quote!(!#list.is_empty()), Level::Unary),
             });
         }
-        let shapes = shapes.into_iter().map(|shape| self.side(shape, &value.ty));
+        if self.is_option(value) {
+            return Some(self.is_some(value, matches!(shapes[..], [Shape::Inl(_)])));
+        }
+        let shapes = shapes.into_iter().map(|shape| self.side(shape, value));
         Some(self.matches(value, &quote!(#(#shapes)|*)))
     }
 
@@ -134,8 +137,13 @@ impl Scope<'_> {
 
     /// A match on a value other than a list, in which only one arm has an effect.
     fn one_side(&self, value: &Expr, arm: &Arm<'_>) -> TokenStream {
+        if self.is_option(value) && !self.reads_shape(arm.shape) {
+            let (test, _) = self.is_some(value, matches!(arm.shape, Shape::Inl(_)));
+            let body = &arm.body;
+            return quote!(if #test { #body });
+        }
         let (scrutinee, binding) = self.scrutinee(value, std::slice::from_ref(arm));
-        let pattern = self.side(arm.shape, &value.ty);
+        let pattern = self.side(arm.shape, value);
         if !self.reads_shape(arm.shape) && self.fits_macro(value, &scrutinee) {
             let body = &arm.body;
             return quote!(if matches!(#scrutinee, #pattern) { #body });
@@ -167,14 +175,21 @@ impl Scope<'_> {
 
     fn by_side(&self, value: &Expr, arms: &[Arm<'_>]) -> TokenStream {
         let (scrutinee, binding) = self.scrutinee(value, arms);
-        let arms = arms.iter().map(|arm| {
-            let pattern = self.side(arm.shape, &value.ty);
+        // Arms that bind nothing and have the same body become one.
+        let mut merged: Vec<(Vec<TokenStream>, TokenStream, Option<String>)> = Vec::new();
+        for arm in arms {
+            let pattern = self.side(arm.shape, value);
             let body = match binding {
                 Binding::Owned => self.opened(arm, &value.ty),
                 Binding::Borrowed => self.copied(arm, &value.ty, true),
             };
-            quote!(#pattern => { #body })
-        });
+            let text = (arms.len() > 2 && !self.reads_shape(arm.shape)).then(|| body.to_string());
+            match merged.iter_mut().find(|(_, _, other)| text.is_some() && *other == text) {
+                Some((patterns, _, _)) => patterns.push(pattern),
+                None => merged.push((vec![pattern], body, text)),
+            }
+        }
+        let arms = merged.iter().map(|(patterns, body, _)| quote!(#(#patterns)|* => { #body }));
         quote!(match #scrutinee { #(#arms)* })
     }
 
@@ -201,12 +216,14 @@ impl Scope<'_> {
     }
 
     /// A pattern such as `Sum::Inl(a)`.
-    fn side(&self, shape: &Shape, ty: &Ty) -> TokenStream {
+    fn side(&self, shape: &Shape, value: &Expr) -> TokenStream {
         let read = self.reads_shape(shape);
         let pats = shape.pats().into_iter().map(|pat| if read { self.pat(pat) } else { quote!(_) });
         match shape {
+            Shape::Inl(_) if self.is_option(value) => quote!(Some(#(#pats)*)),
+            Shape::Inr(_) if self.is_option(value) => quote!(None),
             Shape::Inl(_) => quote!(Sum::Inl(#(#pats)*)),
-            Shape::Data(name, _) => match self.context.variant(ty, name) {
+            Shape::Data(name, _) => match self.context.variant(&value.ty, name) {
                 (variant, None) => variant,
                 (variant, Some(true)) if read => quote!(#variant(boxed)),
                 (variant, Some(_)) => quote!(#variant(#(#pats)*)),

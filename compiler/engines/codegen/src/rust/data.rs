@@ -6,7 +6,7 @@ use quote::{ToTokens, format_ident, quote};
 use smol_str::SmolStr;
 
 use super::scope::Scope;
-use super::{Context, docs, facts, imports, types};
+use super::{Context, docs, facts, imports, options, types};
 
 impl Context<'_> {
     /// The type parameters of the specification, with their Rust names.
@@ -58,6 +58,17 @@ impl Context<'_> {
     /// The Rust type for a type.
     pub(super) fn ty(&self, ty: &Ty) -> TokenStream {
         self.alias(ty).map_or_else(|| self.written(ty), |name| quote!(#name))
+    }
+
+    /// The Rust type of an expression.
+    pub(super) fn ty_of(&self, expr: &Expr) -> TokenStream {
+        if self.facts.options.has(expr) { self.option(&expr.ty) } else { self.ty(&expr.ty) }
+    }
+
+    /// The type `Option` for a type `T + Unit`.
+    pub(super) fn option(&self, ty: &Ty) -> TokenStream {
+        let content = self.ty(options::content(ty).expect("an option has a content"));
+        quote!(Option<#content>)
     }
 
     /// The Rust type without an alias for the type itself.

@@ -8,7 +8,7 @@ use proc_macro2::{Delimiter, Group, Literal, TokenStream, TokenTree};
 use quote::quote;
 
 use super::scope::Scope;
-use super::{literals, types};
+use super::{literals, options, types};
 
 /// Precedence levels of generated code, loosest first (the Rust reference, expression precedence).
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -65,7 +65,7 @@ impl<'a> Scope<'a> {
             return definition;
         }
         let pat = self.pat_of(pat, &value.ty);
-        let ty = literals::needs_type(value).then(|| self.ty(&value.ty));
+        let ty = literals::needs_type(value).then(|| self.context.ty_of(value));
         let ty = ty.map(|ty| quote!(: #ty));
         let value = self.value(value);
         quote!(let #pat #ty = #value;)
@@ -176,6 +176,9 @@ impl<'a> Scope<'a> {
 
     /// A list on which only a method is called.
     pub fn list(&self, expr: &Expr) -> TokenStream {
+        if let Some(slice) = self.slice(expr) {
+            return slice;
+        }
         if let ExprKind::Local(id) = expr.kind {
             self.note(id, false);
             return self.place_of(id);
@@ -186,7 +189,8 @@ impl<'a> Scope<'a> {
     /// Whether the generated code is a place expression, rather than a new value.
     pub fn is_place(&self, expr: &Expr) -> bool {
         match &expr.kind {
-            ExprKind::Local(_) | ExprKind::Param(_) | ExprKind::SelfLoc => true,
+            ExprKind::Local(id) => !self.slices.has(*id),
+            ExprKind::Param(_) | ExprKind::SelfLoc => true,
             ExprKind::Lazy(id) => !self.is_lazy(*id),
             ExprKind::When(id) | ExprKind::After(id) => !self.machine().has_own_struct(*id),
             ExprKind::Unary(Unary::Field(_), record) => {
@@ -225,6 +229,16 @@ impl<'a> Scope<'a> {
 
     fn form(&self, expr: &Expr) -> (TokenStream, Level) {
         match &expr.kind {
+            _ if let Some(slice) = self.slice(expr) => tight(quote!(#slice.to_vec())),
+            ExprKind::Inl(part) if self.is_option(expr) => {
+                let part = self.value(part);
+                tight(quote!(Some(#part)))
+            }
+            ExprKind::Inr(_) if self.is_option(expr) => {
+                let content = options::content(&expr.ty).filter(|_| self.suffixed.get());
+                let content = content.map(|ty| self.ty(ty)).into_iter();
+                tight(quote!(None #(::<#content>)*))
+            }
             ExprKind::Unit
             | ExprKind::Bool(_)
             | ExprKind::Int(_)
@@ -336,6 +350,12 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// The test whether an option has a value, or whether it has none.
+    pub fn is_some(&self, option: &Expr, is_some: bool) -> (TokenStream, Level) {
+        let option = self.typed(option, Level::Postfix, true);
+        tight(if is_some { quote!(#option.is_some()) } else { quote!(#option.is_none()) })
+    }
+
     fn unary(&self, op: Unary, a: &Expr, expr: &Expr) -> (TokenStream, Level) {
         match op {
             Unary::Not => self.negation(a),
@@ -350,9 +370,12 @@ impl<'a> Scope<'a> {
                     && let [key, map] = &args[..]
                     && !(self.may_fault(key) && self.may_fault(map))
                 {
-                    let map = self.at(map, Level::Postfix);
+                    let map = self.before(&[key], || self.at(map, Level::Postfix));
                     let key = self.looked_at(key);
                     return tight(quote!(#map.contains_key(#key)));
+                }
+                if self.is_option(a) {
+                    return self.is_some(a, true);
                 }
                 self.matches(a, &quote!(Sum::Inl(_)))
             }
@@ -468,6 +491,11 @@ impl<'a> Scope<'a> {
         if is_one { value } else { quote!(&#value) }
     }
 
+    /// A reference to the elements of a list.
+    pub fn elements_of(&self, list: &Expr) -> TokenStream {
+        self.slice(list).unwrap_or_else(|| self.looked_at(list))
+    }
+
     fn binary(&self, op: Binary, a: &Expr, b: &Expr, expr: &Expr) -> (TokenStream, Level) {
         let function = match op {
             Binary::Add => quote!(add),
@@ -493,7 +521,7 @@ impl<'a> Scope<'a> {
                     return tight(membership);
                 }
                 let alone = literals::is_open(b);
-                let bag = self.typed(a, Level::Postfix, alone);
+                let bag = self.slice(a).unwrap_or_else(|| self.typed(a, Level::Postfix, alone));
                 let element = self.at(b, Level::Postfix);
                 return (quote!(#bag.contains(&#element)), Level::Postfix);
             }
@@ -528,6 +556,10 @@ impl<'a> Scope<'a> {
         }
         if equality && let Some(shown) = self.literal_comparison(op, a, b) {
             return shown;
+        }
+        let is_none = |expr: &Expr| matches!(expr.kind, ExprKind::Inr(_)) && self.is_option(expr);
+        if is_none(a) || is_none(b) {
+            return self.is_some(if is_none(b) { a } else { b }, op == Binary::Unequal);
         }
         // Both operands bind tighter than a comparison, because Rust does not chain comparisons.
         let a = self.typed(a, Level::Sum, literals::is_open(b));
@@ -575,7 +607,8 @@ impl<'a> Scope<'a> {
             _ => false,
         };
         if is_empty {
-            let place = self.typed(value, Level::Postfix, true);
+            let place =
+                self.slice(value).unwrap_or_else(|| self.typed(value, Level::Postfix, true));
             return Some(match op {
                 Binary::Equal => (quote!(#place.is_empty()), Level::Postfix),
                 _ => (quote!(!#place.is_empty()), Level::Unary),

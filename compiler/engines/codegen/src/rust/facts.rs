@@ -7,12 +7,14 @@ use evc_base::{SourceMap, Span};
 use evc_ir::ranges::Ranges;
 use evc_ir::recursion::{Recursion, TailCalls};
 use evc_ir::{
-    Binary, Expr, ExprKind, Function, FunctionId, Header, LocalId, ParamId, Primitive, System, Ty,
-    TypeKind, Unary, visit,
+    Action, Binary, Expr, ExprKind, Function, FunctionId, Header, LocalId, Machine, Message,
+    ParamId, Primitive, System, Ty, TypeKind, Unary, visit,
 };
 use smol_str::SmolStr;
 
 use super::borrowed::Borrowed;
+use super::options::Options;
+use super::slices::Slices;
 
 /// Properties of a function.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -36,6 +38,10 @@ pub struct Facts {
     functions: Vec<Known>,
     /// The parameters that functions take by reference.
     borrowed: Borrowed,
+    /// The lists that each function borrows.
+    slices: Vec<Slices>,
+    /// The values that are options.
+    pub options: Options,
     /// The calculations that cannot fault.
     ranges: Ranges,
     /// Whether any message is signed, or any expression tests whether one is.
@@ -62,6 +68,8 @@ impl Facts {
         let mut facts = Self {
             functions: vec![Known::default(); system.functions.len()],
             borrowed: Borrowed::default(),
+            slices: Vec::new(),
+            options: Options::default(),
             ranges: Ranges::of(system),
             authenticates: system.authenticates(),
             has_messages: false,
@@ -81,6 +89,9 @@ impl Facts {
             }
         }
         facts.borrowed = Borrowed::new(&system.functions, |id| facts.function(id).loops);
+        let ids = (0..).map(FunctionId).take(system.functions.len());
+        let slices = ids.clone().map(|id| Slices::of(id, &system[id], facts.function(id).loops));
+        facts.slices = slices.collect();
         let mut roots: BTreeSet<usize> = carries.iter().map(|id| id.index()).collect();
         each_expr(system, &mut |part| {
             if let ExprKind::Invoke(id, _) = part.kind {
@@ -94,6 +105,9 @@ impl Facts {
         }
         let is_library = |span| sources.is_library(span);
         while facts.learns(&system.functions, &is_library) {}
+        let used: Vec<_> = ids.filter(|id| facts.function(*id).is_used).collect();
+        let pinned = applied_outside_bodies(system).chain(carries.iter().copied()).collect();
+        facts.options = Options::new(system, &used, &pinned, &|expr| facts.may_fault(expr));
         let see = |ty: &Ty| each_type(system, ty, &mut |part| *part == Ty::Msg);
         facts.has_foreign = system.messages.iter().any(|message| see(&message.ty))
             || system.params.iter().any(|param| see(&param.ty));
@@ -212,6 +226,11 @@ impl Facts {
         self.borrowed.of(id)
     }
 
+    /// The locals of a function that are slices.
+    pub fn slices(&self, id: FunctionId) -> &Slices {
+        &self.slices[id.index()]
+    }
+
     /// Whether an expression is a calculation that cannot fault itself, and that clippy does not
     /// warn about.
     pub fn fits(&self, expr: &Expr) -> bool {
@@ -298,19 +317,40 @@ fn reachable(system: &System, roots: BTreeSet<usize>) -> BTreeSet<usize> {
     found
 }
 
+/// The functions that are applied outside the bodies of actions and functions.
+fn applied_outside_bodies(system: &System) -> impl Iterator<Item = FunctionId> {
+    let headers = system.messages.iter().filter_map(computed_header);
+    let machines = system
+        .machines
+        .iter()
+        .flat_map(|machine| start(machine).chain(machine.actions.iter().flat_map(conditions)));
+    headers.chain(machines).flat_map(invoked).map(|index| FunctionId(index as u32))
+}
+
+fn computed_header(message: &Message) -> Option<&Expr> {
+    match &message.header {
+        Header::Computed(header) => Some(header),
+        Header::Literal(_) => None,
+    }
+}
+
+/// The placement and the initial values of a machine.
+fn start(machine: &Machine) -> impl Iterator<Item = &Expr> {
+    [&machine.placement].into_iter().chain(machine.vars.iter().filter_map(|var| var.init.as_ref()))
+}
+
+/// The guard and the key of an action.
+fn conditions(action: &Action) -> impl Iterator<Item = &Expr> {
+    action.guard.iter().chain(action.key.iter().map(|(_, value)| value))
+}
+
 /// Calls `f` on every expression of the machines and headers of a system, outermost first.
 pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
-    for message in &system.messages {
-        if let Header::Computed(header) = &message.header {
-            visit::each(header, f);
-        }
-    }
+    system.messages.iter().filter_map(computed_header).for_each(|header| visit::each(header, f));
     for machine in &system.machines {
-        visit::each(&machine.placement, f);
-        machine.vars.iter().filter_map(|var| var.init.as_ref()).for_each(|it| visit::each(it, f));
+        start(machine).for_each(|expr| visit::each(expr, f));
         for action in &machine.actions {
-            let guards = action.guard.iter().chain(action.key.iter().map(|(_, value)| value));
-            guards.for_each(|expr| visit::each(expr, f));
+            conditions(action).for_each(|expr| visit::each(expr, f));
             visit::each_expr(&action.body, f);
         }
     }

@@ -25,7 +25,8 @@ impl Context<'_> {
         let known = self.facts.function(id);
         let mut scope = Scope::outside(self, &function.locals, &function.body);
         scope.borrowed = self.facts.borrowed(id);
-        let result = self.ty(&function.body.ty);
+        scope.slices = self.facts.slices(id).clone();
+        let result = self.ty_of(&function.body);
         let (opened, body) = if known.loops { Default::default() } else { opened(function) };
         let body = body.unwrap_or(&function.body);
         let mut changed = BTreeSet::new();
@@ -41,12 +42,20 @@ impl Context<'_> {
         let params = known.reads_params.then(|| quote!(params: &Fixed<Params>));
         let declared =
             function.locals.iter().take(function.params).enumerate().map(|(index, local)| {
+                let is_option = self.facts.options.has_param(id, LocalId(index as u32));
                 let id = LocalId(index as u32);
                 let pat = opened
                     .get(&id)
                     .map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat_of(it, &local.ty));
                 let name = pat;
-                let ty = self.ty(&local.ty);
+                let ty = match &local.ty {
+                    Ty::List(element) if scope.slices.has(id) => {
+                        let element = self.ty(element);
+                        quote!(&[#element])
+                    }
+                    ty if is_option => self.option(ty),
+                    ty => self.ty(ty),
+                };
                 let changes = changed.contains(&index).then(|| quote!(mut));
                 let borrows = scope.borrowed.contains(&id).then(|| quote!(&));
                 quote!(#changes #name: #borrows #ty)
@@ -162,6 +171,9 @@ impl Scope<'_> {
                 changed.insert(param.index());
                 self.note(param, true);
                 let name = self.local(param);
+                if self.slices.has(param) {
+                    return (quote!(#name), self.elements_of(arg));
+                }
                 return (quote!(#name), self.before(&same, || self.value(arg)));
             }
             (quote!(_), self.before(&same, || self.told(arg)))
@@ -180,10 +192,10 @@ impl Scope<'_> {
         let borrowed = self.context.facts.borrowed(id);
         let mut lent = Vec::new();
         let args = args.iter().zip((0..).map(LocalId)).map(|(arg, param)| {
-            if !borrowed.contains(&param) {
+            if !borrowed.contains(&param) && !self.context.facts.slices(id).has(param) {
                 return self.before(&lent, || self.argument(arg));
             }
-            let reference = self.before(&lent, || self.looked_at(arg));
+            let reference = self.before(&lent, || self.elements_of(arg));
             lent.extend((self.is_place(arg) || signed(arg).is_some()).then_some(arg));
             reference
         });
@@ -245,7 +257,11 @@ impl Scope<'_> {
     fn defined_arguments(&self, id: FunctionId, args: &[Expr]) -> (TokenStream, Vec<TokenStream>) {
         let function = self.context.names.functions.get(id.index()).expect("it has a name");
         let names: Vec<_> = (1..=args.len()).map(|n| format_ident!("{function}_{n}")).collect();
-        let values = args.iter().map(|arg| self.argument(arg));
+        let slices = self.context.facts.slices(id);
+        let params = || args.iter().zip((0..).map(LocalId));
+        let passed = |arg: &Expr, param| slices.has(param).then(|| self.slice(arg)).flatten();
+        let values =
+            params().map(|(arg, param)| passed(arg, param).unwrap_or_else(|| self.argument(arg)));
         let definition = match &names[..] {
             [only] => quote!(let #only = #(#values)*;),
             // All values come first, because one of these names may hide a local.
@@ -255,8 +271,9 @@ impl Scope<'_> {
             }
         };
         let borrowed = self.context.facts.borrowed(id);
-        let read = names.iter().zip((0..).map(LocalId)).map(|(name, param)| {
-            if borrowed.contains(&param) { quote!(&#name) } else { quote!(#name) }
+        let read = names.iter().zip(params()).map(|(name, (arg, param))| {
+            let is_lent = borrowed.contains(&param) || slices.has(param);
+            if is_lent && passed(arg, param).is_none() { quote!(&#name) } else { quote!(#name) }
         });
         (definition, read.collect())
     }
@@ -332,7 +349,7 @@ impl Scope<'_> {
     pub fn fault(&self, reason: &Reason, expr: &Expr, is_typed: bool) -> TokenStream {
         let site = self.context.site(expr.span);
         let ty = is_typed.then(|| {
-            let ty = self.ty(&expr.ty);
+            let ty = self.context.ty_of(expr);
             quote!(::<#ty>)
         });
         let kind = match reason {

@@ -25,7 +25,7 @@ impl Scope<'_> {
             }
             (Primitive::Nth, [index, list]) => {
                 let index = self.value(index);
-                let list = self.looked_at(list);
+                let list = self.elements_of(list);
                 tight(quote!(list::nth(#index, #list)))
             }
             (Primitive::FromUpto, [from, to]) => {
@@ -37,6 +37,12 @@ impl Scope<'_> {
             (Primitive::MapEmpty, _) => {
                 let types = expr.ty.parts().into_iter().map(|ty| self.ty(ty));
                 tight(quote!(Map::<#(#types),*>::new()))
+            }
+            (Primitive::MapFind, [key, map]) if self.is_option(expr) => {
+                let map = self.before(&[key], || self.typed(map, Level::Postfix, true));
+                let key = self.looked_at(key);
+                let copy = if types::is_copy(&expr.ty) { quote!(copied) } else { quote!(cloned) };
+                tight(quote!(#map.get(#key).#copy()))
             }
             (Primitive::MapFind, [key, map]) => {
                 let key = self.looked_at(key);
@@ -58,8 +64,8 @@ impl Scope<'_> {
             (Primitive::SameLists | Primitive::SameBags, [decider, a, b]) => {
                 let decider = applied_parameter(decider, expr.span).unwrap_or(decider);
                 let decider = self.looked_at(decider);
-                let a = self.looked_at(a);
-                let b = self.looked_at(b);
+                let a = self.elements_of(a);
+                let b = self.elements_of(b);
                 let site = self.context.site(expr.span);
                 let module = match primitive {
                     Primitive::SameLists => quote!(list::same_lists),

@@ -35,6 +35,11 @@ fn adds(expr: &Expr) -> bool {
 }
 
 impl Scope<'_> {
+    /// Whether a loop over a list must leave its elements in place.
+    fn is_lent(&self, list: &Expr) -> bool {
+        self.slices.slice(list).is_some() || (self.is_place(list) && !self.is_spent(list))
+    }
+
     /// The source of a loop: the elements of a list or bag, by value.
     pub fn source(&self, expr: &Expr) -> TokenStream {
         let expr = bare(expr);
@@ -45,7 +50,7 @@ impl Scope<'_> {
             let to = self.at(to, Level::Unary);
             return quote!(#from..#to);
         }
-        if !self.is_place(expr) || self.is_spent(expr) {
+        if !self.is_lent(expr) {
             return self.told(expr);
         }
         let list = self.list(expr);
@@ -104,7 +109,7 @@ impl Scope<'_> {
             let source = self.source(expr);
             return quote!((#source));
         }
-        if self.is_place(expr) && !self.is_spent(expr) {
+        if self.is_lent(expr) {
             return self.source(expr);
         }
         let list = self.typed(expr, Level::Postfix, true);
@@ -508,7 +513,7 @@ impl Scope<'_> {
         let (element, source) = match self.reads_any(&fold.tail) {
             true => {
                 let tail = self.pat(&fold.tail);
-                let list = self.looked_at(&fold.list);
+                let list = self.elements_of(&fold.list);
                 (quote!((#element, #tail)), quote!(list::backward(#list)))
             }
             false => {

@@ -27,10 +27,15 @@ impl MachineContext<'_> {
             structs.filter_map(|(id, var)| Some((id, var, self.names.structs.get(id.index())?)));
         let structs = structs.filter(|(_, _, name)| known.insert((*name).clone()));
         let structs = structs.map(|(id, var, name)| {
+            let visible = self.is_shown(var).then(|| quote!(pub));
+            let undocumented = self.is_shown(var).then(|| {
+                let reason = "the fields are those of the specification";
+                quote!(#[allow(missing_docs, reason = #reason)])
+            });
             let all = self.fields(id);
             let fields = all.iter().zip(types::components(&var.ty)).map(|(field, ty)| {
                 let ty = context.ty(ty);
-                quote!(#field: #ty)
+                quote!(#visible #field: #ty)
             });
             let otherwise = format!("The state `{}`.", var.name);
             let doc = documentation(var.doc.as_deref(), &otherwise, &context.cite(var.span));
@@ -40,13 +45,39 @@ impl MachineContext<'_> {
             quote! {
                 #doc
                 #complex
+                #undocumented
                 #[derive(Clone, #copy Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-                struct #name { #(#fields),* }
+                #visible struct #name { #(#fields),* }
 
                 evc_runtime::tuple!(#name { #(#all),* });
             }
         });
         quote! { #(#structs)* }
+    }
+
+    /// Whether programs can read a variable: it holds a named state of a node.
+    fn is_shown(self, var: &StateVar) -> bool {
+        self.is_root() && !var.parts.is_empty()
+    }
+
+    /// The methods that give programs the states of a node, with their types.
+    pub fn accessors(self) -> TokenStream {
+        let shown = || self.vars().filter(|(_, var)| self.is_shown(var));
+        if shown().next().is_none() {
+            return TokenStream::new();
+        }
+        let methods = shown().map(|(id, var)| {
+            let doc = docs([format!("The state `{}`.", printable(&var.name)).as_str()]);
+            let complex = self.context.is_complex(&var.ty).then(types::complex);
+            let method = &self.names.accessors[id.index()];
+            let field = &self.names.vars[id.index()];
+            let ty = self.var_type(id, var);
+            quote!(#doc #complex pub fn #method(&self) -> &#ty { &self.#field })
+        });
+        quote! {
+            #[allow(dead_code, reason = "a program may read some of them")]
+            impl Node { #(#methods)* }
+        }
     }
 
     /// The struct of the machine.

@@ -159,6 +159,7 @@ impl Context<'_> {
         let signed = if self.facts.authenticates { " signed Signed" } else { "" };
         let actions = self.clause("actions", |message| message.direction == Direction::Action);
         let ranges = self.clause("ranges", |message| message.has_range);
+        let deadlines = self.clause("deadlines", |message| message.is_deadline);
         let computed = self.has_computed_headers();
         let given = if computed {
             let params = self.params_table();
@@ -168,7 +169,8 @@ impl Context<'_> {
             String::new()
         };
         let open = self.open_types(self.system.messages.iter().map(|it| &it.ty));
-        let head = format!("pub struct Messages{open} of Msg{foreign}{signed}{actions}{ranges}");
+        let clauses = format!("{foreign}{signed}{actions}{ranges}{deadlines}");
+        let head = format!("pub struct Messages{open} of Msg{clauses}");
         let mut rows = vec!["/// What the messages look like from outside.".to_owned()];
         match self.has_inputs {
             true => rows.extend([head, format!("    {}{given};", self.client_clauses())]),
@@ -219,10 +221,16 @@ impl Context<'_> {
             Some(format!("{field} {:?}", message.naturals.as_ref()?))
         });
         let naturals: Vec<_> = naturals.collect();
-        match &naturals[..] {
-            [] => format!("inputs({})", inputs.join(", ")),
-            types => format!("inputs({}) naturals({})", inputs.join(", "), types.join(", ")),
+        let open = self.open_names(self.system.messages.iter().map(|message| &message.ty));
+        let types = self.type_params().filter(|(_, rust)| self.has_codecs && open.contains(rust));
+        let types: Vec<_> = types.map(|(name, rust)| format!("{rust} {name:?}")).collect();
+        let mut clauses = format!("inputs({})", inputs.join(", "));
+        for (word, rows) in [("naturals", naturals), ("types", types)] {
+            if !rows.is_empty() {
+                clauses.push_str(&format!(" {word}({})", rows.join(", ")));
+            }
         }
+        clauses
     }
 
     /// The type arguments of a struct with parts of these types, such as `<Cmd>`, if it has any.

@@ -14,6 +14,7 @@ const TAKEN_TYPES: &[&str] = &[
     "Box",
     "Default",
     "Err",
+    "ForTypeParameters",
     "Messages",
     "Msg",
     "Node",
@@ -140,10 +141,12 @@ pub struct MachineNames {
     pub constants: Vec<Ident>,
     /// For each state variable, a field for whether it contains the machine's location.
     pub memberships: Vec<Ident>,
+    /// For each state variable, the method that gives its value.
+    pub accessors: Vec<Ident>,
 }
 
 impl Names {
-    pub fn new<'t>(system: &System, records: impl Iterator<Item = &'t Ty>) -> Self {
+    pub fn new<'s, 't>(system: &'s System, records: impl Iterator<Item = &'t Ty>) -> Self {
         let mut params = Set::new(&[]);
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
@@ -158,7 +161,7 @@ impl Names {
         let records = records.map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
         let records = records.collect();
         let mut states = Vec::new();
-        let mut named = |machine, ty, types: &mut Set| {
+        let mut named = |machine: &'s Machine, ty, types: &mut Set| {
             let mut members = members.clone();
             members.take(in_constructor(machine, &functions));
             let mut names = MachineNames::new(machine, ty, &mut members, types, &mut states);
@@ -169,6 +172,13 @@ impl Names {
             names.constants = system.params.iter().map(constant).collect();
             let membership = |var: &Ident| members.snake(&format!("in_{}", var.unraw()));
             names.memberships = names.vars.iter().map(membership).collect();
+            let accessor = |var: &StateVar| {
+                // The name of a part has the prefix of an include, or is an expression.
+                let is_word = |name: &&str| name.chars().all(|c| c.is_alphanumeric() || c == '_');
+                let part = var.parts.first().map(|part| part.short.as_str()).filter(is_word);
+                members.snake(&format!("state_of_{}", part.unwrap_or(&var.name)))
+            };
+            names.accessors = machine.vars.iter().map(accessor).collect();
             names
         };
         // Name the state of a node first, so that its name does not depend on the specification,
@@ -274,6 +284,7 @@ impl MachineNames {
                 .collect(),
             constants: Vec::new(),
             memberships: Vec::new(),
+            accessors: Vec::new(),
         }
     }
 }

@@ -13,7 +13,8 @@ use syn::ext::IdentExt;
 
 use super::machine_context::MachineContext;
 use super::names::Set;
-use super::{Context, types};
+use super::slices::Slices;
+use super::{Context, locals, types};
 use evc_ir::moves::{Moves, Reads};
 
 /// How code accesses location, parameters and state.
@@ -51,6 +52,8 @@ pub struct Scope<'a> {
     taken: RefCell<BTreeSet<LocalId>>,
     /// The locals that are references.
     pub borrowed: BTreeSet<LocalId>,
+    /// The locals that are slices.
+    pub slices: Slices,
     /// Whether integers need a type suffix, because the context does not determine their type.
     pub suffixed: Cell<bool>,
     /// The arguments of the machine that are known to equal parts of the message.
@@ -109,7 +112,12 @@ impl<'a> Scope<'a> {
         body: &[Stmt],
         exprs: &[&Expr],
     ) -> Self {
-        let locals: Vec<_> = locals.iter().map(|local| taken.snake(&local.name)).collect();
+        let names = locals::names(context.system, locals, body, exprs);
+        // The names of the specification have priority.
+        let mut order: Vec<_> = (0..locals.len()).collect();
+        order.sort_by_key(|index| locals[*index].name != names[*index]);
+        let named = order.into_iter().map(|index| (index, taken.snake(&names[index])));
+        let locals = BTreeMap::from_iter(named).into_values().collect();
         // Only function values capture variables. Without any, reserve no names for captures,
         // because a machine can have many variables.
         let is_function = |kind: &ExprKind| matches!(kind, ExprKind::Lambda(..));
@@ -132,6 +140,7 @@ impl<'a> Scope<'a> {
             read: RefCell::default(),
             taken: RefCell::default(),
             borrowed: BTreeSet::new(),
+            slices: Slices::default(),
             suffixed: Cell::new(false),
             keys: Vec::new(),
             trigger: Trigger::Other,
@@ -181,6 +190,18 @@ impl<'a> Scope<'a> {
         if takes {
             self.taken.borrow_mut().insert(id);
         }
+    }
+
+    /// The slice that an expression is, if it is one.
+    pub fn slice(&self, expr: &Expr) -> Option<TokenStream> {
+        let id = self.slices.slice(expr)?;
+        self.note(id, false);
+        Some(self.place_of(id))
+    }
+
+    /// Whether an expression has the Rust type `Option`.
+    pub fn is_option(&self, expr: &Expr) -> bool {
+        self.context.facts.options.has(expr)
     }
 
     /// Whether a local is a function value that is only applied.

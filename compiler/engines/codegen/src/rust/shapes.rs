@@ -14,7 +14,7 @@ use evc_ir::{
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
 
-use super::{Context, types};
+use super::{Context, options, types};
 
 /// The attribute that allows the necessary lints for some actions, if there are any. If `complex`,
 /// this includes the lint for complex types.
@@ -130,6 +130,9 @@ fn of_loop(expr: &Expr) -> &'static [&'static str] {
         }
         ExprKind::Fold(_) => {
             &["manual_contains", "self_assignment", "unnecessary_fold", "unnecessary_to_owned"]
+        }
+        ExprKind::Case(value, _) if options::content(&value.ty).is_some() => {
+            &["manual_filter", "manual_map", "manual_unwrap_or", "manual_unwrap_or_default"]
         }
         ExprKind::Primitive(Primitive::FromUpto, _) => &["reversed_empty_ranges"],
         ExprKind::Lambda(..) => &["let_and_return", "redundant_closure"],

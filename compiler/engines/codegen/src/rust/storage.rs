@@ -91,7 +91,9 @@ impl MachineContext<'_> {
             let known = context.facts.function(*id);
             let name = context.names.functions.get(id.index());
             let params = known.reads_params.then(|| quote!(&self.params,));
-            let borrows = context.facts.borrowed(*id).contains(&LocalId(1)).then(|| quote!(&));
+            let is_slice = context.facts.slices(*id).has(LocalId(1));
+            let is_lent = is_slice || context.facts.borrowed(*id).contains(&LocalId(1));
+            let borrows = is_lent.then(|| quote!(&));
             let faults = known.faults.then(|| quote!(?));
             // Nothing else determines the type parameters of the function.
             let function = &context.system[*id];

@@ -205,6 +205,7 @@ fn the_examples_of_the_documentation_are_true() {
         "reduce f k [x; y]",
         "map-has 1 (map-remove 1 m)",
         "digest v = digest w",
+        "owner key {slf}",
         "is-between ring next a a c",
     ];
     let of_processes = ["signer (sign slf 5)", "content (sign slf 5)"];

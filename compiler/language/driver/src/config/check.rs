@@ -38,6 +38,7 @@ impl Checker {
             only_inputs: None,
             drop: Vec::new(),
             retired: Vec::new(),
+            guests: Vec::new(),
             places: Places::default(),
             types: Vec::new(),
             parameters: Vec::new(),
@@ -70,6 +71,7 @@ impl Checker {
         self.configuration.restart = document.restart;
         self.configuration.only_inputs = document.only_inputs;
         self.configuration.drop.clone_from(&document.drop);
+        self.configuration.guests.clone_from(&document.guests);
         self.configuration.retired = document.retired.iter().map(|it| it.text.clone()).collect();
         self.configuration.tls.clone_from(&document.tls);
         self.configuration.keys.clone_from(&document.keys);

@@ -342,15 +342,15 @@ fn unknown_keys() {
         "[groups]\n",
         "[groups]\ninternal = [\"n1\"]\n",
         expect![[r#"
-        error[EV0401]: there is no group `internal`
-          ┌─ c.toml:6:1
-          │
-        6 │ internal = ["n1"]
-          │ ^^^^^^^^ unknown
-          │
-          = help: the only group is `external`
+            error[EV0401]: there is no group `internal`
+              ┌─ c.toml:6:1
+              │
+            6 │ internal = ["n1"]
+              │ ^^^^^^^^ unknown
+              │
+              = help: the groups are `external` and `guests`
 
-    "#]],
+        "#]],
     );
     check_after(
         "[[messages]]\nto = \"n1\"\nheader = \"choose\"\nvalue = \"()\"\ndelay = 5\n",

@@ -109,6 +109,14 @@ impl<'a> Lowering<'a> {
                 self.data(*id, *index, *function, args, span)
             }
             OperatorKind::Represent => Ok(whole(args)),
+            OperatorKind::Function(..)
+                if let Some(id) = operator.definition
+                    && self.passes.inline
+                    && self.is_cheaper_inlined(operator, &args) =>
+            {
+                let closure = self.eval(&self.hir[id].body, &operator.env, out)?;
+                self.apply_all(closure, args, span, out)
+            }
             OperatorKind::Function(id, around) => {
                 let mut exprs = around.clone();
                 for arg in args {

@@ -1,6 +1,6 @@
 //! The code under construction: an action, an initial value or a function.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir as hir;
 use evc_ir::{self as ir, Expr, Pat, Ty, VarId};
@@ -15,6 +15,8 @@ pub(crate) struct ActionBuilder {
     pub at_event: bool,
     /// The message that triggers it.
     pub trigger: Option<hir::MessageId>,
+    /// Whether it is a function.
+    pub is_function: bool,
     /// Whether it offers actions between events.
     pub is_offer: bool,
     pub locals: Vec<ir::Local>,
@@ -24,6 +26,8 @@ pub(crate) struct ActionBuilder {
     pub when: BTreeMap<VarId, Vec<ir::LocalId>>,
     /// The conditions that hold in the current block.
     pub certain: Vec<Expr>,
+    /// The elements of loops that have no name from the specification's own text yet.
+    pub elements: BTreeSet<ir::LocalId>,
 }
 
 /// The local for the whole message body.
@@ -46,11 +50,18 @@ impl ActionBuilder {
         }
     }
 
+    /// Gives the element of a loop the first name that the specification has for it.
+    pub fn name_element(&mut self, id: ir::LocalId, name: &str) {
+        if self.elements.remove(&id) {
+            self.locals[id.index()].name = name.into();
+        }
+    }
+
     /// Begins a function with those parameters.
     pub fn function(params: &[(SmolStr, Ty)]) -> Self {
         let locals =
             params.iter().map(|(name, ty)| ir::Local { name: name.clone(), ty: ty.clone() });
-        Self { locals: locals.collect(), ..Self::default() }
+        Self { locals: locals.collect(), is_function: true, ..Self::default() }
     }
 }
 

@@ -566,6 +566,11 @@ impl<'a> Lowering<'a> {
         match &pat.kind {
             hir::PatKind::Wild | hir::PatKind::Unit => self.evaluate_for_faults(value, out),
             hir::PatKind::Var(id) => {
+                if let Value::Dynamic(Expr { kind: ExprKind::Local(local), .. }) = value
+                    && !self.place.is_library(pat.span)
+                {
+                    self.action.name_element(local, &self.hir[*id].name);
+                }
                 let value = self.bind_once(&self.hir[*id].name, value, out);
                 env.bind(*id, Bound::Value(value));
             }

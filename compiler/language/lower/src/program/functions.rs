@@ -26,10 +26,10 @@ const WRITTEN_OUT_MAX: u32 = 120;
 /// fields in place and leave the others alone only if it is inlined.
 const UPDATE_MAX: u32 = 600;
 
-/// The maximum size of an inlined function if it is applied in several places and its arguments and
-/// result are plain data. Inlining repeats the same code at each place. Functions with lists or
-/// maps as arguments are inlined in any case, because only then can the lists or maps be read or
-/// changed in place.
+/// The maximum size of an inlined function if it is applied in several places and either takes and
+/// gives plain data or is a [query](Lowering::is_query). Inlining repeats the same code at each
+/// place. Other functions of lists or maps are inlined, because only then can they change the lists
+/// or maps in place.
 const REPEATED_MAX: u32 = 12;
 
 /// The limit for a step that is applied in several places: a function that gives a state with the
@@ -198,6 +198,9 @@ impl<'a> Lowering<'a> {
     fn written_out_max(&mut self, id: DefId, env: &Env<'a>) -> u32 {
         let hir = self.hir;
         let repeated = self.uses(id) > 1;
+        // An initial value with a call is computed only where its class is placed. A query in it
+        // would change what other nodes store.
+        let is_initial = !(self.action.at_event || self.action.is_offer || self.action.is_function);
         let mut ty = self.ty(hir[id].body.ty, env);
         let mut data = true;
         while let Ty::Function(from, to) = ty {
@@ -207,8 +210,39 @@ impl<'a> Lowering<'a> {
         match ty {
             Ty::Record(..) if holds_elements(&ty) => UPDATE_MAX,
             _ if repeated && data && ty.is_data() => REPEATED_MAX,
+            _ if repeated && !is_initial && self.is_query(id, env) => REPEATED_MAX,
             _ => WRITTEN_OUT_MAX,
         }
+    }
+
+    /// Whether a function of the specification is a query: it computes plain data from records,
+    /// lists or maps, which it can borrow.
+    fn is_query(&mut self, id: DefId, env: &Env<'a>) -> bool {
+        let mut ty = self.ty(self.hir[id].body.ty, env);
+        let mut borrows = false;
+        while let Ty::Function(from, to) = ty {
+            let is_lent = matches!(*from, Ty::Record(..) | Ty::List(_) | Ty::Map(..));
+            if !from.is_data() || (holds_elements(&from) && !is_lent) {
+                return false;
+            }
+            borrows |= holds_elements(&from);
+            ty = (*to).clone();
+        }
+        borrows && id.0 as usize >= self.hir.library && ty.is_data() && !holds_elements(&ty)
+    }
+
+    /// Whether an application of a small query is inlined all the same: a call would copy lists or
+    /// maps into a record that the step has not built otherwise.
+    pub(crate) fn is_cheaper_inlined(&mut self, query: &Operator<'a>, args: &[Value<'a>]) -> bool {
+        let is_new = |arg: &Value<'a>| match arg {
+            Value::Record(ty, _)
+            | Value::Dynamic(Expr { kind: ir::ExprKind::Tuple(_), ty, .. }) => holds_elements(ty),
+            _ => false,
+        };
+        let is_plain =
+            matches!(&query.kind, OperatorKind::Function(_, around) if around.is_empty());
+        let is_small = |id| self.is_query(id, &query.env) && self.weight(id) <= WRITTEN_OUT_MAX;
+        is_plain && args.iter().any(is_new) && query.definition.is_some_and(is_small)
     }
 
     /// The size of a definition after inlining everything that it applies, up to a limit.

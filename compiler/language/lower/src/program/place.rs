@@ -35,7 +35,8 @@ impl Place {
         Self { library, here: main, entered: main }
     }
 
-    fn is_library(&self, span: Span) -> bool {
+    /// Whether a location is in the library.
+    pub fn is_library(&self, span: Span) -> bool {
         self.library.contains(&span.file.0)
     }
 }

@@ -17,6 +17,7 @@ impl Infer {
         item: &ast::Item,
         name: &ast::Name,
         after: &[ast::Expr],
+        is_deadline: bool,
         class: &ast::Expr,
     ) {
         let action = self.enabled(name);
@@ -45,10 +46,18 @@ impl Infer {
                 self.report(problems::depends_on_event(&part, &name.text));
             }
         }
+        let mut earlier = self.hir.enables.iter().filter(|enable| enable.action == action);
+        if let Some(first) = earlier.find(|enable| is_deadline || enable.is_deadline) {
+            self.report(problems::deadline_enabled_twice(name.span, &name.text, first.span));
+        }
+        if is_deadline && let Some(message) = self.hir.messages.get_mut(action.0 as usize) {
+            message.fairness.get_or_insert(ast::Fairness::Weak);
+        }
         self.hir.enables.push(Enable {
             action,
             class,
             after,
+            is_deadline,
             text,
             include: self.unit.include,
             doc: item.doc.clone(),

@@ -31,8 +31,8 @@ impl Infer {
             ItemKind::Message { direction, fairness, name, header, ty } => {
                 self.message(item, *direction, *fairness, name, header.as_ref(), ty);
             }
-            ItemKind::Enable { action, after, class } => {
-                self.enable(item, action, after, class);
+            ItemKind::Enable { action, after, is_deadline, class } => {
+                self.enable(item, action, after, *is_deadline, class);
             }
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Variable { names, ty } => {
@@ -48,7 +48,9 @@ impl Infer {
             }
             ItemKind::Import(names) => names.iter().for_each(|name| self.import(name)),
             ItemKind::ImportType(names) => self.import_types(names),
-            ItemKind::Include { file, args } => self.include(item, file, args),
+            ItemKind::Include { file, alias, args } => {
+                self.include(item, file, alias.as_ref(), args)
+            }
             ItemKind::Refines { file, args, steps } => self.refines(item, file, args, steps),
             ItemKind::Parameter { .. }
             | ItemKind::TypeParameter { .. }

@@ -3,37 +3,69 @@
 //!
 //! The included text is checked like a separate one, but with the arguments of the `include` for
 //! its parameters. The including text sees its definitions with the name of the specification in
-//! front: `S_main` is its main class, and `S_x` its definition `x`.
+//! front: `S_main` is its main class, and `S_x` its definition `x`. The name after `as` replaces
+//! that of the specification, and is also the prefix of its messages, types and constructors.
 
 use std::sync::Arc;
 
 use evc_base::{FileId, Label, Span};
-use evc_syntax::ast::{self, IncludeArg};
+use evc_syntax::ast::{self, IncludeArg, Included};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::argument::Given;
 use super::unit::{Aside, Unit, Visible};
-use super::{Infer, NotIncluded};
+use super::{Alias, Infer, NotIncluded};
 use crate::hir::{DefKind, Expr, ExprKind, Include, IncludeId, Referent};
 use crate::names::Entry;
 use crate::prelude::monomorphic;
 use crate::problems;
 
+/// An `include` whose text was found.
+struct Inclusion<'a> {
+    item: &'a ast::Item,
+    id: IncludeId,
+    file: &'a ast::Name,
+    /// The name by which the including text knows it.
+    name: SmolStr,
+    /// Whether that name follows `as`.
+    has_alias: bool,
+}
+
+impl Inclusion<'_> {
+    /// The name of one of its definitions in the including text.
+    fn prefixed(&self, name: &str) -> SmolStr {
+        format_smolstr!("{}_{name}", self.name)
+    }
+}
+
 impl Infer {
-    /// `include F where …`
-    pub(super) fn include(&mut self, item: &ast::Item, file: &ast::Name, args: &[IncludeArg]) {
+    /// `include F as a where …`
+    pub(super) fn include(
+        &mut self,
+        item: &ast::Item,
+        file: &ast::Name,
+        alias: Option<&ast::Name>,
+        args: &[IncludeArg],
+    ) {
         let Some(program) = self.included_text("include", file) else {
             // The name of its main class is unknown.
             self.unread = true;
             return;
         };
-        let spec = program.name.as_ref().unwrap_or(file).text.clone();
-        let main = ast::Name { text: format_smolstr!("{spec}_main"), span: file.span };
+        let name: SmolStr = match alias.or(program.name.as_ref()) {
+            Some(name) => name.text.clone(),
+            None => Included::of(&file.text).stem().into(),
+        };
+        let spec = match self.unit.spec.as_ref().filter(|_| self.unit.is_renamed) {
+            Some(outer) => format_smolstr!("{outer}_{name}"),
+            None => name.clone(),
+        };
         if let Some(first) = self.specifications.get(&spec).copied() {
             let is_own = self.hir.includes.iter().all(|include| include.span != first);
-            self.report(problems::included_twice(file.span, &spec, first, is_own));
-            if self.scope.get(&main.text).is_none() {
-                self.scope.bind(main.text, Entry::Unread);
+            self.report(problems::included_twice(file.span, &name, first, is_own));
+            let main = format_smolstr!("{name}_main");
+            if self.scope.get(&main).is_none() {
+                self.scope.bind(main, Entry::Unread);
             }
             return;
         }
@@ -41,7 +73,8 @@ impl Infer {
         let id = IncludeId(self.hir.includes.len() as u32);
         let parent = self.unit.include;
         self.hir.includes.push(Include { name: spec, parent, main: None, span: file.span });
-        self.included(item, id, file, &main, &program, args);
+        let inclusion = Inclusion { item, id, file, name, has_alias: alias.is_some() };
+        self.included(&inclusion, &program, args);
     }
 
     /// The text that an `include` or `refines` names; `word` is the keyword. Reports an error if
@@ -63,6 +96,11 @@ impl Infer {
             }
             Some(Err(NotIncluded::Missing(tried))) => {
                 let found = problems::include_not_found(file.span, word, &file.text, tried);
+                self.report(found);
+                None
+            }
+            Some(Err(NotIncluded::NoBlock(blocks))) => {
+                let found = problems::no_such_block(file.span, &file.text, blocks);
                 self.report(found);
                 None
             }
@@ -94,19 +132,13 @@ impl Infer {
     }
 
     /// Checks an included text with its arguments.
-    fn included(
-        &mut self,
-        item: &ast::Item,
-        id: IncludeId,
-        file: &ast::Name,
-        name: &ast::Name,
-        program: &ast::Program,
-        args: &[IncludeArg],
-    ) {
+    fn included(&mut self, inclusion: &Inclusion<'_>, program: &ast::Program, args: &[IncludeArg]) {
+        let Inclusion { id, file, has_alias, .. } = *inclusion;
         let given = self.sort_arguments(program, args);
         let before = self.diagnostics.len();
-        let spec = program.name.as_ref().map(|name| name.text.clone());
-        let mut inner = Aside::at_the_start(Unit::included(id, spec, given));
+        let is_renamed = has_alias || self.unit.is_renamed;
+        let spec = (is_renamed || program.name.is_some()).then(|| self.hir[id].name.clone());
+        let mut inner = Aside::at_the_start(Unit::included(id, spec, given).renamed(is_renamed));
         self.exchange(&mut inner);
         self.includers.push(inner);
         let main = self.included_declarations(program);
@@ -120,11 +152,36 @@ impl Infer {
             });
             let definitions = exported.map(|(name, def)| (name.clone(), def)).collect();
             self.unit.records.extend_from_slice(outer.records());
-            let prefix = format_smolstr!("{}_", self.hir[id].name);
+            if has_alias {
+                self.show_declarations(inclusion, &outer);
+            }
+            let prefix = inclusion.prefixed("");
             let file_name = file.text.clone();
             let given = outer.take_given();
-            self.fix_main(item, id, file, name, main, &given, is_readable);
+            self.fix_main(inclusion, main, is_readable);
+            self.require_arguments(inclusion, &given);
             self.unit.visible.push(Visible { prefix, file: file_name, definitions, given });
+        }
+    }
+
+    /// Adds the messages, types and constructors of an included text to the scope, with its name in
+    /// front.
+    fn show_declarations(&mut self, inclusion: &Inclusion<'_>, text: &Aside) {
+        for (name, id) in text.messages() {
+            let name = inclusion.prefixed(name);
+            self.components(id, self.hir[id].direction, &name);
+            self.unit.foreign_messages.insert(name, id);
+        }
+        for (name, alias, place) in text.types() {
+            let alias = match alias.clone() {
+                Alias::Fixed(scheme, _) => Alias::Known(scheme),
+                alias => alias,
+            };
+            self.aliases.insert(inclusion.prefixed(name), alias);
+            self.type_places.insert(inclusion.prefixed(name), place);
+        }
+        for (name, entry) in text.data_functions() {
+            self.scope.bind(inclusion.prefixed(name), entry);
         }
     }
 
@@ -173,21 +230,16 @@ impl Infer {
     }
 
     /// Adds the main class of an included text to the scope.
-    fn fix_main(
-        &mut self,
-        item: &ast::Item,
-        id: IncludeId,
-        file: &ast::Name,
-        name: &ast::Name,
-        main: Option<Expr>,
-        given: &Given,
-        is_readable: bool,
-    ) {
+    fn fix_main(&mut self, inclusion: &Inclusion<'_>, main: Option<Expr>, is_readable: bool) {
+        let Inclusion { item, id, file, has_alias, .. } = *inclusion;
+        let name = &ast::Name { text: inclusion.prefixed("main"), span: file.span };
         let Some(main) = main else {
-            if is_readable {
+            if is_readable && !has_alias {
                 self.report(problems::included_without_main(file.span, &file.text));
             }
-            self.scope.bind(name.text.clone(), Entry::Unread);
+            if !(is_readable && has_alias) {
+                self.scope.bind(name.text.clone(), Entry::Unread);
+            }
             return;
         };
         self.refuse_fixed(name);
@@ -200,13 +252,21 @@ impl Infer {
             include.main = Some(def);
         }
         self.scope.bind(name.text.clone(), Entry::Global(def));
+    }
+
+    /// Reports the parameters without an argument on which the processes of an included text
+    /// depend.
+    fn require_arguments(&mut self, inclusion: &Inclusion<'_>, given: &Given) {
+        let Inclusion { id, file, .. } = *inclusion;
         let enables = self.hir.enables.iter().filter(|enable| self.is_inside(enable.include, id));
         let enabling = enables.flat_map(|enable| enable.after.iter().chain([&enable.class]));
-        let needed = self.needed(given, enabling.chain([&self.hir[def].body]));
+        let main = self.hir[id].main.map(|main| &self.hir[main].body);
+        let needed = self.needed(given, enabling.chain(main));
         if !needed.is_empty() {
             self.report(problems::missing_arguments(file.span, &file.text, &needed));
         }
     }
+
     /// Whether `include` is `outer`, or is nested inside `outer`.
     fn is_inside(&self, mut include: Option<IncludeId>, outer: IncludeId) -> bool {
         while let Some(id) = include.filter(|id| *id != outer) {

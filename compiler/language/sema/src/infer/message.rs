@@ -185,7 +185,7 @@ impl Infer {
 
     /// Adds the components of a message to the scope. An input also has sending components, and an
     /// action all components, but only for a helpful error.
-    fn components(&mut self, id: MessageId, direction: Direction, name: &SmolStr) {
+    pub(super) fn components(&mut self, id: MessageId, direction: Direction, name: &SmolStr) {
         for (suffix, component) in COMPONENTS {
             let exists = match direction {
                 Direction::Input => matches!(component, Component::Base | Component::Verify),

@@ -140,8 +140,10 @@ impl Infer {
         let ast::ExprKind::Name(name) = &class.kind else {
             return self.any_class(class, (class.span, "a handler is for a message or a class"));
         };
-        if let Some(id) = self.unit.message(&name.text) {
-            self.note(name.span, Referent::Message(id, None), self.unit.place(id), None);
+        let foreign = || self.unit.foreign_messages.get(&name.text).copied();
+        if let Some(id) = self.unit.message(&name.text).or_else(foreign) {
+            let place = self.unit.place(id).unwrap_or(self.hir[id].span);
+            self.note(name.span, Referent::Message(id, None), Some(place), None);
             return (self.component(name.span, id, Component::Base), self.hir[id].ty);
         }
         let similar = evc_base::similar(&name.text, self.unit.message_names()).cloned();

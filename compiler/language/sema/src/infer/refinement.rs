@@ -81,6 +81,11 @@ impl Infer {
         if !missing.is_empty() {
             self.report(problems::missing_arguments_of_refinement(file.span, &file.text, &missing));
         }
+        if let Some(deadline) =
+            self.hir.enables.iter().skip(before.enables).find(|it| it.is_deadline)
+        {
+            self.report(problems::refined_deadline(file.span, &file.text, deadline.span));
+        }
         self.headers = headers;
         self.specifications = specifications;
         self.unsound.defs.retain(|def| (def.0 as usize) < before.defs);

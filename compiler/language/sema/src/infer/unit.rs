@@ -25,8 +25,13 @@ pub(super) struct Unit {
     pub(super) include: Option<IncludeId>,
     /// Its specification name, which prefixes the headers of its internal messages.
     pub(super) spec: Option<SmolStr>,
+    /// Whether it has its name from an `as`, its own or that of an including text. Its includes
+    /// then have that name in front of theirs.
+    pub(super) is_renamed: bool,
     /// The arguments of its parameters.
     pub(super) given: Given,
+    /// The messages of its includes with `as`, by their prefixed names.
+    pub(super) foreign_messages: BTreeMap<SmolStr, MessageId>,
     /// Its messages by name, with the place of each name.
     messages: BTreeMap<SmolStr, (MessageId, Span)>,
     /// The places of its declarations.
@@ -56,6 +61,11 @@ impl Unit {
     /// An included text, before its first declaration.
     pub(super) fn included(include: IncludeId, spec: Option<SmolStr>, given: Given) -> Self {
         Self { include: Some(include), spec, given, ..Self::default() }
+    }
+
+    /// The same text, which has its name from an `as` or not.
+    pub(super) fn renamed(self, is_renamed: bool) -> Self {
+        Self { is_renamed, ..self }
     }
 
     /// Its message of that name.
@@ -137,6 +147,23 @@ impl Aside {
             Some(Entry::Global(id)) => Some((name, id)),
             _ => None,
         })
+    }
+
+    /// The messages that it declares.
+    pub(super) fn messages(&self) -> impl Iterator<Item = (&SmolStr, MessageId)> {
+        self.unit.messages.iter().map(|(name, (id, _))| (name, *id))
+    }
+
+    /// The types that it declares, with their places.
+    pub(super) fn types(&self) -> impl Iterator<Item = (&SmolStr, &Alias, Span)> {
+        let places = self.type_places.iter();
+        places.filter_map(|(name, place)| Some((name, self.aliases.get(name)?, *place)))
+    }
+
+    /// The functions of its data types: constructors, tests and selectors.
+    pub(super) fn data_functions(&self) -> impl Iterator<Item = (&SmolStr, Entry)> {
+        let entries = self.scope.names().filter_map(|name| Some((name, self.scope.get(name)?)));
+        entries.filter(|(_, entry)| matches!(entry, Entry::Data(..)))
     }
 
     /// The arguments of the text's parameters.

@@ -85,3 +85,19 @@ pub fn without_effect(message: &Message) -> Diagnostic {
         .here("no class observes it")
         .help(format!("use `{name}'base` in a class, or remove the action"))
 }
+
+/// A second `enable` of an action, if one of the two has `within`.
+pub fn deadline_enabled_twice(span: Span, name: &str, first: Span) -> Diagnostic {
+    Diagnostic::error(codes::BAD_DEADLINE, span, format!("the deadline `{name}` has two `enable`s"))
+        .here("enabled again")
+        .label(first, "first enabled here")
+        .help("join the two classes with `||` in one `enable`, or declare a second action")
+}
+
+/// A deadline of a refined specification.
+pub fn refined_deadline(span: Span, file: &str, deadline: Span) -> Diagnostic {
+    Diagnostic::error(codes::BAD_DEADLINE, span, format!("`{file}` has a deadline"))
+        .here("a refinement compares no times")
+        .label(deadline, "enabled with `within`")
+        .help("refine a specification without `within`")
+}

@@ -14,7 +14,20 @@ pub fn include_not_found(span: Span, word: &str, name: &str, tried: &[String]) -
             found.note(format!("looked for {}", paths.join(", ")))
         }
     };
-    found.help("write the name of a file in the same folder, without its ending")
+    found.help(match word {
+        "include" => {
+            "write the name of a file in the same folder without its ending, or a path in quotes"
+        }
+        _ => "write the name of a file in the same folder, without its ending",
+    })
+}
+
+/// A building block that evc does not have.
+pub fn no_such_block(span: Span, name: &str, blocks: &[String]) -> Diagnostic {
+    let blocks: Vec<_> = blocks.iter().map(|block| format!("`std/{block}`")).collect();
+    Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, format!("evc has no block `{name}`"))
+        .here("not found")
+        .help(format!("write one of {}", blocks.join(", ")))
 }
 
 /// An included file that cannot be read.
@@ -49,7 +62,8 @@ pub fn included_twice(span: Span, name: &str, first: Span, is_own: bool) -> Diag
     let found = Diagnostic::error(codes::INCLUDED_TWICE, span, title).here("included again");
     let words = if is_own { "the including specification has this name" } else { "included first" };
     found.label(first, words).help(format!(
-        "both copies would have the same internal messages: use the first `{name}_main`"
+        "both copies would have the same internal messages: use the first `{name}_main`, or \
+         give this copy another name with `as`"
     ))
 }
 
@@ -107,8 +121,8 @@ pub fn no_such_step(span: Span, name: &str, file: &str, similar: Option<&str>) -
 pub fn included_without_main(span: Span, file: &str) -> Diagnostic {
     let title = format!("`include {file}` includes a file without `main`");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
-        .here("an include only gives access to a main class")
-        .help("end the included file with `main X`, where `X` produces instructions")
+        .here("an include without `as` needs a main class")
+        .help(format!("end the included file with `main X`, or write `include {file} as NAME`"))
 }
 
 /// One parameter with two arguments.

@@ -430,21 +430,21 @@ fn files_that_are_not_there() {
     check(
         &[("root", "include nowhere main nowhere_main || other_main")],
         expect![[r#"
-        error[EV0110]: there is no file for `include nowhere`
-          1:9 `nowhere` not found
-          = looked for `nowhere.evml`
-          help: write the name of a file in the same folder, without its ending
-        main : Interface Class
-    "#]],
+            error[EV0110]: there is no file for `include nowhere`
+              1:9 `nowhere` not found
+              = looked for `nowhere.evml`
+              help: write the name of a file in the same folder without its ending, or a path in quotes
+            main : Interface Class
+        "#]],
     );
     check(
         &[("root", "include s main s_main"), ("s", "let f = 1 ;;")],
         expect![[r#"
-        error[EV0113]: `include s` includes a file without `main`
-          1:9 `s` an include only gives access to a main class
-          help: end the included file with `main X`, where `X` produces instructions
-        main : Interface Class
-    "#]],
+            error[EV0113]: `include s` includes a file without `main`
+              1:9 `s` an include without `as` needs a main class
+              help: end the included file with `main X`, or write `include s as NAME`
+            main : Interface Class
+        "#]],
     );
 }
 
@@ -457,13 +457,13 @@ fn the_same_twice() {
     check(
         &[("root", twice), ("leaf", LEAF)],
         expect![[r#"
-        error[EV0112]: the specification `leaf` is included twice
-          1:34 `leaf` included again
-          1:9 `leaf` included first
-          help: both copies would have the same internal messages: use the first `leaf_main`
-        leaf_main : Interface Class
-        main : Interface Class
-    "#]],
+            error[EV0112]: the specification `leaf` is included twice
+              1:34 `leaf` included again
+              1:9 `leaf` included first
+              help: both copies would have the same internal messages: use the first `leaf_main`, or give this copy another name with `as`
+            leaf_main : Interface Class
+            main : Interface Class
+        "#]],
     );
     let one = "specification one include leaf where k = 1 main leaf_main";
     let two = "specification two include leaf where k = 2 main leaf_main";
@@ -479,7 +479,7 @@ fn the_same_twice() {
               two:1:27 `leaf` included again
               one:1:27 `leaf` included first
               1:21 `two` included here
-              help: both copies would have the same internal messages: use the first `leaf_main`
+              help: both copies would have the same internal messages: use the first `leaf_main`, or give this copy another name with `as`
             one_main : Interface Class
             two_main : Interface Class
             main : Interface Class
@@ -491,7 +491,7 @@ fn the_same_twice() {
             error[EV0112]: the specification `leaf` is included twice
               1:28 `leaf` included again
               1:15 `leaf` the including specification has this name
-              help: both copies would have the same internal messages: use the first `leaf_main`
+              help: both copies would have the same internal messages: use the first `leaf_main`, or give this copy another name with `as`
             main : Interface Class
         "#]],
     );

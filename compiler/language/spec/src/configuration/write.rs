@@ -55,7 +55,12 @@ impl Configuration {
         }
         let external = self.places.locations.iter().filter(|location| location.external);
         let external: Vec<_> = external.map(|location| string(&location.name)).collect();
-        writeln!(out, "\n[groups]\nexternal = [{}]\n\n[parameters]", external.join(", "))?;
+        writeln!(out, "\n[groups]\nexternal = [{}]", external.join(", "))?;
+        if !self.guests.is_empty() {
+            let patterns: Vec<_> = self.guests.iter().map(|pattern| string(pattern)).collect();
+            writeln!(out, "guests = [{}]", patterns.join(", "))?;
+        }
+        writeln!(out, "\n[parameters]")?;
         let is_natural = |view: View<'_>| matches!(view, View::Con(Con::Nat, _));
         for (id, ty) in self.types.iter().filter(|(_, ty)| self.hir.types.any(*ty, &is_natural)) {
             writeln!(out, "{} = {}", key(&self.hir[*id].name), string(&self.hir.types.show(*ty)))?;
@@ -134,7 +139,7 @@ impl Configuration {
 
 /// Writes the keys that are set, one per line.
 fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
-    let Failures { links, drop, dup, stops, crashes, recovery, cuts } = failures;
+    let Failures { links, drop, dup, stops, crashes, recovery, cuts, drift } = failures;
     let order = |order| if order == Order::Fifo { "fifo" } else { "unordered" };
     let values = [
         links.map(|links| string(order(links))),
@@ -144,6 +149,7 @@ fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
         crashes.as_ref().map(|nodes| string(&nodes.to_string())),
         recovery.as_ref().map(|nodes| string(&nodes.to_string())),
         cuts.as_ref().map(|nodes| string(&nodes.to_string())),
+        drift.map(|percent| percent.to_string()),
     ];
     for (key, value) in Failures::KEYS.iter().zip(values) {
         value.map_or(Ok(()), |value| writeln!(out, "{key} = {value}"))?;

@@ -94,7 +94,9 @@ impl Printer {
                     Some(Fairness::Strong) => after("strongly", [after("fair", [message])]),
                 }
             }
-            ItemKind::Enable { action, after, class } => self.enable(action, after, class),
+            ItemKind::Enable { action, after, is_deadline, class } => {
+                self.enable(action, if *is_deadline { "within" } else { "after" }, after, class)
+            }
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Import(list) => after("import", [names(list)]),
             ItemKind::ImportType(list) => after("import", [after("type", [names(list)])]),
@@ -102,9 +104,15 @@ impl Printer {
             ItemKind::Assume(list) => after("assume", [names(list)]),
             ItemKind::Guarantee(list) => after("guarantee", [names(list)]),
             ItemKind::Options(list) => after("options", [names(list)]),
-            ItemKind::Include { file, args } => {
+            ItemKind::Include { file, alias, args } => {
+                let file = match Included::of(&file.text) {
+                    Included::Standard(block) => concat(["std", "/", &block].map(token)),
+                    Included::Name(_) | Included::Path(_) => name(file),
+                };
+                let alias =
+                    alias.iter().flat_map(|it| [Doc::Space, token("as"), Doc::Space, name(it)]);
                 let args = self.include_args(args);
-                after("include", [name(file), nest(2, args)])
+                after("include", [file, concat(alias), nest(2, args)])
             }
             ItemKind::Refines { file, args, steps } => self.refines(file, args, steps),
             ItemKind::TypeOf(n) => after("typeof", [token("("), name(n), token(")")]),
@@ -155,10 +163,10 @@ impl Printer {
         after(word, docs)
     }
 
-    fn enable(&mut self, action: &Name, paces: &[Expr], class: &Expr) -> Doc {
+    fn enable(&mut self, action: &Name, word: &str, paces: &[Expr], class: &Expr) -> Doc {
         let mut head = vec![token("enable"), Doc::Space, name(action), Doc::Space];
         if let Some((least, most)) = paces.split_first() {
-            head.extend([token("after"), Doc::Space, self.atom(least)]);
+            head.extend([token(word), Doc::Space, self.atom(least)]);
             most.iter().for_each(|most| head.extend([token(".."), self.atom(most)]));
             head.push(Doc::Space);
         }

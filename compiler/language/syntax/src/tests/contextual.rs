@@ -397,9 +397,9 @@ fn wrong_enabling() {
         expect![[r#"
             enable vote X ;;
                 EV0010 1:13 `X`: unexpected `X`
-                  expected `after` or `from`
+                  expected `after`, `within` or `from`
                      found the name `X`
-                  help: write `after` or `from` before the name `X`
+                  help: write `after`, `within` or `from` before the name `X`
             enable vote after 500 X ;;
                 EV0010 1:23 `X`: unexpected `X`
                   expected `from` or `..`

@@ -122,11 +122,6 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         (Token::Guarantee, Some(Token::Forall | Token::Exists)) => {
             Trap::new(GUARANTEE, "write `let p : Prop = … ;;` above, and then `guarantee p`")
         }
-        (Token::Include, Some(Token::Str(path))) if allowed.has("NAME") => {
-            let file = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
-            let name = file.split('.').next().unwrap_or(file);
-            Trap::new("`include` takes a name, not a path", format!("write `include {name}`"))
-        }
         (Token::Invariant, Some(Token::DoubleEqual | Token::Equal | Token::Colon))
             if allowed.has("on") =>
         {

@@ -36,10 +36,10 @@ fn states_with_new_marks_are_explored_again() {
     visited.add(reached(&[9], 0, &[0b01]));
     let id = visited.find(&[9]).unwrap();
     visited.add(reached(&[9], 0, &[0b10]));
-    assert_eq!(visited.deepen(), [], "it still waits");
+    assert!(visited.deepen().is_empty(), "it still waits");
     visited.begin(&[id]);
     visited.add(reached(&[9], 0, &[0b11]));
-    assert_eq!(visited.deepen(), [], "it had these marks");
+    assert!(visited.deepen().is_empty(), "it had these marks");
     visited.add(reached(&[9], 0, &[0b100]));
     visited.add(reached(&[9], 0, &[0b1000]));
     assert_eq!(visited.deepen(), [id]);

@@ -8,7 +8,7 @@ use evc_runtime::{Fault, Process};
 use super::{Cause, CollapsedStates, Event, Lack, Missing};
 use crate::flight::DeliveryConstraint;
 use crate::ids::{
-    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, component,
+    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, TickId, component,
     messages,
 };
 use crate::model::{Links, Network};
@@ -19,6 +19,7 @@ use crate::space::channel::{arrived, cut, later, next, spent, without_idle};
 use crate::space::component::LocalTransition;
 use crate::space::environment;
 use crate::space::kind::Kind;
+use crate::space::steps::ticks::Ticked;
 use crate::space::steps::{Effect, Outcome, TransitionCache};
 
 impl CollapsedStates {
@@ -35,6 +36,13 @@ impl CollapsedStates {
         match what {
             Lack::After(what) if table.added(place, what).is_none() => {
                 let after = match column == self.environment() {
+                    true if Some(place) == self.refused => row,
+                    true if let Some(tick) = what.as_tick() => {
+                        match cache.ticked(environment::timing(&row), tick) {
+                            Ticked::To(timing) => environment::with_timing(&row, timing),
+                            Ticked::Refused => environment::REFUSED.into(),
+                        }
+                    }
                     true => environment::after(row, what),
                     false => without_idle(self.changed(&row, what, cache), cache, watcher),
                 };
@@ -155,7 +163,7 @@ impl CollapsedStates {
             let loss = cache.loss(flight);
             if loss == Kind::Cut || network.drop > 0 {
                 let after = self.number(cache, node.column(), &without(at));
-                found.push(LocalTransition { after, event: self.happen(loss, flight) });
+                found.push(LocalTransition { after, event: self.happen(loss, flight, None) });
             }
         }
         if network.crash > 0 && cache.may_crash(node) {
@@ -183,7 +191,9 @@ impl CollapsedStates {
         };
         let after = cut(cache, &after, |from| from != crashed);
         let after = self.number(cache, node.column(), &after);
-        LocalTransition { after, event: self.happen(Kind::Crash, MessageId::boot(node)) }
+        let boot = MessageId::boot(node);
+        let tick = cache.tick(Kind::Crash, boot, NodeState::of(row).process(), None);
+        LocalTransition { after, event: self.happen(Kind::Crash, boot, tick) }
     }
 
     /// Appends the local transitions of the actions that a process offers.
@@ -235,7 +245,7 @@ impl CollapsedStates {
                 let (process, number) = cache.enter(pending, taken, watcher);
                 let effect = cache.done(number);
                 let key = (Kind::Act, pending, Cause::Action(number));
-                let (row, event) = self.follow(key, row.to_vec(), process, effect, cache);
+                let (row, event) = self.follow(key, row.to_vec(), process, effect, None, cache);
                 if !effect.flights.iter().any(|flight| cache.destination(*flight) == node) {
                     self.leaps.insert(number, event);
                 }
@@ -262,20 +272,26 @@ impl CollapsedStates {
         let process = NodeState::of(&row).process();
         let number = cache.alone(process, pending, watcher);
         let number = number.expect("a message is only handled by who listens");
-        let Outcome { process, effect } = cache.outcome(number);
         let key = (kind, pending, Cause::Step(number));
-        let (row, event) = self.follow(key, row, *process, effect, cache);
+        let mut tick = None;
+        if cache.has_deadlines() && !self.numbers.contains_key(&key) {
+            let Outcome { process: after, effect } = cache.outcome(number);
+            tick = cache.tick(kind, pending, process, effect.fault.is_none().then_some(*after));
+        }
+        let Outcome { process, effect } = cache.outcome(number);
+        let (row, event) = self.follow(key, row, *process, effect, tick, cache);
         let row = without_idle(row, cache, watcher);
         LocalTransition { after: self.number(cache, node.column(), &row), event }
     }
 
-    /// The component after a process step, with its event.
+    /// The component after a process step, with its event. Only a new event needs its tick.
     fn follow<P: Process>(
         &mut self,
         key: (Kind, MessageId, Cause),
         mut row: Vec<u32>,
         process: ProcessId,
         effect: &Effect,
+        tick: Option<TickId>,
         cache: &TransitionCache<'_, P>,
     ) -> (Vec<u32>, EventId) {
         let node = cache.destination(key.1);
@@ -305,6 +321,7 @@ impl CollapsedStates {
         if let Some(event) = self.numbers.get(&key) {
             return (row, *event);
         }
+        additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
         let sights = self.sights.len() as u32;
         self.sights.extend_from_slice(&effect.sights);
         let sights = (sights, self.sights.len() as u32);
@@ -328,7 +345,7 @@ impl CollapsedStates {
     }
 
     /// The event of a choice in which no process takes a step.
-    fn happen(&mut self, kind: Kind, pending: MessageId) -> EventId {
+    fn happen(&mut self, kind: Kind, pending: MessageId, tick: Option<TickId>) -> EventId {
         let key = (kind, pending, Cause::Nothing);
         if let Some(event) = self.numbers.get(&key) {
             return *event;
@@ -339,6 +356,7 @@ impl CollapsedStates {
             let others = self.node_columns().map(|(node, _)| node).filter(|node| *node != crashed);
             additions.extend(others.map(|node| (node.column(), Addition::crash(crashed))));
         }
+        additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
         self.new_event(key, None, (0, 0), additions)
     }
 

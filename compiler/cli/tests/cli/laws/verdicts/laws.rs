@@ -1,7 +1,7 @@
 //! Laws: pairs of verifications whose verdicts are related, whatever the protocol does. They need
 //! no oracle, so they reach liars, upgrades and systems with too many runs to list.
 
-use evc_random::{Protocol, variants};
+use evc_random::{Protocol, add_leases, variants};
 use evc_runtime::rng::Rng;
 
 /// The input of `evc verify`.
@@ -45,10 +45,11 @@ pub struct Law {
 /// The law that few claims fall under.
 pub const LIAR: Law = Law { name: "a liar", instance: liar };
 
-pub const LAWS: [Law; 15] = [
+pub const LAWS: [Law; 16] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
     Law { name: "more clients", instance: more_clients },
+    Law { name: "more drift", instance: more_drift },
     Law { name: "more lies", instance: more_lies },
     LIAR,
     Law { name: "a silent liar", instance: silent_liar },
@@ -101,7 +102,7 @@ impl Input {
     }
 
     /// This input with any delays and without liars, which other options need.
-    fn plain(&self) -> Self {
+    pub fn plain(&self) -> Self {
         self.without("--delays").honest()
     }
 
@@ -164,6 +165,14 @@ fn more_clients(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let client =
         format!("[[clients]]\nto = '{to}'\nheader = 'go'\nvalues = ['0', '1']\ntimes = {times}\n");
     wider(first.clone(), first.configured(&client, "[verify]"))
+}
+
+fn more_drift(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let mut first = input.plain();
+    if first.option("--drift").is_none() {
+        add_leases(&mut first.protocol, rng);
+    }
+    wider(first.clone(), first.with("--drift", pick(&["50", "100"], rng)))
 }
 
 fn more_lies(input: &Input, rng: &mut Rng) -> Option<Instance> {

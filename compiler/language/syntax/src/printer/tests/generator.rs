@@ -165,7 +165,14 @@ impl<'c> Generator<'c> {
             14 => ItemKind::Guarantee(self.some(1, Self::new_name)),
             15 => ItemKind::Options(self.some(1, Self::new_name)),
             16 => {
-                ItemKind::Include { file: self.new_name(), args: self.some(0, Self::include_arg) }
+                let mut file = self.new_name();
+                match (self.maybe(), self.maybe()) {
+                    (true, true) => file.text = "std/link".into(),
+                    (true, false) => file.text = "\"blocks/a b.evml\"".into(),
+                    (false, _) => {}
+                }
+                let alias = self.maybe().then(|| Name { text: "fast".into(), ..file.clone() });
+                ItemKind::Include { file, alias, args: self.some(0, Self::include_arg) }
             }
             17 => ItemKind::TypeOf(self.new_name()),
             _ => ItemKind::Fixity(self.fixity()),
@@ -198,11 +205,12 @@ impl<'c> Generator<'c> {
                 from: self.part(),
                 by: self.maybe().then(|| self.expr(4)),
             },
-            26 => ItemKind::Enable {
-                action: self.new_name(),
-                after: self.some(0, |generator| generator.expr(2)),
-                class: self.expr(5),
-            },
+            26 => {
+                let action = self.new_name();
+                let after = self.some(0, |generator| generator.expr(2));
+                let is_deadline = after.len() == 1 && self.maybe();
+                ItemKind::Enable { action, after, is_deadline, class: self.expr(5) }
+            }
             27 => ItemKind::Refines {
                 file: self.new_name(),
                 args: self.some(0, Self::include_arg),

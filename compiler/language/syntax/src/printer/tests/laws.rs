@@ -80,6 +80,7 @@ fn scatter(text: &str, choices: &[u8]) -> String {
     let mut out = String::new();
     let mut at = 0;
     let mut semicolon = false;
+    let mut include = false;
     let field_dots = Reading::ASSUMED.field_dots(text, &tokens);
     for (start, token, end) in tokens {
         out.push_str(&text[at..start as usize]);
@@ -89,7 +90,9 @@ fn scatter(text: &str, choices: &[u8]) -> String {
         }
         at = end as usize;
         let slice = &text[start as usize..at];
-        let enclosed = matches!(token, Token::Null | Token::Real(_) | Token::Str(_));
+        // The path of an include is no expression.
+        let is_path = std::mem::replace(&mut include, token == Token::Include);
+        let enclosed = !is_path && matches!(token, Token::Null | Token::Real(_) | Token::Str(_));
         if enclosed {
             out.extend(["((", trivia(), slice, trivia(), ")", trivia(), ")"]);
         } else {

@@ -1,0 +1,57 @@
+//! Timings and ticks as numbers.
+
+use std::sync::Arc;
+
+use evc_runtime::Process;
+
+use super::TransitionCache;
+use crate::ids::{MessageId, ProcessId, TickId, TimingId};
+use crate::space::kind::Kind;
+use crate::timing::Timing;
+
+/// The result of a tick.
+pub(crate) enum Ticked {
+    /// The timing after it, unless that is the initial one.
+    To(Option<TimingId>),
+    /// It may not happen.
+    Refused,
+}
+
+impl<P: Process> TransitionCache<'_, P> {
+    /// Whether the system has deadlines.
+    pub(crate) fn has_deadlines(&self) -> bool {
+        self.system.deadlines.is_some()
+    }
+
+    /// The tick of a choice, if it concerns deadlines. The process of its node was `before`, and is
+    /// `after` unless its step has faulted.
+    pub(crate) fn tick(
+        &mut self,
+        kind: Kind,
+        pending: MessageId,
+        before: ProcessId,
+        after: Option<ProcessId>,
+    ) -> Option<TickId> {
+        if !self.has_deadlines() {
+            return None;
+        }
+        let after = after.and_then(|after| self.known_process(after));
+        let choice = self.chosen(kind, pending);
+        let tick = self.system.tick(&choice, self.known_process(before)?, after)?;
+        Some(self.ticks.number(tick).0)
+    }
+
+    /// The timing with a number; `None` stands for the initial one.
+    pub(super) fn timing(&self, number: Option<TimingId>) -> &Arc<Timing<P::Msg>> {
+        number.map_or(&self.system.initial().timing, |number| self.timings.get(number))
+    }
+
+    /// Applies a tick to a timing.
+    pub(crate) fn ticked(&mut self, timing: Option<TimingId>, tick: TickId) -> Ticked {
+        match self.system.timing_after(self.timing(timing), self.ticks.get(tick)) {
+            Some(after) if after == **self.timing(None) => Ticked::To(None),
+            Some(after) => Ticked::To(Some(self.timings.number(after).0)),
+            None => Ticked::Refused,
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! Deadlines and timers, without times.
+//!
+//! A timer is never early, and a deadline is never late: once it is due, its node handles nothing
+//! else. So if a timer [outlasts] a deadline that was running when the timer began, that deadline
+//! is due when the timer fires. A state keeps these pairs, and the deadlines that are due.
+//!
+//! The timer does not wait for the deadline itself, since the node of the deadline may be paused or
+//! down. Apart from that, deadlines and timers happen at any time, and messages take any time.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use evc_runtime::pace::outlasts;
+use evc_runtime::{Effects, Loc, Process, Send};
+
+/// The deadlines among the actions of a system.
+#[derive(Clone)]
+pub struct Deadlines<M> {
+    /// Says whether an action is a deadline.
+    pub is_deadline: Arc<dyn Fn(&M) -> bool + std::marker::Send + Sync>,
+    /// The action by which a node turns to another version. It may precede deadlines that are due.
+    pub takeover: Option<M>,
+}
+
+/// An action with its node.
+type Placed<M> = (Loc, M);
+
+/// The part of a state that says which deadlines precede which timers.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Timing<M> {
+    /// The deadlines that nodes offer, with their paces. A node may start at any time, so its
+    /// deadlines are listed from its first step on.
+    running: BTreeMap<Placed<M>, u64>,
+    /// Those of them that are due.
+    due: BTreeSet<Placed<M>>,
+    /// The pairs of a timer and a deadline that it outlasts, unless that is due already.
+    outlasted: BTreeSet<(Placed<M>, Placed<M>)>,
+}
+
+/// The effect of a step or a restart on the timing.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) struct Tick<M> {
+    loc: Loc,
+    trigger: Trigger<M>,
+    /// The offers afterwards; `None` if the step has faulted.
+    offers: Option<Paced<M>>,
+}
+
+/// The cause of a tick.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) enum Trigger<M> {
+    Message,
+    Action(M),
+    Takeover,
+    /// The node has crashed, and begins with its initial state.
+    Restart,
+}
+
+/// The offers of a process that have to do with time.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Paced<M> {
+    /// The deadlines, with their paces.
+    deadlines: BTreeMap<M, u64>,
+    /// The other actions, with their least paces.
+    timers: BTreeMap<M, u64>,
+    /// The timers whose wait has just begun.
+    begun: BTreeSet<M>,
+}
+
+impl<M: Clone + Ord> Deadlines<M> {
+    /// The trigger of a step that takes an action, or else handles a message.
+    pub(crate) fn trigger(&self, action: Option<&M>) -> Trigger<M> {
+        match action {
+            None => Trigger::Message,
+            Some(_) if action == self.takeover.as_ref() => Trigger::Takeover,
+            Some(action) => Trigger::Action(action.clone()),
+        }
+    }
+
+    /// The tick of a step of the process `before`. `after` is `None` if the step has faulted.
+    pub(crate) fn step<P: Process<Msg = M>>(
+        &self,
+        loc: Loc,
+        action: Option<&M>,
+        before: &P,
+        after: Option<&P>,
+    ) -> Tick<M> {
+        let offers = after.map(|after| {
+            let known = self.paced(before).timers;
+            let mut offers = self.paced(after);
+            offers.begun.retain(|timer| Some(timer) == action || !known.contains_key(timer));
+            offers
+        });
+        Tick { loc, trigger: self.trigger(action), offers }
+    }
+
+    /// The tick of a node that begins again with a process.
+    pub(crate) fn restart<P: Process<Msg = M>>(&self, loc: Loc, initial: &P) -> Tick<M> {
+        let offers = Paced { deadlines: BTreeMap::new(), ..self.paced(initial) };
+        Tick { loc, trigger: Trigger::Restart, offers: Some(offers) }
+    }
+
+    /// The offers of a process, as if all timers had just begun.
+    fn paced<P: Process<Msg = M>>(&self, process: &P) -> Paced<M> {
+        let mut fx = Effects::new();
+        // A node takes no action if its offers fault. The search reports that fault.
+        if process.halted() || process.offer(&mut fx).is_err() {
+            fx.clear();
+        }
+        let mut deadlines = BTreeMap::new();
+        let mut timers = BTreeMap::new();
+        for Send { delay_ms, msg, .. } in fx.drain() {
+            let paces = if (self.is_deadline)(&msg) { &mut deadlines } else { &mut timers };
+            let least = paces.entry(msg).or_insert(delay_ms);
+            *least = delay_ms.min(*least);
+        }
+        let begun = timers.keys().cloned().collect();
+        Paced { deadlines, timers, begun }
+    }
+}
+
+impl<M: Clone + Ord> Timing<M> {
+    /// The timing before any step.
+    pub(crate) fn new() -> Self {
+        Self { running: BTreeMap::new(), due: BTreeSet::new(), outlasted: BTreeSet::new() }
+    }
+
+    /// Whether something may happen at a node.
+    pub(crate) fn allows(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
+        let has_none_due = || self.due.iter().all(|(at, _)| *at != loc);
+        match trigger {
+            Trigger::Takeover | Trigger::Restart => true,
+            Trigger::Message => has_none_due(),
+            Trigger::Action(action) => {
+                let action = (loc, action.clone());
+                let waits = self.outlasted.iter().any(|(it, (at, _))| *it == action && *at == loc);
+                self.running.contains_key(&action) || has_none_due() && !waits
+            }
+        }
+    }
+
+    /// The timing after a tick, if the tick may happen. One clock is at most `drift` percent slower
+    /// than another.
+    pub(crate) fn after(&self, tick: &Tick<M>, drift: u32) -> Option<Self> {
+        let Tick { loc, trigger, offers } = tick;
+        if !self.allows(*loc, trigger) {
+            return None;
+        }
+        let mut next = self.clone();
+        let Some(Paced { deadlines, timers, begun }) = offers else { return Some(next) };
+        let Self { running, due, outlasted } = &mut next;
+
+        let taken = if let Trigger::Action(action) = trigger { Some(action) } else { None };
+        let is_taken = |(at, action): &Placed<M>| at == loc && Some(action) == taken;
+        due.extend(outlasted.iter().filter(|(it, _)| is_taken(it)).map(|(_, it)| it.clone()));
+
+        // An action that is offered again after it has happened is a new one.
+        running.retain(|it, _| !is_taken(it) && (it.0 != *loc || deadlines.contains_key(&it.1)));
+        due.retain(|deadline| running.contains_key(deadline));
+        outlasted.retain(|((at, timer), deadline)| {
+            let goes_on = at != loc || timers.contains_key(timer) && !begun.contains(timer);
+            goes_on && running.contains_key(deadline)
+        });
+        for (deadline, pace) in deadlines {
+            running.entry((*loc, deadline.clone())).or_insert(*pace);
+        }
+
+        for timer in begun {
+            outlasted.extend(running.keys().map(|it| ((*loc, timer.clone()), it.clone())));
+        }
+        // The pace of a timer can change while it runs, if it has several `enable`s.
+        outlasted.retain(|((at, timer), deadline)| {
+            let is_longer = at != loc || outlasts(timers[timer], running[deadline], drift);
+            is_longer && !due.contains(deadline)
+        });
+        Some(next)
+    }
+}

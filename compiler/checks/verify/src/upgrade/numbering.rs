@@ -1,0 +1,64 @@
+//! The messages of one version among those of both.
+//!
+//! The common table has the messages of the new version, and then those that only the old one has.
+//! A message whose body has grown is converted as on a real link. If the new version cannot express
+//! a value of the old one, the value travels as a *twin*: a message that only old nodes receive.
+
+use evc_interp::Message;
+use evc_runtime::upgrade::Crossing;
+
+/// The place of each message of a version in the common table.
+#[derive(Clone)]
+pub(crate) struct Numbering(pub(super) Vec<Entry>);
+
+/// The place of one message.
+#[derive(Clone)]
+pub(super) struct Entry {
+    pub number: u32,
+    /// The conversions of its body, if the common table has another one.
+    pub grown: Option<Grown>,
+}
+
+/// The conversions of a body that has grown or shrunk.
+#[derive(Clone)]
+pub(super) struct Grown {
+    pub to_common: Crossing,
+    pub from_common: Crossing,
+    /// The number of the twin, if some values need it.
+    pub twin: Option<u32>,
+}
+
+impl Numbering {
+    /// The numbering of a version whose messages are the first of the common table.
+    pub(super) fn first(count: u32) -> Self {
+        Self((0..count).map(|number| Entry { number, grown: None }).collect())
+    }
+
+    /// A common message as the version receives it, if it does.
+    pub(crate) fn received(&self, msg: &Message) -> Option<Message> {
+        let Some(common) = msg.index else { return Some(msg.clone()) };
+        let is_twin =
+            |entry: &Entry| entry.grown.as_ref().is_some_and(|it| it.twin == Some(common));
+        let index = self.0.iter().position(|entry| entry.number == common || is_twin(entry))?;
+        let body = match &self.0[index] {
+            Entry { number, grown: Some(grown) } if *number == common => {
+                grown.from_common.value(&msg.body)?
+            }
+            _ => msg.body.clone(),
+        };
+        Some(Message { index: Some(index as u32), body, authentic: msg.authentic })
+    }
+
+    /// A message of the version as a common one.
+    pub(super) fn sent(&self, msg: Message) -> Message {
+        let Some(index) = msg.index else { return msg };
+        let Entry { number, grown } = &self.0[index as usize];
+        let Some(grown) = grown else { return Message { index: Some(*number), ..msg } };
+        match grown.to_common.value(&msg.body) {
+            Some(body) => Message { index: Some(*number), body, ..msg },
+            None => {
+                Message { index: Some(grown.twin.expect("a lossy crossing has a twin")), ..msg }
+            }
+        }
+    }
+}

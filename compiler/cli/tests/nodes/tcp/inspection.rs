@@ -1,0 +1,58 @@
+//! The state of a node, on loopback and in its folder.
+
+use std::fs;
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+use expect_test::expect;
+
+use crate::cluster::{Node, free_port, wait_for};
+use crate::command::{end_of, evc, folder};
+
+const SPECIFICATION: &str = r"specification tally
+input add : Int
+internal was : Int * Int List
+type Tally = {sum : Int; all : Int List}
+process Tally = \slf. {sum := 0; all := []}
+  on add slf n s = ({sum := s.sum + n; all := n . s.all}, {was'send slf (s.sum, s.all)}) ;;
+main Tally
+";
+
+/// The first line and the body of a page.
+fn page(address: &str, host: &str, path: &str) -> String {
+    let mut stream = wait_for("the page", || TcpStream::connect(address).ok());
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n")
+        .expect("it is open");
+    let mut text = String::new();
+    stream.read_to_string(&mut text).expect("it is open");
+    let (head, body) = text.split_once("\r\n\r\n").expect("a response has a head");
+    format!("{path}: {} {}\n", head.lines().next().expect("it has a status"), body.trim_end())
+}
+
+#[test]
+fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
+    let home = folder("inspection");
+    let [a, address] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
+    let add = |n| format!("[[messages]]\nto = 'a'\nheader = 'add'\nvalue = '{n}'\n");
+    let config = format!("[locations]\na = '{a}'\n{}{}", add(2), add(3));
+    fs::write(home.join("tally.evml"), SPECIFICATION).expect("the folder is new");
+    fs::write(home.join("tally.toml"), config).expect("the folder is new");
+    let command = |first: &[&str], more: &[&str]| {
+        let mut command = evc(first);
+        command.args(["tally.evml", "--config", "tally.toml"]).args(more).current_dir(&home);
+        command
+    };
+    let mut node = command(&["run"], &["--data", "data", "--inspect", &address]);
+    let mut node = Node::start(&mut node, &home, "a");
+    let local = |path| page(&address, &address, path);
+    wait_for("the sum", || local("/state/a/Tally.sum").ends_with(" 5\n").then_some(()));
+    let mut shown = ["/state", "/state/b", "/state/a/Tally.sun"].map(local).concat();
+    shown += &page(&address, "example.org", "/state");
+    node.kill();
+    for more in [&["--state"][..], &["--state", "Tally.all"], &["--state", "Taly"]] {
+        let ended = end_of(&mut command(&["log", "data"], more), b"");
+        shown += &format!("{more:?}: {:?}\n{}{}", ended.status, ended.out, ended.err);
+    }
+    shown += &end_of(&mut command(&["run"], &["--inspect", "0.0.0.0:1"]), b"").err;
+    expect![[r#""#]].assert_eq(&shown);
+}

@@ -1,0 +1,103 @@
+//! Slices: the lists that functions borrow.
+//!
+//! A function takes a list as a slice if it only reads the elements, or if it goes on with the
+//! tail. The tail of a slice is a slice too, so a recursion over a list copies nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_ir::{
+    Binary, Expr, ExprKind, Function, FunctionId, LocalId, Pat, Primitive, Shape, Ty, Unary, visit,
+};
+
+/// The locals of a function that are slices.
+#[derive(Clone, Default)]
+pub struct Slices {
+    /// Parameters, and their tails.
+    locals: BTreeSet<LocalId>,
+    /// The slices that a match has split, by their heads and tails.
+    wholes: BTreeMap<(LocalId, LocalId), LocalId>,
+}
+
+impl Slices {
+    /// Analyses a function. If it `loops`, its tail calls assign to its parameters.
+    pub fn of(id: FunctionId, function: &Function, loops: bool) -> Self {
+        let mut all = Self::default();
+        let params = function.locals.iter().take(function.params).zip((0..).map(LocalId));
+        for (_, param) in params.filter(|(local, _)| matches!(local.ty, Ty::List(_))) {
+            let own = Self::of_param(param, &function.body);
+            let reads = |kind: &ExprKind| matches!(kind, ExprKind::Local(id) if own.has(*id));
+            let needs_list = |kind: &ExprKind| match kind {
+                // The function value may outlive the function.
+                ExprKind::Lambda(_, body) => visit::any(body, &reads),
+                ExprKind::Invoke(callee, args) if loops && *callee == id => {
+                    own.slice(&args[param.index()]).is_none()
+                }
+                _ => false,
+            };
+            let reads_tail = |kind: &ExprKind| reads(kind) && *kind != ExprKind::Local(param);
+            if !visit::any(&function.body, &needs_list)
+                && (visit::any(&function.body, &reads_tail) || own.are_only_read(&function.body))
+            {
+                all.locals.extend(own.locals);
+                all.wholes.extend(own.wholes);
+            }
+        }
+        all
+    }
+
+    /// A parameter with its tails.
+    fn of_param(param: LocalId, body: &Expr) -> Self {
+        let mut slices = Self { locals: BTreeSet::from([param]), wholes: BTreeMap::new() };
+        visit::each(body, &mut |part| {
+            let ExprKind::Case(list, arms) = &part.kind else { return };
+            let ExprKind::Local(whole) = list.kind else { return };
+            for (shape, _) in arms {
+                if let Shape::Cons(head, Pat::Local(tail)) = shape
+                    && slices.has(whole)
+                {
+                    slices.locals.insert(*tail);
+                    if let Pat::Local(head) = head {
+                        slices.wholes.insert((*head, *tail), whole);
+                    }
+                }
+            }
+        });
+        slices
+    }
+
+    /// Whether a local is a slice.
+    pub fn has(&self, id: LocalId) -> bool {
+        self.locals.contains(&id)
+    }
+
+    /// The slice that an expression reads, or puts together again from its head and tail.
+    pub fn slice(&self, expr: &Expr) -> Option<LocalId> {
+        match &expr.kind {
+            ExprKind::Local(id) => self.has(*id).then_some(*id),
+            ExprKind::Binary(Binary::Cons, head, tail) => {
+                let ExprKind::Local(head) = head.kind else { return None };
+                self.wholes.get(&(head, self.slice(tail)?)).copied()
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether an expression does nothing with the slices that needs a list of its own.
+    fn are_only_read(&self, expr: &Expr) -> bool {
+        let read: Vec<&Expr> = match &expr.kind {
+            ExprKind::Local(id) => return !self.has(*id),
+            ExprKind::Case(list, _)
+            | ExprKind::Each(_, list, _)
+            | ExprKind::Unary(Unary::IsEmpty, list)
+            | ExprKind::Binary(Binary::Contains, list, _) => vec![list],
+            ExprKind::Fold(fold) => vec![&fold.list],
+            ExprKind::Primitive(Primitive::Length | Primitive::Nth, args)
+            | ExprKind::Invoke(_, args) => args.iter().collect(),
+            _ => Vec::new(),
+        };
+        let is_read = |part: &Expr| {
+            self.slice(part).is_some() && read.iter().any(|list| std::ptr::eq(*list, part))
+        };
+        visit::parts(expr).into_iter().all(|part| is_read(part) || self.are_only_read(part))
+    }
+}

@@ -1,0 +1,158 @@
+//! Both ends of the connection on which a guest gets its outputs.
+//!
+//! A guest has no address. It connects to each node, and the node writes the outputs for the guest
+//! to that connection, in the numbers of its own messages. Outputs for a guest that is not
+//! connected are lost.
+
+use std::convert::Infallible;
+use std::io;
+use std::sync::Arc;
+
+use evc_runtime::{Loc, Schema};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+use super::{Shared, report_panic};
+use crate::connection::Connection;
+use crate::frame::{self, FrameError};
+use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Met, TAKEN};
+use crate::link::{BACK_OFF, Link, PEER_TIMEOUT, Route, Speaker, dial};
+use crate::observe::{DialError, Rejection};
+use crate::queue::Queue;
+use crate::versions::Purpose;
+
+/// The greatest number of connections of guests to one node. A guest has two. They do not count
+/// among those of other locations.
+pub const GUEST_CONNECTIONS_MAX: usize = 512;
+
+/// A token that a guest drops when it has tried to reach a node for the first time.
+pub(crate) type Trying = mpsc::Sender<Infallible>;
+
+/// A queue that ends with its writer, even if the task of the writer is aborted.
+struct Closing(Arc<Queue>);
+
+impl Drop for Closing {
+    fn drop(&mut self) {
+        self.0.close();
+    }
+}
+
+impl<S: Schema> Shared<S> {
+    /// Serves a connection of a guest.
+    pub(super) async fn serve_guest(
+        &self,
+        stream: BufReader<Connection>,
+        hello: Hello,
+        met: &Met,
+        is_local: bool,
+    ) -> Result<(), Rejection> {
+        let full = |_| Rejection::TooManyConnections(GUEST_CONNECTIONS_MAX);
+        let _place = self.guest_places.try_acquire().map_err(full)?;
+        match met.purpose {
+            Purpose::Outputs => {
+                let written = self.write_outputs(stream, hello.from).await;
+                written.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
+            }
+            _ => self.take_frames(stream, hello, met, is_local).await,
+        }
+    }
+
+    /// Writes the outputs for a guest, until it leaves or connects again.
+    async fn write_outputs(&self, mut stream: BufReader<Connection>, guest: Loc) -> io::Result<()> {
+        let Closing(queue) = &Closing(Arc::default());
+        self.arrivals.add(guest, Link::over(queue));
+        let mut frames = vec![TAKEN];
+        let mut count = 0;
+        loop {
+            let written = async {
+                stream.write_all(&frames).await?;
+                stream.flush().await
+            };
+            timeout(PEER_TIMEOUT, written).await??;
+            self.watch.counters.sent(count);
+            tokio::select! {
+                biased;
+                // A guest sends nothing here.
+                _ = stream.read_u8() => return Ok(()),
+                more = queue.wait() => if !more {
+                    return Ok(());
+                },
+            }
+            frame::empty(&mut frames);
+            queue.take(&mut frames);
+            count = frame::whole(&frames).messages;
+        }
+    }
+
+    /// Receives the outputs of all nodes, as a guest. Never completes.
+    pub(super) async fn visit_all(self: &Arc<Self>, trying: Trying) {
+        let mut visits = JoinSet::new();
+        for peer in self.directory.peers().into_iter().filter(|peer| !peer.external) {
+            let Some(address) = self.directory.follow(peer.loc) else { continue };
+            let keys = Arc::clone(&self.signers.keys);
+            let route = Route {
+                hello: Hello { to: peer.loc, ..self.policy.hello(MessageId::begin()) },
+                speaker: Speaker { versions: Arc::clone(&self.versions), keys, signer: None },
+                address,
+                security: self.security.clone(),
+                local_dialer: None,
+                at_once: true,
+                stays_connected: true,
+                standing: None,
+            };
+            visits.spawn(Arc::clone(self).visit(route, trying.clone()));
+        }
+        drop(trying);
+        while let Some(ended) = visits.join_next().await {
+            report_panic(ended);
+        }
+        std::future::pending().await
+    }
+
+    /// Receives the outputs of one node, and connects again whenever the connection ends.
+    async fn visit(self: Arc<Self>, route: Route, trying: Trying) {
+        let node = route.hello.to;
+        let mut trying = Some(trying);
+        let mut failing = None;
+        let mut pause = BACK_OFF.0;
+        loop {
+            let address = route.address.now();
+            let subscribed = subscribe(&route).await;
+            drop(trying.take());
+            match subscribed {
+                Ok((stream, met)) => {
+                    self.watch.reached(node, &address, failing.take().is_some());
+                    pause = BACK_OFF.0;
+                    let hello = Hello { from: node, to: self.watch.at, ..route.hello };
+                    if let Err(rejection) = self.take_frames(stream, hello, &met, false).await {
+                        let error = DialError::Cut(io::Error::other(rejection));
+                        failing = Some(error.cause());
+                        self.watch.unreached(node, &address, &error, true);
+                    }
+                }
+                Err(error) => {
+                    let is_news = failing.replace(error.cause()) != failing;
+                    self.watch.unreached(node, &address, &error, is_news);
+                }
+            }
+            sleep(pause).await;
+            pause = BACK_OFF.1.min(pause * 2);
+        }
+    }
+}
+
+/// Connects to a node, and waits until the node sends the guest's outputs there.
+async fn subscribe(route: &Route) -> Result<(BufReader<Connection>, Met), DialError> {
+    let (connection, met) = dial(route, Purpose::Outputs).await?;
+    let mut stream = BufReader::new(connection);
+    let confirmed = async {
+        match timeout(HANDSHAKE_TIME_MAX, stream.read_u8()).await?? {
+            TAKEN => Ok(()),
+            _ => Err(io::ErrorKind::InvalidData.into()),
+        }
+    };
+    confirmed.await.map_err(DialError::Cut)?;
+    Ok((stream, met))
+}

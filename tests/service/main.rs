@@ -1,0 +1,13 @@
+//! The primary and the backup.
+
+#[rustfmt::skip]
+mod spec;
+
+use evc_runtime::Encoded;
+
+// Nodes never decode a note.
+evc_net::program!(Board, "board", spec<Encoded<()>>);
+
+fn main() -> std::process::ExitCode {
+    evc_net::node_main_with::<Board>("board.toml")
+}
