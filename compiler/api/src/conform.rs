@@ -3,18 +3,22 @@
 //! [`conform`] searches for a run of the specification that explains a log, and judges the claims
 //! on that run. [`follow`] does the same for lines that the caller reads as they are written.
 //! [`drive`] questions a program in the place of a node. All compare the program with a
-//! [`Subject`].
+//! [`Subject`]. [`propose`] writes a first mapping for a log.
 
 mod claims;
 pub mod drive;
 mod examination;
 mod log;
+mod proposal;
 mod report;
 mod subject;
 mod text;
 
 pub use claims::answer as claim_answer;
 pub use examination::{Ending, Settings, conform, follow};
-pub use log::{Log, check_plain, unreadable};
+pub use log::Log;
+pub use proposal::propose;
 pub use report::Report;
 pub use subject::{Replay, Subject};
+
+pub use crate::source::{check_plain, read_line, unreadable};

@@ -1,10 +1,11 @@
 //! Pictures of runs and of specifications, as data, text, SVG and HTML.
 //!
 //! [`sequence`] draws a run as a sequence chart, [`graph`] draws the machines and messages of a
-//! specification, and [`machine`] draws a process as a finite-state machine. This crate does no
-//! I/O: the caller provides the width of the terminal and the colours.
+//! specification, [`machine`] draws a process as a finite-state machine, and [`intervals`] draws
+//! calls. This crate does no I/O: the caller provides the width of the terminal and the colours.
 
 pub mod graph;
+pub mod intervals;
 pub mod machine;
 mod palette;
 pub mod sequence;

@@ -11,6 +11,7 @@ pub mod dump;
 pub mod explain;
 pub mod fmt;
 pub mod graph;
+pub mod history;
 pub mod join;
 pub mod keys;
 pub mod log;

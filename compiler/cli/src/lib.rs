@@ -75,6 +75,7 @@ fn run() -> ExitCode {
         Command::Join(arguments) => cmd::join::run(&arguments),
         Command::Prove(arguments) => cmd::prove::run(&arguments, &output),
         Command::Conform(arguments) => cmd::conform::run(&arguments, &output),
+        Command::History(arguments) => cmd::history::run(&arguments),
         Command::Drive(arguments) => cmd::drive::run(&arguments, &output),
         Command::Repl(arguments) => cmd::repl::run(&arguments, &output),
         Command::Run(arguments) => cmd::run::run(&arguments, &output),

@@ -23,6 +23,7 @@ pub(crate) enum Command {
     Join(cmd::join::Arguments),
     Prove(cmd::prove::Arguments),
     Conform(cmd::conform::Arguments),
+    History(cmd::history::Arguments),
     Drive(cmd::drive::Arguments),
     Repl(cmd::repl::Arguments),
     Run(cmd::run::Arguments),

@@ -44,8 +44,8 @@ pub fn help(verdicts: &[Verdict], has_time: bool) -> String {
     let has = |gap| verdicts.contains(&Verdict::NotEvaluated(Obstacle::Open(gap)));
     let time = match has_time {
         true => {
-            "help: the times of these events are equal or missing, or contradict the order of \
-                 messages or of a node's lines\n"
+            "help: the times of these events are missing or within the `tolerance`, or a message \
+                 is received earlier than it is sent\n"
         }
         false => {
             "help: give `--map` a mapping with a key such as `time = \"$time\"`, or write the \

@@ -160,7 +160,11 @@ impl Difference {
     ) -> Self {
         let name_of = |origin: Origin| format!("answer {}", origin.number);
         let place = name_of(refusal.origin());
-        let run = subject.replay(&refusal.explanation(), settings.keeps_states);
+        let run = subject.replay(
+            &refusal.explanation(),
+            settings.keeps_states,
+            evc_conform::Places::Needed,
+        );
         Self {
             chart: run.chart(),
             run: run.refused(refusal, &place),

@@ -1,10 +1,10 @@
 //! The search for a run that explains a log.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use evc_base::SourceMap;
-use evc_conform::{Kind, Mapping, Model, Options, Precedence, Reader, Refusal, Search};
+use evc_conform::{Kind, Mapping, Model, Options, Places, Precedence, Reader, Refusal, Search};
 use evc_driver::Files;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::Gap;
@@ -23,7 +23,7 @@ use crate::verdicts;
 /// What a user asks about a log.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
-    /// The files of the log, with one JSON object in each line.
+    /// The files of the log.
     pub logs: Vec<PathBuf>,
     /// A TOML file that says what the lines mean, unless they have evc's own form.
     pub mapping: Option<PathBuf>,
@@ -41,6 +41,9 @@ pub struct Settings {
     pub lists_inferred: bool,
     /// Whether the states of the processes are recorded, for a chart in HTML.
     pub keeps_states: bool,
+    /// Whether the trace of the report need not be one that can be replayed. That saves much time
+    /// if nodes offer many actions.
+    pub is_unreplayed: bool,
 }
 
 /// The reason why no more lines are read.
@@ -89,10 +92,8 @@ fn examine(
     let model = &subject.model;
     let claims = Claims::of(&subject.deployment, &settings.check, settings.no_claims)?;
     let mut sources = SourceMap::new();
-    let mapping = match &settings.mapping {
-        Some(path) => mapping(files, path, model, &mut sources)?,
-        None => Mapping::default(),
-    };
+    let mapping = mapping(files, settings, model, &mut sources)?;
+    let places = if settings.is_unreplayed { Places::Unneeded } else { Places::Needed };
     let has_duplicates = settings.has_duplicates || deployment.environment.dup > 0;
     let options = Options {
         omits: omits(settings, model, &mapping)?,
@@ -107,7 +108,7 @@ fn examine(
     let ending = match feed {
         Some(feed) => {
             // Only the beginning of the run is replayed: its boot events.
-            let faults = text::faults(subject.replay(&search.explanation(), false).trace());
+            let faults = text::faults(subject.replay(&search.explanation(), false, places).trace());
             if !faults.is_empty() {
                 return Ok(Report::new(name, &log, Outcome::Faulty, faults));
             }
@@ -132,11 +133,12 @@ fn examine(
         let outcome = Outcome::Refused {
             file: log.path(origin.file).display().to_string(),
             line: origin.number,
+            item: origin.item,
             answer: subject::answer(&refusal),
         };
         let text = text::refused(&refusal, model, &log, is_inferring);
         let replay = || {
-            let replay = subject.replay(&refusal.explanation(), settings.keeps_states);
+            let replay = subject.replay(&refusal.explanation(), settings.keeps_states, places);
             replay.refused(&refusal, &log.place(origin))
         };
         return Ok(Report {
@@ -150,11 +152,12 @@ fn examine(
     }
 
     let explanation = search.explanation();
-    let mut replay = subject.replay(&explanation, settings.keeps_states);
+    let mut replay = subject.replay(&explanation, settings.keeps_states, places);
     let judge = |claims: Claims| match search.split() {
         Some(split) => Ok(claims.refuse(Obstacle::Open(Gap::Node(split.node)))),
         None => {
-            let precedence = Precedence::new(&explanation, model, replay.trace(), has_duplicates);
+            let precedence =
+                Precedence::new(&explanation, model, &mapping, replay.trace(), has_duplicates);
             claims.judge_in(&replay.run, claims::order(precedence))
         }
     };
@@ -176,12 +179,14 @@ fn examine(
     })
 }
 
-fn mapping(
+/// The mapping of the settings, or that of evc's own form.
+pub(super) fn mapping(
     files: &dyn Files,
-    path: &Path,
+    settings: &Settings,
     model: &Model,
     sources: &mut SourceMap,
 ) -> Result<Mapping> {
+    let Some(path) = &settings.mapping else { return Ok(Mapping::default()) };
     let text = files.text(path)?;
     let file = sources.add(path.to_string_lossy(), text.clone());
     Mapping::read(model, file, &text).map_err(|found| Diagnostics::new(sources, found).into())

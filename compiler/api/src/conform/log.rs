@@ -3,24 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use evc_base::listed;
-use evc_conform::{Line, Mapping, Origin, Reader, Search, Unreadable, merge};
+use evc_conform::{Line, Mapping, Origin, Reader, Search, Unread, Unreadable, merge};
 use evc_driver::Files;
 
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::source;
 
 /// The number of lines with errors that are reported.
 const ERRORS_MAX: usize = 10;
-
-/// The first bytes of compressed files, each with the program that makes them.
-const COMPRESSIONS: [(&[u8], &str); 6] = [
-    (b"\x1f\x8b", "gzip"),
-    (b"\x28\xb5\x2f\xfd", "zstd"),
-    (b"\xfd7zXZ\0", "xz"),
-    (b"BZh", "bzip2"),
-    (b"\x04\x22\x4d\x18", "lz4"),
-    (b"PK\x03\x04", "zip"),
-];
 
 /// The files of a log, with their reader.
 pub struct Log<'a> {
@@ -30,22 +21,6 @@ pub struct Log<'a> {
     pub reader: Reader<'a>,
 }
 
-/// The error for a file that cannot be read.
-pub fn unreadable(path: &Path, error: &std::io::Error) -> Error {
-    Error::environment(format!("cannot read `{}`: {error}", path.display()))
-}
-
-/// Fails if a file that begins with some bytes is compressed.
-pub fn check_plain(path: &Path, start: &[u8]) -> Result {
-    match COMPRESSIONS.iter().find(|(magic, _)| start.starts_with(magic)) {
-        Some((_, program)) => {
-            let error = Error::input(format!("`{}` is compressed with {program}", path.display()));
-            Err(error.help("decompress it: a log is text"))
-        }
-        None => Ok(()),
-    }
-}
-
 impl Log<'_> {
     pub(super) fn path(&self, file: usize) -> &Path {
         self.paths.get(file).expect("a line comes from one of the files")
@@ -53,95 +28,99 @@ impl Log<'_> {
 
     /// The file and the number of a line.
     pub fn place(&self, origin: Origin) -> String {
-        format!("{}:{}", self.path(origin.file).display(), origin.number)
+        format!("{}:{}", self.path(origin.file).display(), number(origin))
     }
 
-    /// The statements of a line of text.
-    pub fn line(
-        &mut self,
-        file: usize,
-        number: usize,
-        text: &str,
-    ) -> Result<Vec<Line>, Unreadable> {
-        let stem = self.path(file).file_stem().map(|stem| stem.to_string_lossy().into_owned());
-        self.reader.line(file, stem.as_deref().unwrap_or_default(), number, text)
+    /// The statements of the record that ends with a line of text.
+    pub fn line(&mut self, file: usize, number: usize, text: &str) -> Result<Vec<Line>, Unread> {
+        let name = self.paths[file].file_name().unwrap_or_default().to_string_lossy();
+        let name = Path::new(name.strip_suffix(".gz").unwrap_or(&name));
+        let stem = name.file_stem().unwrap_or_default().to_string_lossy();
+        self.reader.line(file, &stem, number, text)
     }
 
     /// The place of a line, followed by the reason why it cannot be read.
-    pub fn told(&self, file: usize, number: usize, error: &Unreadable) -> String {
-        format!("{}:{number}: {error}", self.path(file).display())
+    pub fn told(&self, file: usize, Unread { number, reason }: &Unread) -> String {
+        format!("{}:{number}: {reason}", self.path(file).display())
     }
 
     /// Fails if any specification would explain the log, or one of its files.
     pub(super) fn check_understood(&self, mapping: &Mapping) -> Result {
-        let subject = match self.reader.unread_files().next() {
+        let files = self.reader.files();
+        let unread = files.iter().find(|(_, content)| !content.is_understood);
+        let subject = match unread {
             _ if self.reader.totals().stating == 0 => "the log".to_owned(),
-            Some(file) => format!("`{}`", self.path(file).display()),
+            Some((file, _)) => format!("`{}`", self.path(*file).display()),
             None => return Ok(()),
         };
         let help = match &self.reader.unlisted()[..] {
+            _ if unread.is_some_and(|(_, content)| !content.has_objects) => {
+                "no line is JSON or logfmt: describe plain text with `pattern` in a mapping"
+                    .to_owned()
+            }
             _ if mapping.is_native() => {
                 let line = r#"{"node":"a","receives":"ask","value":1}"#;
-                format!("a line is like {line}; describe other lines with `--map`")
+                format!("a line is like {line}; for other lines, `--propose` writes a mapping")
             }
             [] => "compare `event`, `name` and `skip` of the mapping with the lines".to_owned(),
             names => format!("the lines are named {}: list them under `[lines]`", listed(names)),
         };
-        Err(Error::input(format!("no line of {subject} says anything about the specification"))
-            .help(help))
+        let first = unread.map(|(file, content)| {
+            let (number, text) = &content.first;
+            format!("\n       {}:{number}: {text}", self.path(*file).display())
+        });
+        let message = format!("no line of {subject} says anything about the specification");
+        Err(Error::input(message + first.as_deref().unwrap_or("")).help(help))
     }
 
-    /// Gives all lines to a search. Unless [`merge`] has a better order, files are interleaved so
-    /// that they end together.
+    /// Gives all lines to a search.
     pub(super) fn read(
         &mut self,
         files: &dyn Files,
         search: &mut Search<'_>,
         host: &dyn Host,
     ) -> Result {
-        let texts = self.paths.iter().map(|path| text(files, path)).collect::<Result<Vec<_>>>()?;
-        let mut lines = Vec::new();
-        for (file, text) in texts.iter().enumerate() {
-            let count = text.lines().count() as u64;
-            let numbered = text.split_inclusive('\n').zip(1..);
-            lines.extend(
-                numbered
-                    .map(|(line, number)| (((number as u64) << 32) / count, file, number, line)),
-            );
-        }
-        lines.sort_unstable();
         let mut statements = Vec::new();
         let mut errors = Vec::new();
-        for (_, file, number, line) in lines {
-            match self.line(file, number, line) {
+        let mut count = 0;
+        for (file, path) in self.paths.iter().enumerate() {
+            let mut report = |log: &Self, error: Unread, is_last: bool| match error.reason {
                 // A program that is killed may leave half a line.
-                Err(error @ Unreadable::Cut) if !line.ends_with('\n') => {
-                    let error = self.told(file, number, &error);
+                Unreadable::Cut if is_last => {
+                    let error = log.told(file, &error);
                     host.note(&format!("{error}; it is the last one, and is ignored"));
                 }
-                Err(error) => errors.push(self.told(file, number, &error)),
-                Ok(lines) => statements.extend(lines),
+                _ => {
+                    count += 1;
+                    errors.extend((count <= ERRORS_MAX).then(|| log.told(file, &error)));
+                }
+            };
+            let mut is_cut = false;
+            source::lines(files, path, |number, line| {
+                is_cut = !line.ends_with('\n');
+                match self.line(file, number, line) {
+                    Ok(lines) => statements.extend(lines),
+                    Err(error) => report(self, error, is_cut),
+                }
+                Ok(())
+            })?;
+            if let Err(error) = self.reader.finish(file) {
+                report(self, error, is_cut);
             }
         }
         if errors.is_empty() {
             merge(statements).into_iter().for_each(|line| search.add(line));
             return Ok(());
         }
-        let more = errors.len().saturating_sub(ERRORS_MAX);
-        errors.truncate(ERRORS_MAX);
-        errors.extend((more > 0).then(|| format!("and {more} more")));
+        errors.extend((count > ERRORS_MAX).then(|| format!("and {} more", count - ERRORS_MAX)));
         Err(Error::input(errors.join("\n       ")))
     }
 }
 
-/// The text of a file. Bytes that are not UTF-8 are replaced: logs may quote any input.
-fn text(files: &dyn Files, path: &Path) -> Result<String> {
-    let bytes = files.bytes(path).map_err(|error| unreadable(path, &error))?;
-    check_plain(path, &bytes)?;
-    // The byte order mark of UTF-16, which PowerShell writes.
-    if bytes.starts_with(&[0xff, 0xfe]) && path != Path::new("-") {
-        return Ok(files.text(path)?);
+/// The number of a line, and that of an object in it if it has several.
+pub(super) fn number(origin: Origin) -> String {
+    match origin.item {
+        0 => origin.number.to_string(),
+        item => format!("{} (item {item})", origin.number),
     }
-    Ok(String::from_utf8(bytes)
-        .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned()))
 }

@@ -43,6 +43,8 @@ pub(super) enum Outcome {
     Refused {
         file: String,
         line: usize,
+        /// The number of the object in that line; 0 if it has only one.
+        item: usize,
         answer: Answer,
     },
     Interrupted,
@@ -81,11 +83,12 @@ impl Report {
     /// The run or the refused line, and the verdicts.
     pub fn text(&self, Style { palette, .. }: &Style) -> String {
         let mut text = String::new();
-        if let Outcome::Refused { file, line, answer } = &self.outcome {
+        if let Outcome::Refused { file, line, item, answer } = &self.outcome {
             let name = &self.name;
+            let item = if *item == 0 { String::new() } else { format!("item {item} of ") };
             let verdict = match answer {
-                Answer::No => format!("no run of `{name}` explains this line"),
-                _ => format!("found no run of `{name}` that explains this line"),
+                Answer::No => format!("no run of `{name}` explains {item}this line"),
+                _ => format!("found no run of `{name}` that explains {item}this line"),
             };
             let bad = palette.bad;
             text += &format!("{file}:{line}: {bad}{verdict}{bad:#}\n");
@@ -118,7 +121,7 @@ impl Report {
             Outcome::Explained => ("explained", None),
             Outcome::Faulty => ("fault", None),
             Outcome::Interrupted => ("interrupted", None),
-            Outcome::Refused { file, line, answer } => {
+            Outcome::Refused { file, line, answer, .. } => {
                 let verdict = if *answer == Answer::No { "refused" } else { "incomplete" };
                 (verdict, Some(Refused { file, line: *line, reason: self.details.trim_end() }))
             }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use evc_chart::sequence::{Chart, Violated};
-use evc_conform::{Certainty, Explanation, Model, Refusal, Setting};
+use evc_conform::{Certainty, Explanation, Model, Places, Probes, Refusal, Setting};
 use evc_deployment::machines;
 use evc_driver::Silent;
 use evc_ir::System;
@@ -40,7 +40,8 @@ impl Subject {
         let system = lower(&deployment.analysis)?;
         let warning = deployment.forgotten_clients(&system);
         diagnose(host, &deployment.analysis.sources, Vec::from_iter(warning))?;
-        let program = deployment.program(&system)?;
+        let (probed, probes) = Probes::add(&system);
+        let program = deployment.program(&probed)?;
         let schema = program.schema();
         let hir = &deployment.configuration.hir;
         let types = deployment.configuration.types.iter();
@@ -54,14 +55,14 @@ impl Subject {
                 .map(|(id, ty)| (hir[*id].name.to_string(), closed_type(hir, *ty)))
                 .collect(),
         };
-        let model = Model::new(&system, schema, setting);
+        let model = Model::new(&system, probes, schema, setting);
         Ok(Self { deployment: Arc::new(deployment), system, model })
     }
 
     /// Lets the simulator repeat a run. The program may go on after its log, so the run is cut.
-    pub fn replay(&self, explanation: &Explanation, keeps_states: bool) -> Replay {
+    pub fn replay(&self, explanation: &Explanation, keeps_states: bool, places: Places) -> Replay {
         let remembered = keeps_states.then(|| self.deployment.remembered());
-        let (trace, journal) = explanation.trace(&self.model, remembered);
+        let (trace, journal) = explanation.trace(&self.model, remembered, places);
         let run = Run::recorded(trace.with_cut(true), journal);
         Replay { deployment: self.deployment.clone(), run, marked: None }
     }

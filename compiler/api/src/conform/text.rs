@@ -7,13 +7,13 @@ use evc_conform::{Certainty, Inferred, Model, Origin, Refusal, Split, Totals, Un
 use evc_runtime::Record;
 use evc_runtime::trace::Trace;
 
-use super::log::Log;
+use super::log::{Log, number};
 
 /// The number of inferred events that are listed, unless all are asked for.
 const LISTED_MAX: usize = 10;
 
-/// The number of skipped lines that a refusal names.
-const SKIPPED_MAX: usize = 5;
+/// The number of kinds of skipped lines that are named.
+const SKIPPED_MAX: usize = 10;
 
 /// The reasons why no run explains a line, and the doubts about that.
 pub fn refused(refusal: &Refusal, model: &Model, log: &Log<'_>, is_inferring: bool) -> String {
@@ -33,7 +33,7 @@ pub fn refused(refusal: &Refusal, model: &Model, log: &Log<'_>, is_inferring: bo
     };
     let note = doubt.map(|doubt| format!("  {doubt}\n")).unwrap_or_default();
     let place = |other: Origin| match other.file == origin.file {
-        true => format!("line {}", other.number),
+        true => format!("line {}", number(other)),
         false => log.place(other),
     };
     format!(
@@ -45,12 +45,17 @@ pub fn refused(refusal: &Refusal, model: &Model, log: &Log<'_>, is_inferring: bo
 
 /// A sentence for each of the first unknown lines, which may be what a run lacks.
 fn skipped(unknown: &[UnknownLine], place: &dyn Fn(Origin) -> String) -> String {
-    let sentence = |UnknownLine { origin, name }: &UnknownLine| {
+    let sentence = |UnknownLine { origin, name, count }: &UnknownLine| {
         let reason = match name {
             Some(name) => format!("the mapping has no `{}`", name.escape_debug()),
             None => "it has no member that evc reads".to_owned(),
         };
-        format!("  {} was skipped: {reason}\n", place(*origin))
+        match count - 1 {
+            0 => format!("  {} was skipped: {reason}\n", place(*origin)),
+            more => {
+                format!("  {} was skipped, and {more} more like it: {reason}\n", place(*origin))
+            }
+        }
     };
     let mut text: String = unknown.iter().take(SKIPPED_MAX).map(sentence).collect();
     if unknown.len() > SKIPPED_MAX {
@@ -117,8 +122,12 @@ pub fn explained(name: &str, log: &Log<'_>, trace: &Trace, inferred: &[Inferred]
         counted(nodes.len() as u64, "node")
     );
     let mut text = format!("{name}: {}\n", lines(log, &by));
-    if let names @ [_, ..] = &log.reader.unlisted()[..] {
-        text.push_str(&format!("the mapping has no entry for {}\n", listed(names)));
+    text.push_str(&skipped(log.reader.unknown(), &|origin| log.place(origin)));
+    // A line without an entry may still give a state.
+    let mut unlisted = log.reader.unlisted();
+    unlisted.retain(|name| log.reader.unknown().iter().all(|it| it.name.as_ref() != Some(name)));
+    if !unlisted.is_empty() {
+        text.push_str(&format!("the mapping has no entry for {}\n", listed(&unlisted)));
     }
     text.push_str(&faults(trace));
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();

@@ -50,6 +50,7 @@ impl Conditions {
                 ty: Ty::Bool,
                 is_input: false,
                 has_range: false,
+                is_deadline: false,
                 naturals: None,
                 doc: None,
                 span: system[system.root].placement.span,

@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use evc_ir::{Action, Expr, ExprKind, LocalId, Pat, StmtKind, visit};
+use evc_ir::{Action, Expr, ExprKind, LocalId, Pat, StmtKind, Ty, visit};
+use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Value};
 
 use crate::pattern::Pattern;
@@ -66,6 +67,31 @@ impl Summary {
     /// Whether the handler may ever send the message with this index.
     pub fn mentions(&self, index: u32) -> bool {
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
+    }
+
+    /// The body of the only action of a type that can send a message, if the message repeats all
+    /// components of the action, and these are numbers or locations.
+    pub fn action_for(
+        &self,
+        ty: &Ty,
+        index: u32,
+        to: Option<Loc>,
+        body: &Pattern,
+    ) -> Option<Value> {
+        let mut sends = self.sends.as_ref()?.iter().filter(|send| send.index == index);
+        let send = sends.next().filter(|_| sends.next().is_none())?;
+        let value = |path: &[usize], ty: &Ty| {
+            let destination = to.filter(|_| send.to.as_deref() == Some(path)).map(Value::Loc);
+            let mut copies = send.copies.iter().filter(|(from, _)| from == path);
+            let value = destination.or_else(|| copies.find_map(|(_, place)| body.value_at(place)));
+            value.filter(|_| matches!(ty, Ty::Int | Ty::Loc))
+        };
+        let Some(types) = ty.components() else { return value(&[], ty) };
+        let parts = types.iter().enumerate().map(|(at, ty)| value(&[at], ty));
+        Some(Value::product(
+            ty.fields().map(Fields::new).as_ref(),
+            parts.collect::<Option<Vec<_>>>()?,
+        ))
     }
 
     /// Whether the handler may send a message for an action with this body. Each of `index` and

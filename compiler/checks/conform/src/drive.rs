@@ -250,7 +250,7 @@ impl<'a> Driver<'a> {
 impl Session<'_> {
     /// The place of the lines of the current step.
     fn origin(&self) -> Origin {
-        Origin { file: 0, number: self.dialogue.len(), order: self.moves.len() as u64 }
+        Origin { file: 0, number: self.dialogue.len(), item: 0, order: self.moves.len() as u64 }
     }
 }
 

@@ -1,7 +1,8 @@
 //! Patterns from JSON, in the form in which traces write values.
 //!
 //! Programs log less than a trace contains, and use other types. So an object may omit fields, a
-//! number or a Boolean may be in a string, and a location or a token may be a number.
+//! value may be in a string, a location or a token may be a number, and `null` stands for anything
+//! where it denotes no value.
 
 use evc_base::listed;
 use evc_ir::Ty;
@@ -23,6 +24,33 @@ pub fn scalar(json: &Json) -> Option<String> {
     }
 }
 
+/// The member at a path. The name of a member may contain dots itself.
+pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
+    let child = |name: &str| match json {
+        Json::Array(elements) => elements.get(name.parse::<usize>().ok()?),
+        _ => json.get(name),
+    };
+    if path.is_empty() {
+        return Some(json);
+    }
+    let inside = |(at, _)| member(child(path.get(..at)?)?, path.get(at + 1..)?);
+    child(path).or_else(|| path.match_indices('.').find_map(inside))
+}
+
+/// The integer that a text denotes, also with a fraction of zero.
+fn integer(text: &str, json: &Json) -> Result<i64, String> {
+    /// Beyond this, a number with a fraction may have been rounded.
+    const EXACT_MAX: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
+    text.parse().or_else(|_| match text.parse::<f64>().ok().filter(|real| real.fract() == 0.0) {
+        Some(real) if real.abs() < EXACT_MAX => Ok(real as i64),
+        Some(_) if json.is_f64() => {
+            Err(mismatch("an integer without a fraction or exponent", json))
+        }
+        Some(_) => Err(mismatch("an integer that fits 64 bits with a sign", json)),
+        None => Err(mismatch("an integer", json)),
+    })
+}
+
 /// The message for a value that is not the expected one.
 pub fn mismatch(expected: &str, found: &Json) -> String {
     let text = found.to_string();
@@ -41,10 +69,31 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
     let is = |value: Option<Value>, expected| {
         value.map(Pattern::Is).ok_or_else(|| mismatch(expected, json))
     };
+    let is_compound =
+        matches!(ty, Ty::Tuple(_) | Ty::Record(..) | Ty::List(_) | Ty::Bag(_) | Ty::Map(..));
     match ty {
+        Ty::Bool
+        | Ty::Int
+        | Ty::Real
+        | Ty::Str
+        | Ty::Tok
+        | Ty::Loc
+        | Ty::Tuple(_)
+        | Ty::Record(..)
+            if json.is_null() =>
+        {
+            Ok(Pattern::Any)
+        }
+        // Plain text and logfmt have only strings.
+        _ if is_compound
+            && let Some(Ok(inner @ (Json::Array(_) | Json::Object(_)))) =
+                json.as_str().map(serde_json::from_str) =>
+        {
+            pattern(model, &inner, ty)
+        }
         Ty::Unit => is(json.is_null().then_some(Value::Unit), "null"),
         Ty::Bool => is(text.and_then(|it| it.parse().ok()).map(Value::Bool), "true or false"),
-        Ty::Int => is(text.and_then(|it| it.parse().ok()).map(Value::Int), "an integer"),
+        Ty::Int => integer(text.as_deref().unwrap_or(""), json).map(|n| Pattern::Is(Value::Int(n))),
         Ty::Real => is(text.map(|it| Value::Real(it.into())), "a real number"),
         Ty::Str => is(text.map(|it| Value::Str(it.into())), "a string"),
         Ty::Tok => is(text.map(|it| Value::Tok(Tok::new(&it))), "a token as a string"),

@@ -5,11 +5,12 @@
 //! lost message is one that no line receives, and the order between nodes follows from the
 //! messages.
 //!
-//! Reading order: a [`Model`] is the specification with its configuration. A [`Reader`] turns the
-//! text of a log into [`Line`]s, which contain `pattern`s; a [`Mapping`] describes a program's own
-//! format. `run` holds the histories and the messages in flight, and `ways` lists how a line can
-//! extend a history. [`Search`] chooses among the ways: by backtracking if the log has all events,
-//! and by editing the past of a node if the log may omit some. The result is a [`Refusal`] or an
+//! Reading order: a [`Model`] is the specification with its configuration. `records` finds the
+//! objects in the text of a log, and a [`Reader`] turns them into [`Line`]s, which contain
+//! `pattern`s. A [`Mapping`] describes a program's own format, and a [`Survey`] proposes one. `run`
+//! holds the histories and the messages in flight, and `ways` lists how a line can extend a
+//! history. [`Search`] chooses among the ways: by backtracking if the log has all events, and by
+//! editing the past of a node if the log may omit some. The result is a [`Refusal`] or an
 //! [`Explanation`]. The simulator replays an explanation to make its trace, so a bug in the search
 //! cannot make evc accept an impossible run. [`Precedence`] tells which part of the order of that
 //! run the log establishes. [`drive`] produces the lines by asking a program.
@@ -25,6 +26,8 @@
 
 mod actions;
 pub mod drive;
+mod envelope;
+mod events;
 mod explanation;
 mod json;
 mod line;
@@ -34,8 +37,12 @@ mod model;
 mod native;
 mod pattern;
 mod precedence;
+mod probes;
+mod proposal;
 mod reader;
+mod records;
 mod refusal;
+mod replay;
 mod run;
 mod search;
 mod stamp;
@@ -50,7 +57,11 @@ pub use mapping::Mapping;
 pub use merge::merge;
 pub use model::{Kind, Model, Setting};
 pub use precedence::Precedence;
-pub use reader::{Reader, Totals, UnknownLine};
+pub use probes::Probes;
+pub use proposal::Survey;
+pub use reader::{Content, Reader, Totals, UnknownLine};
+pub use records::LINE_BYTES_MAX;
 pub use refusal::{Certainty, Refusal, Split};
+pub use replay::Places;
 pub use search::{Options, Search};
-pub use text::Unreadable;
+pub use text::{Unread, Unreadable};

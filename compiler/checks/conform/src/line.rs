@@ -6,7 +6,7 @@ use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
 use crate::pattern::Pattern;
-use crate::stamp::Stamp;
+use crate::stamp::{Stamp, Vector};
 
 /// The place of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,6 +15,8 @@ pub struct Origin {
     pub file: usize,
     /// Its number in the file, from 1.
     pub number: usize,
+    /// Its number among the objects of that line, from 1; 0 if it is the only one.
+    pub item: usize,
     /// The number of lines that were read before it, from all files.
     pub order: u64,
 }
@@ -25,6 +27,8 @@ pub struct Line {
     pub(crate) origin: Origin,
     /// Its place in time, if it has one.
     pub(crate) stamp: Option<Stamp>,
+    /// Its vector clock, if it has one.
+    pub(crate) vector: Option<Vector>,
     pub(crate) node: Loc,
     pub(crate) statement: Statement,
     /// Whether the statement may be false.
@@ -63,6 +67,7 @@ impl Line {
         Self {
             origin,
             stamp: None,
+            vector: None,
             node,
             statement,
             is_optional: false,

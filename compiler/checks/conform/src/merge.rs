@@ -2,35 +2,42 @@
 
 use std::collections::BTreeMap;
 
-use crate::line::Line;
+use crate::line::{Line, Origin};
 use crate::stamp::Clock;
 
-/// Puts the lines of a whole log into the order in which the search takes them.
+/// Puts the lines of a whole log, which come file by file, into the order in which the search takes
+/// them.
 ///
-/// Lines with times are sorted, but the lines of one node in one file keep their order. Without
-/// times, the files follow each other if a node has lines in several of them.
+/// Lines with times are sorted, and one without a time follows the line of its node before it.
+/// Without any times, the files follow each other if a node has lines in several of them. Otherwise
+/// they are interleaved so that they end together.
 pub fn merge(lines: Vec<Line>) -> Vec<Line> {
-    let time = |line: &Line| line.stamp.filter(|it| it.clock == Clock::Shared).map(|it| it.time);
+    let time =
+        |line: &Line| Some(line.stamp.filter(|it| !matches!(it.clock, Clock::File(_)))?.time);
     let mut files = BTreeMap::new();
     let is_split = lines
         .iter()
         .any(|line| *files.entry(line.node).or_insert(line.origin.file) != line.origin.file);
-    if !is_split && lines.iter().all(|line| time(line).is_none()) {
-        return lines;
-    }
+    let is_interleaved = !is_split && lines.iter().all(|line| time(line).is_none());
+    let lengths: BTreeMap<usize, usize> =
+        lines.iter().map(|line| (line.origin.file, line.origin.number)).collect();
     let mut latest = BTreeMap::new();
-    let mut timed = |line: Line| {
-        let latest: &mut Option<i128> = latest.entry((line.origin.file, line.node)).or_default();
-        *latest = time(&line).max(*latest);
+    let mut keyed = |line: Line| {
+        let Origin { file, number, .. } = line.origin;
+        let latest: &mut Option<i128> = latest.entry((file, line.node)).or_default();
+        *latest = match is_interleaved {
+            true => Some(((number as i128) << 32) / lengths[&file] as i128),
+            false => time(&line).or(*latest),
+        };
         (*latest, line)
     };
-    let mut lines: Vec<_> = lines.into_iter().map(&mut timed).collect();
-    lines.sort_by_key(|(time, line)| (*time, line.origin.file, line.origin.number));
+    let mut lines: Vec<_> = lines.into_iter().map(&mut keyed).collect();
+    lines.sort_by_key(|(key, _)| *key);
     let mut merged: Vec<Line> = Vec::new();
     for (_, mut line) in lines {
+        let place = |origin: Origin| (origin.file, origin.number, origin.item);
         line.origin.order = merged.last().map_or(0, |Line { origin: last, .. }| {
-            let is_same = last.file == line.origin.file && last.number == line.origin.number;
-            last.order + u64::from(!is_same)
+            last.order + u64::from(place(*last) != place(line.origin))
         });
         merged.push(line);
     }

@@ -8,6 +8,7 @@ use evc_ir::{Direction, MessageId, System, Ty, TypeKind};
 use evc_runtime::{Header, Loc, Schema};
 
 use crate::actions::Summary;
+use crate::probes::Probes;
 
 /// A configuration.
 #[derive(Clone, Debug, Default)]
@@ -65,11 +66,12 @@ pub struct Model {
     /// The state variables of a node, with their types.
     pub(crate) variables: Vec<(String, Ty)>,
     data: BTreeMap<String, Vec<(String, Ty)>>,
+    pub(crate) probes: Probes,
 }
 
 impl Model {
-    /// The model of a system, whose interpreted program has these messages.
-    pub fn new(system: &System, schema: Messages, setting: Setting) -> Self {
+    /// The model of a system, whose interpreted program has these messages and probes.
+    pub fn new(system: &System, probes: Probes, schema: Messages, setting: Setting) -> Self {
         let root = &system[system.root];
         let declared = system.messages.iter().zip(schema.headers()).zip(0..);
         let messages = declared.map(|((message, header), index)| Declared {
@@ -88,6 +90,7 @@ impl Model {
             messages: messages.collect(),
             variables: root.vars.iter().map(|var| (var.name.to_string(), var.ty.clone())).collect(),
             data: data.collect(),
+            probes,
             schema,
             setting,
         }
@@ -170,6 +173,17 @@ impl Model {
             Ty::Named(name) if let Named::Alias(ty) = self.named(name) => self.resolved(ty),
             _ => ty,
         }
+    }
+
+    /// Whether all sums in messages and states have a type `T + Unit`.
+    pub(crate) fn has_only_options(&self) -> bool {
+        fn is_plain(ty: &Ty) -> bool {
+            !matches!(ty, Ty::Sum(_, right) if **right != Ty::Unit)
+                && ty.parts().into_iter().all(is_plain)
+        }
+        let named = self.variables.iter().chain(self.data.values().flatten()).map(|(_, ty)| ty);
+        let messages = self.messages.iter().map(|message| &message.ty);
+        named.chain(messages).chain(self.setting.types.values()).all(is_plain)
     }
 
     /// The name of a message.

@@ -105,6 +105,24 @@ impl Pattern {
         self.value().filter(|value| !has_bag(value))
     }
 
+    /// Lets any value fit at a path of components.
+    pub fn free(&mut self, path: &[usize]) {
+        match (self, path) {
+            (whole, []) => *whole = Self::Any,
+            (Self::Product(_, parts), [at, rest @ ..]) => parts[*at].free(rest),
+            _ => {}
+        }
+    }
+
+    /// The value at a path of components, if all its parts are given.
+    pub fn value_at(&self, path: &[usize]) -> Option<Value> {
+        match (self, path) {
+            (_, []) => self.value(),
+            (Self::Product(_, parts), [at, rest @ ..]) => parts.get(*at)?.value_at(rest),
+            _ => None,
+        }
+    }
+
     /// Whether some value of its type does not fit.
     pub fn says_something(&self) -> bool {
         match self {

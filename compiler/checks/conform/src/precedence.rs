@@ -16,9 +16,10 @@ use evc_runtime::{Header, Loc};
 
 use crate::explanation::Explanation;
 use crate::line::{Described, Statement};
+use crate::mapping::Mapping;
 use crate::model::Model;
 use crate::run::entry::{Entry, Trigger};
-use crate::stamp::{Clock, Stamp};
+use crate::stamp::{Clock, Stamp, Vector};
 use crate::ways::inputs;
 
 /// The order of the events of a trace, by their numbers, as far as a log establishes it.
@@ -46,6 +47,37 @@ struct Happened<'e> {
     node: Loc,
     entry: &'e Entry,
     stamp: Option<Stamp>,
+    /// By how much its stamp may differ from those of other nodes at the same moment.
+    tolerance: i128,
+}
+
+impl Happened<'_> {
+    /// Its vector clock, if that counts.
+    fn vector(&self) -> Option<&Vector> {
+        self.stamp.and(self.entry.line.as_ref()?.vector.as_ref())
+    }
+}
+
+/// The pasts of the events on a clock.
+#[derive(Default)]
+struct Passed {
+    /// For each time that no later event can have, the pasts of all events up to it.
+    settled: Vec<(i128, Counts)>,
+    /// For each later time, the pasts of its events.
+    recent: BTreeMap<i128, Counts>,
+}
+
+impl Passed {
+    /// The pasts of all events before a time. No event that is added later is before it.
+    fn before(&mut self, time: i128) -> Option<&Counts> {
+        while let Some(first) = self.recent.first_entry().filter(|first| *first.key() < time) {
+            let (then, mut past) = first.remove_entry();
+            self.settled.last().into_iter().for_each(|(_, earlier)| join(&mut past, earlier));
+            self.settled.push((then, past));
+        }
+        let count = self.settled.partition_point(|(then, _)| *then < time);
+        self.settled[..count].last().map(|(_, past)| past)
+    }
 }
 
 /// The events that send the message of an event: at most one of each node in each list.
@@ -72,10 +104,11 @@ impl Precedence {
     pub fn new(
         explanation: &Explanation,
         model: &Model,
+        mapping: &Mapping,
         trace: &Trace,
         has_duplicates: bool,
     ) -> Self {
-        let events = happened(explanation, trace);
+        let events = happened(explanation, trace, mapping.tolerance);
         let roughly = causes(&events, model, has_duplicates, None);
         let earlier = Relation::closure(&events, &roughly, |event| event.stamp);
         let causes = causes(&events, model, has_duplicates, Some(&earlier));
@@ -102,8 +135,8 @@ impl Precedence {
 }
 
 /// The events of a trace. A clock that contradicts the order of the trace gives no stamps: then
-/// a message is received before it is sent, or the time of a node goes back.
-fn happened<'e>(explanation: &'e Explanation, trace: &Trace) -> Vec<Happened<'e>> {
+/// a message is received before it is sent, by more than the tolerance.
+fn happened<'e>(explanation: &'e Explanation, trace: &Trace, tolerance: i128) -> Vec<Happened<'e>> {
     let mut events = Vec::new();
     for (node, entry) in explanation.events() {
         let record = trace.records().get(events.len());
@@ -117,15 +150,19 @@ fn happened<'e>(explanation: &'e Explanation, trace: &Trace) -> Vec<Happened<'e>
         };
         if is_recorded {
             let stamp = entry.line.as_ref().and_then(|line| line.stamp);
-            events.push(Happened { node, entry, stamp });
+            let is_shared = stamp.is_some_and(|stamp| stamp.clock == Clock::Shared);
+            let tolerance = if is_shared { tolerance } else { 0 };
+            events.push(Happened { node, entry, stamp, tolerance });
         }
     }
     assert_eq!(events.len(), trace.records().len(), "the trace is that of the explanation");
     // The latest time on each clock; `None` once the clock has gone back.
     let mut clocks: BTreeMap<Clock, Option<i128>> = BTreeMap::new();
-    for Stamp { clock, time } in events.iter().filter_map(|event| event.stamp) {
+    for event in &events {
+        let Some(Stamp { clock, time }) = event.stamp else { continue };
         let latest = clocks.entry(clock).or_insert(Some(time));
-        *latest = latest.is_some_and(|latest| latest <= time).then_some(time);
+        let fits = |latest: &i128| latest.saturating_sub(event.tolerance) <= time;
+        *latest = latest.filter(fits).map(|latest| latest.max(time));
     }
     for event in &mut events {
         event.stamp.take_if(|stamp| clocks.get(&stamp.clock) == Some(&None));
@@ -221,29 +258,29 @@ impl Relation {
         causes: &[Causes],
         stamp: fn(&Happened<'_>) -> Option<Stamp>,
     ) -> Self {
-        /// The pasts of the events on a clock: those before its latest time, and all.
-        #[derive(Default)]
-        struct Passed {
-            time: Option<i128>,
-            before: Counts,
-            all: Counts,
-        }
         let mut relation = Self::default();
         let mut nodes: BTreeMap<Loc, Counts> = BTreeMap::new();
         let mut clocks: BTreeMap<Clock, Passed> = BTreeMap::new();
+        let mut vectors: BTreeMap<Loc, Vec<(&Vector, usize)>> = BTreeMap::new();
         for (event, causes) in events.iter().zip(causes) {
             let past = nodes.entry(event.node).or_default();
             let count = past.entry(event.node).or_default();
             relation.places.push((event.node, *count));
             *count += 1;
             causes.certain.iter().for_each(|send| join(past, relation.past(*send)));
-            if let Some(Stamp { clock, time }) = stamp(event) {
-                let passed = clocks.entry(clock).or_default();
-                if passed.time.replace(time) != Some(time) {
-                    passed.before.clone_from(&passed.all);
+            if let Some(vector) = stamp(event).and(event.vector()) {
+                for earlier in vectors.values() {
+                    let is_earlier = |(other, _): &(&Vector, usize)| other.is_earlier(vector);
+                    let last = earlier[..earlier.partition_point(is_earlier)].last();
+                    let last = last.filter(|last| is_earlier(last));
+                    last.into_iter().for_each(|(_, at)| join(past, relation.past(*at)));
                 }
-                join(past, &passed.before);
-                join(&mut passed.all, past);
+                vectors.entry(event.node).or_default().push((vector, relation.pasts.len()));
+            } else if let Some(Stamp { clock, time }) = stamp(event) {
+                let passed = clocks.entry(clock).or_default();
+                let before = passed.before(time.saturating_sub(event.tolerance));
+                before.into_iter().for_each(|before| join(past, before));
+                join(passed.recent.entry(time).or_default(), past);
             }
             relation.pasts.push(past.clone());
         }

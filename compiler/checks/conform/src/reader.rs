@@ -3,17 +3,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Diagnostic;
+use evc_deployment::columns::{printable, shortened};
+use serde_json::Value as Json;
 
+use crate::events::events;
 use crate::line::{Line, Origin, Statement};
-use crate::mapping::{Mapping, Meaning, Usage};
+use crate::mapping::{Mapping, Meaning, Stated, Usage};
 use crate::model::Model;
-use crate::stamp::{Clock, Stamp};
-use crate::text::{self, Parts, Unreadable};
+use crate::records::{Assembler, Record};
+use crate::stamp::{Clock, Stamp, Time};
+use crate::text::{self, Unread, Unreadable};
 
 /// The greatest number of names to keep for lines that have no entry in the mapping.
 const UNLISTED_MAX: usize = 100;
 
-/// The numbers of lines that were read, apart from empty ones.
+/// The greatest width of a line that a message repeats.
+const QUOTED_COLUMNS_MAX: usize = 100;
+
+/// The numbers of lines that were read, apart from empty ones. Each object counts as a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
     /// Lines that state an event, a send or a state.
@@ -30,13 +37,25 @@ pub struct Reader<'m> {
     mapping: &'m Mapping,
     /// The texts by which a line that says something can be recognised.
     names: BTreeSet<String>,
-    /// For each file with content, whether one of its lines was understood.
-    files: BTreeMap<usize, bool>,
+    assemblers: BTreeMap<usize, Assembler>,
+    /// The files with content.
+    files: BTreeMap<usize, Content>,
     usage: Usage,
     totals: Totals,
     unlisted: BTreeSet<String>,
     /// The first unknown line with each name, and the first one without a name.
     unknown: Vec<UnknownLine>,
+}
+
+/// What is known about a file with content.
+#[derive(Clone, Debug)]
+pub struct Content {
+    /// The number of its first line, and the beginning of that line.
+    pub first: (usize, String),
+    /// Whether one of its lines has an object.
+    pub has_objects: bool,
+    /// Whether one of its lines was understood.
+    pub is_understood: bool,
 }
 
 /// A skipped line that the mapping neither lists nor skips.
@@ -46,6 +65,8 @@ pub struct UnknownLine {
     pub origin: Origin,
     /// Its name, if the mapping finds one in it.
     pub name: Option<String>,
+    /// The number of such lines with this name.
+    pub count: u64,
 }
 
 impl<'m> Reader<'m> {
@@ -55,6 +76,7 @@ impl<'m> Reader<'m> {
             model,
             mapping,
             names: mapping.names(model),
+            assemblers: BTreeMap::new(),
             files: BTreeMap::new(),
             usage: Usage::default(),
             totals: Totals::default(),
@@ -83,9 +105,9 @@ impl<'m> Reader<'m> {
         &self.unknown
     }
 
-    /// The indexes of the files that have content, and no line that was understood.
-    pub fn unread_files(&self) -> impl Iterator<Item = usize> {
-        self.files.iter().filter(|(_, is_understood)| !**is_understood).map(|(file, _)| *file)
+    /// The files with content, by their indexes.
+    pub fn files(&self) -> &BTreeMap<usize, Content> {
+        &self.files
     }
 
     /// The warnings for members that the mapping reads, and that no line has had.
@@ -93,65 +115,135 @@ impl<'m> Reader<'m> {
         self.usage.warnings()
     }
 
-    /// The statements of a line; `file` is the index of its file. A line that names no node belongs
-    /// to the node named `stem`, which is the name of the file without its extension.
+    /// The statements of the record that ends with a line; `file` is the index of its file. A line
+    /// that names no node belongs to the node named `stem`, which is the name of the file without
+    /// its extensions.
     ///
     /// # Errors
-    /// Why the line has no meaning.
+    /// Why the record has no meaning.
     pub fn line(
         &mut self,
         file: usize,
         stem: &str,
         number: usize,
         text: &str,
-    ) -> Result<Vec<Line>, Unreadable> {
-        let plain = text::plain(text);
-        if text.trim_matches(|c: char| c.is_whitespace() || "\0\u{feff}".contains(c)).is_empty() {
-            return Ok(Vec::new());
+    ) -> Result<Vec<Line>, Unread> {
+        let assembler = self.assemblers.entry(file).or_default();
+        let record = assembler.line(&self.mapping.format, number, text);
+        if !matches!(record, Ok(None)) {
+            let first = || (number, shortened(&printable(text.trim()), QUOTED_COLUMNS_MAX));
+            let content = || Content { first: first(), has_objects: false, is_understood: false };
+            self.files.entry(file).or_insert_with(content);
         }
-        let origin = Origin { file, number, order: self.count() };
-        self.files.entry(file).or_default();
-        let Parts { objects, rest } = text::parts(&plain)?;
+        record?.map_or(Ok(Vec::new()), |record| self.record(file, stem, &record))
+    }
+
+    /// Ends a file.
+    ///
+    /// # Errors
+    /// If it ends within a record.
+    pub fn finish(&mut self, file: usize) -> Result<(), Unread> {
+        self.assemblers.get_mut(&file).map_or(Ok(()), Assembler::finish)
+    }
+
+    fn record(&mut self, file: usize, stem: &str, record: &Record) -> Result<Vec<Line>, Unread> {
+        let wrong = |reason: String| Unreadable::from(reason).at(record.number);
+        let items = self.items(record)?;
+        let is_known = items.iter().any(Item::is_known);
         // An escape sequence that does not end hides the text after it.
-        let rest = if objects.is_empty() { text } else { &rest };
+        let has_objects = !items.is_empty();
+        if text::has_member(if has_objects { &record.rest } else { &record.text })
+            && !(record.is_tentative && has_objects)
+        {
+            return Err(wrong("this line has members of a JSON object outside an object".into()));
+        }
+        let content = self.files.get_mut(&file).expect("a file with a record has content");
+        content.has_objects |= !record.objects.is_empty();
+        content.is_understood |= is_known;
+        if !is_known && text::is_binary(&record.text) {
+            return Err(wrong("this line is binary data, not text".to_owned()));
+        }
+        let origin = |this: &Self, number, item| Origin { file, number, item, order: this.count() };
+        if items.is_empty() {
+            let plain = text::plain(&record.text);
+            self.check_skipped(&plain)
+                .and_then(|()| self.check_unmatched(&plain))
+                .map_err(wrong)?;
+            self.skip(origin(self, record.number, 0), None);
+        }
         let mut lines = Vec::new();
-        let mut is_known = false;
-        let mut name = None;
-        for object in &objects {
-            let mut meaning = self.mapping.meaning(self.model, object, &mut self.usage)?;
-            is_known |= meaning.is_known || meaning.says_something();
-            if let Some(unlisted) = meaning.unlisted.take() {
-                name = Some(unlisted.clone());
-                self.unlisted.extend((self.unlisted.len() < UNLISTED_MAX).then_some(unlisted));
-            }
-            lines.extend(self.statements(origin, stem, meaning)?);
-        }
-        if text::has_member(rest) {
-            return Err("this line has members of a JSON object outside an object"
-                .to_owned()
-                .into());
-        }
-        if !is_known {
-            // A line with a name of its own may mention another name.
-            self.check_skipped(text, name.as_deref().unwrap_or(&plain))?;
-            self.totals.first_unknown.get_or_insert(origin);
-            if self.unknown.len() < UNLISTED_MAX && self.unknown.iter().all(|it| it.name != name) {
-                self.unknown.push(UnknownLine { origin, name });
+        for item in items {
+            let origin = origin(self, item.number, item.index);
+            let wrong = |reason| unread(item.number, item.index, reason);
+            let unlisted = item.meaning.unlisted.clone();
+            self.unlisted.extend(unlisted.clone().filter(|_| self.unlisted.len() < UNLISTED_MAX));
+            if !item.is_known() {
+                // A line with a name of its own may mention another name.
+                self.check_skipped(unlisted.as_ref().unwrap_or(&item.text)).map_err(wrong)?;
+                // Loggers put objects with a context beside that of the event.
+                if !is_known || unlisted.is_some() {
+                    self.skip(origin, unlisted);
+                }
+            } else if item.meaning.says_something() {
+                lines.extend(self.statements(origin, stem, item.meaning).map_err(wrong)?);
+                self.totals.stating += 1;
+            } else {
+                self.totals.skipped += 1;
             }
         }
-        self.files.extend(is_known.then_some((file, true)));
-        let total =
-            if lines.is_empty() { &mut self.totals.skipped } else { &mut self.totals.stating };
-        *total += 1;
         Ok(lines)
     }
 
-    /// Fails if a line that was not understood looks like data. `part` is searched for names.
-    fn check_skipped(&self, text: &str, part: &str) -> Result<(), String> {
-        if text::is_binary(text) {
-            return Err("this line is binary data, not text".to_owned());
+    /// The events of a record, with their meanings.
+    fn items(&mut self, record: &Record) -> Result<Vec<Item>, Unread> {
+        let mut items = Vec::new();
+        for line in record.objects.chunk_by(|(one, _), (other, _)| one == other) {
+            let mut found = Vec::new();
+            for (number, object) in line {
+                let events =
+                    events(object, &self.mapping.format.event).map_err(|it| it.at(*number))?;
+                found.extend(events.is_empty().then_some((*number, object, None)));
+                found.extend(events.into_iter().map(|event| (*number, object, Some(event))));
+            }
+            let indices = usize::from(found.len() > 1)..;
+            for ((number, object, event), index) in found.into_iter().zip(indices) {
+                let event: Option<&Json> = event.as_deref();
+                let meaning = self.mapping.meaning(self.model, object, event, &mut self.usage);
+                let meaning = meaning.map_err(|reason| unread(number, index, reason))?;
+                let mut item = Item { number, index, meaning, text: String::new() };
+                if !item.is_known() {
+                    item.text = match index {
+                        0 => text::plain(&record.text).into_owned(),
+                        _ => event.unwrap_or(object).to_string(),
+                    };
+                }
+                items.push(item);
+            }
         }
-        match self.names.iter().find(|name| text::has_value(part, name)) {
+        // Any text may have something like `port=80`.
+        items.retain(|Item { meaning, .. }| {
+            let is_named = meaning.is_known || meaning.unlisted.is_some();
+            let is_stating = !meaning.statements.is_empty()
+                || meaning.node.is_some() && meaning.says_something();
+            !record.is_tentative || is_named || is_stating
+        });
+        Ok(items)
+    }
+
+    /// Counts an unknown line.
+    fn skip(&mut self, origin: Origin, name: Option<String>) {
+        self.totals.skipped += 1;
+        self.totals.first_unknown.get_or_insert(origin);
+        let has_room = self.unknown.len() < UNLISTED_MAX;
+        match self.unknown.iter_mut().find(|known| known.name == name) {
+            Some(known) => known.count += 1,
+            None => self.unknown.extend(has_room.then_some(UnknownLine { origin, name, count: 1 })),
+        }
+    }
+
+    /// Fails if a text that was not understood has the name of a line as a value.
+    fn check_skipped(&self, text: &str) -> Result<(), String> {
+        match self.names.iter().find(|name| text::has_value(text, name)) {
             Some(name) => Err(format!(
                 "this line has `{name}` as a value, but not in a member that evc reads: convert \
                  the line, or leave it out"
@@ -160,37 +252,75 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// The statements of an object.
+    /// Fails if a plain text that no regular expression matches has the name of a line in it.
+    fn check_unmatched(&self, text: &str) -> Result<(), String> {
+        let is_plain = !self.mapping.format.patterns.is_empty();
+        match self.names.iter().find(|name| is_plain && text::has_word(text, name)) {
+            Some(name) => {
+                Err(format!("this line has `{name}`, but no `pattern` of the mapping matches it"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// The statements of an event that says something.
     fn statements(
         &self,
         origin: Origin,
         stem: &str,
         meaning: Meaning,
     ) -> Result<Vec<Line>, String> {
-        if !meaning.says_something() {
-            return Ok(Vec::new());
-        }
-        let node = match meaning.node {
-            Some(name) => self.model.node(&name)?,
+        let Meaning { node, mut statements, state, time, .. } = meaning;
+        let node_of = |name: Option<&String>| match name.or(node.as_ref()) {
+            Some(name) => self.model.node(name),
             None => self.model.node(stem).map_err(|_| {
                 "this line does not name its node, and its file is not named after a node"
                     .to_owned()
-            })?,
+            }),
         };
-        let stamp = match self.mapping.has_time() {
-            true => meaning.stamp,
-            false => Some(Stamp { clock: Clock::File(origin.file), time: origin.number as i128 }),
+        let place = ((origin.number as i128) << 32) + origin.item as i128;
+        let (stamp, vector) = match time {
+            Some(Time { stamp, vector }) => (Some(stamp), vector),
+            None if self.mapping.has_time() => (None, None),
+            None => (Some(Stamp { clock: Clock::File(origin.file), time: place }), None),
         };
-        let line = |(statement, is_optional)| Line {
-            is_optional,
-            stamp,
-            ..Line::new(origin, node, statement)
-        };
-        let mut lines: Vec<Line> = meaning.statements.into_iter().map(line).collect();
-        if lines.is_empty() {
-            lines.push(line((Statement::Nothing, false)));
+        // The state is that of the line's node, or else of the node of its last statement.
+        let is_elsewhere =
+            |last: &Stated| node.is_some() && last.node.is_some() && last.node != node;
+        if statements.last().is_none_or(|last| is_elsewhere(last) && !state.is_empty()) {
+            statements.push(Stated {
+                node: None,
+                statement: Statement::Nothing,
+                is_optional: false,
+            });
         }
-        lines.last_mut().expect("there is a statement").state = meaning.state;
+        let mut lines = Vec::new();
+        for Stated { node, statement, is_optional } in statements {
+            let line = Line::new(origin, node_of(node.as_ref())?, statement);
+            lines.push(Line { is_optional, stamp, vector: vector.clone(), ..line });
+        }
+        lines.last_mut().expect("there is a statement").state = state;
         Ok(lines)
     }
+}
+
+/// An event of a record.
+struct Item {
+    /// The number of its line.
+    number: usize,
+    /// As [`Origin::item`].
+    index: usize,
+    meaning: Meaning,
+    /// Its text, unless it is known.
+    text: String,
+}
+
+impl Item {
+    fn is_known(&self) -> bool {
+        self.meaning.is_known || self.meaning.says_something()
+    }
+}
+
+fn unread(number: usize, item: usize, reason: String) -> Unread {
+    Unreadable::from(if item == 0 { reason } else { format!("item {item}: {reason}") }).at(number)
 }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_ir::Direction;
 use evc_runtime::Loc;
+use regex::{Captures, Regex};
 
 use crate::explanation::{Explanation, predicate};
 use crate::line::{Described, Line, Origin, Statement};
@@ -150,8 +151,21 @@ impl Refusal {
         }
         lines.extend(changed);
         lines.extend(help.map(|help| format!("help: {help}")));
-        lines.iter().map(|line| format!("  {line}\n")).collect()
+        let text: String = lines.iter().map(|line| format!("  {line}\n")).collect();
+        if model.has_only_options() { as_options(&text) } else { text }
     }
+}
+
+/// A text with `some` and `none` for the injections outside strings and tokens.
+fn as_options(text: &str) -> String {
+    let injections =
+        Regex::new(r#""(?:[^"\\\n]|\\.)*"|`[^`\n]*`|\(inr \(\)\)|\b(?:inr \(\)|inl )"#);
+    let word = |found: &Captures<'_>| match &found[0] {
+        "inl " => "some ".to_owned(),
+        "inr ()" | "(inr ())" => "none".to_owned(),
+        quoted => quoted.to_owned(),
+    };
+    injections.expect("the pattern is valid").replace_all(text, word).into_owned()
 }
 
 fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Contrast {
@@ -177,6 +191,12 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
     };
     let mut help = None;
     let mut possible = match &line.statement {
+        Statement::Does(_) | Statement::Sends(_) if state.after.machine.is_none() => {
+            help = Some(format!(
+                "check where `main` places processes, and the parameters that name {node}"
+            ));
+            vec![format!("no process runs at {node}")]
+        }
         _ if let Some(fault) = ways.iter().find_map(Entry::fault) => {
             vec![format!("this event faults: {fault}")]
         }

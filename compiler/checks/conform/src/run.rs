@@ -145,6 +145,16 @@ impl<'m> Run<'m> {
         }
     }
 
+    /// Whether a node offers an action in a state.
+    pub fn is_offered(&self, state: &NodeState, action: &Message) -> bool {
+        self.count_step();
+        let mut effects = Effects::new();
+        let probe = |machine| self.model.probes.offer(machine, Some(action), &mut effects).is_ok();
+        state.after.machine.as_ref().is_some_and(probe)
+            && effects.sends().iter().any(|send| send.msg == *action)
+            && !state.faulted.contains(action)
+    }
+
     /// The entry for an event of a node in a state. The run does not change.
     pub fn event(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
         self.count_step();

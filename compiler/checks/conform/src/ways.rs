@@ -8,7 +8,7 @@ use evc_ir::Direction;
 use evc_runtime::{Loc, Schema, Value};
 
 use crate::line::{Described, Line, Statement};
-use crate::model::{Kind, Model};
+use crate::model::{Declared, Kind, Model};
 use crate::pattern::Pattern;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
@@ -49,6 +49,10 @@ pub fn whatever_the_state(
         },
         _ if !may_happen => Vec::new(),
         Statement::Restarts(recovery) => vec![event(Trigger::Restart(*recovery))],
+        Statement::Does(wanted) if let Some(body) = wanted.body.key() => {
+            let action = Message { index: Some(wanted.kind.0), body, authentic: false };
+            Vec::from_iter(run.is_offered(state, &action).then(|| event(Trigger::Action(action))))
+        }
         Statement::Does(wanted) => {
             let offers = run.offers(node, state);
             let actions = distinct(offers.iter().filter(|action| wanted.fits(action, None)));
@@ -102,10 +106,18 @@ fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
 pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) -> Vec<Message> {
     let model = run.model;
     let index = wanted.kind.0;
-    let mut actions =
-        model.messages.iter().filter(|message| message.direction == Direction::Action);
-    if !actions.any(|action| action.summary.mentions(index)) {
-        return Vec::new();
+    let is_sender = |kind: &Kind| {
+        let message = model.of(*kind);
+        message.direction == Direction::Action && message.summary.mentions(index)
+    };
+    let determined = model.kinds().filter(is_sender).map(|kind| {
+        let Declared { summary, ty, .. } = model.of(kind);
+        let body = summary.action_for(ty, index, wanted.peer, &wanted.body)?;
+        Some(Message { index: Some(kind.0), body, authentic: false })
+    });
+    if let Some(mut actions) = determined.collect::<Option<Vec<_>>>() {
+        actions.retain(|action| run.is_offered(state, action));
+        return actions;
     }
     let may_send = |action: &&Message| {
         let summary = &model.of(Kind::of(action).expect("an action is declared")).summary;

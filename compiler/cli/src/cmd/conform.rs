@@ -22,7 +22,8 @@ use crate::terminal;
 pub struct Arguments {
     /// The specification, or the folder that contains it
     pub file: String,
-    /// The files of the log, with one JSON object in each line; `-` for standard input
+    /// The files of the log: JSON, logfmt or text, also compressed with gzip; `-` for standard
+    /// input
     #[arg(value_name = "LOG", required = true)]
     logs: Vec<PathBuf>,
     /// The configuration [default: the one beside the specification]
@@ -31,6 +32,9 @@ pub struct Arguments {
     /// A TOML file that says what the lines mean, unless they have evc's own form
     #[arg(long, value_name = "MAPPING")]
     map: Option<PathBuf>,
+    /// Print a first mapping for the log, instead of checking it
+    #[arg(long, conflicts_with_all = ["trace", "chart", "check", "follow", "json"])]
+    propose: bool,
     /// Messages and actions whose events may be missing from the log, as in `tick,vote`; `*` for
     /// all
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
@@ -76,12 +80,13 @@ impl Arguments {
             no_claims: self.no_claims,
             lists_inferred: self.inferred,
             keeps_states: self.files.show_states(),
+            is_unreplayed: !self.files.has_trace(),
         }
     }
 
     /// Whether the command only prints the text of the report on a complete log.
     pub fn is_one_call(&self) -> bool {
-        !(self.follow || self.json || self.files.are_wanted())
+        !(self.follow || self.propose || self.json || self.files.are_wanted())
     }
 }
 
@@ -94,6 +99,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     arguments.files.check(&inputs.and(&arguments.logs).and(&arguments.map))?;
     let settings = &arguments.settings();
     let host = &Local::new(output);
+    if arguments.propose {
+        return print(&conform::propose(deployment, settings, host)?);
+    }
     let report = match arguments.follow {
         true => conform::follow(deployment, settings, host, |log, search| {
             follow::follow(log, search, arguments.patience)

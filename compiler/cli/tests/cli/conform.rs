@@ -1,5 +1,8 @@
 //! `evc conform`.
 
 mod etcd;
+mod forms;
 pub mod logs;
+mod long;
 mod mappings;
+mod times;

@@ -10,10 +10,10 @@ use evc_runtime::{Tok, Value};
 use serde_json::Value as Json;
 
 use super::template::{Form, Template};
-use crate::json::{self, mismatch, scalar};
+use crate::json::{self, member, mismatch, scalar};
 use crate::model::{Model, Named};
 use crate::pattern::{Collection, Pattern, Tag};
-use crate::stamp::Stamp;
+use crate::stamp::Time;
 
 /// For the path of a member, the template that replaces each value; `*` matches any other value.
 pub type Words = BTreeMap<String, BTreeMap<String, Template>>;
@@ -41,19 +41,6 @@ impl Usage {
         };
         missing.into_iter().map(warning).collect()
     }
-}
-
-/// The member at a path. The name of a member may contain dots itself.
-pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
-    let child = |name: &str| match json {
-        Json::Array(elements) => elements.get(name.parse::<usize>().ok()?),
-        _ => json.get(name),
-    };
-    if path.is_empty() {
-        return Some(json);
-    }
-    let inside = |(at, _)| member(child(path.get(..at)?)?, path.get(at + 1..)?);
-    child(path).or_else(|| path.match_indices('.').find_map(inside))
 }
 
 /// The context of a template.
@@ -175,12 +162,12 @@ impl<'a> Filler<'a> {
     }
 
     /// The time that a hole gives; `None` if the line lacks the member.
-    pub fn stamp(&mut self, template: &Template) -> Filled<Option<Stamp>> {
+    pub fn time(&mut self, template: &Template) -> Filled<Option<Time>> {
         let span = template.span;
         match &template.form {
             Form::Hole { prefix, path } if prefix.is_empty() => {
-                let stamp = self.member(path, span).map(Stamp::of_time);
-                stamp.transpose().map_err(|error| bad(path, span, error))
+                let time = self.member(path, span).map(Time::of);
+                time.transpose().map_err(|error| bad(path, span, error))
             }
             _ => {
                 let found = Diagnostic::error(codes::SYNTAX, span, "this is not a member");
@@ -230,7 +217,7 @@ impl<'a> Filler<'a> {
             return self.within(Some(json), |inner| inner.pattern(word, ty));
         }
         let prefixed = match scalar(json) {
-            _ if prefix.is_empty() => None,
+            _ if prefix.is_empty() || json.is_null() => None,
             Some(text) => Some(Json::String(format!("{prefix}{text}"))),
             None => return Err(bad(path, span, mismatch("a number or a string", json))),
         };

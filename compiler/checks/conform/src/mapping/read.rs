@@ -1,19 +1,35 @@
 //! Reads a mapping from TOML, and checks it against the specification.
 
-use evc_base::{Diagnostic, FileId, codes};
+use evc_base::{Diagnostic, FileId, alternatives, codes};
 use evc_config::Text;
 use evc_config::fields::{Field, File, Findings, Read, Table, error};
 use evc_runtime::trace::Recovery;
+use regex::Regex;
 use serde_json::Value as Json;
 
 use super::fill::{Filler, Usage, unknown};
 use super::template::{Parser, Sentence, Template};
 use super::{Mapping, Rule, Verb};
 use crate::model::Model;
-use crate::native;
+use crate::{native, stamp};
 
-const KEYS: [&str; 11] =
-    ["event", "name", "node", "time", "from", "to", "skip", "omits", "words", "state", "lines"];
+const KEYS: [&str; 15] = [
+    "event",
+    "pattern",
+    "name",
+    "node",
+    "time",
+    "tolerance",
+    "from",
+    "to",
+    "skip",
+    "omits",
+    "words",
+    "missing",
+    "state",
+    "uncompared",
+    "lines",
+];
 
 impl Mapping {
     /// Reads the text of a file.
@@ -50,7 +66,23 @@ impl Reader<'_> {
 
     fn key(&mut self, field: Field<'_>) -> Read {
         match field.key {
-            "event" => self.mapping.event = text(field)?.as_str().trim_start_matches('$').into(),
+            "event" => {
+                self.mapping.format.event = text(field)?.as_str().trim_start_matches('$').into();
+            }
+            "pattern" => {
+                for pattern in field.one_or_more() {
+                    self.mapping.format.patterns.push(regex(pattern)?);
+                }
+            }
+            "tolerance" => {
+                let number = field.as_scalar().and_then(|text| stamp::of_number(&text));
+                let help =
+                    "write it in the unit of `time`; for dates, 5 ms are `tolerance = 0.005`";
+                let wrong = || field.wrong_form("a number that is not negative", help);
+                self.mapping.tolerance = number.filter(|parts| *parts >= 0).ok_or_else(wrong)?;
+            }
+            "missing" => self.entries(field.table("missing")?, Self::missing),
+            "uncompared" => self.entries(field.table("uncompared")?, Self::uncompared),
             "name" => self.mapping.name = Parser::whole(&text(field)?, Parser::atoms)?,
             "node" => self.mapping.node = Some(template(field)?),
             "time" => self.mapping.time = Some(template(field)?),
@@ -104,6 +136,37 @@ impl Reader<'_> {
         Ok(())
     }
 
+    fn missing(&mut self, field: Field<'_>) -> Read {
+        let members = field.table(&format!("missing.{:?}", field.key))?.fields;
+        let member =
+            |it: Field<'_>| (line_name(field), it.key.trim_start_matches('$').into(), json(it));
+        self.mapping.missing.extend(members.into_iter().map(member));
+        Ok(())
+    }
+
+    fn uncompared(&mut self, field: Field<'_>) -> Read {
+        for part in field.one_or_more() {
+            let text = text(part)?;
+            let span = text.span();
+            let mut names = text.as_str().split('.');
+            let state = names.next().expect("a text has a first part");
+            let unknown_state = |hint| unknown(codes::UNKNOWN_NAME, span, "state", state, hint);
+            let (index, mut ty) = self.model.variable(state).map_err(unknown_state)?;
+            let mut path = Vec::new();
+            for name in names {
+                let fields = ty.fields().unwrap_or(&[]);
+                let at = fields.iter().position(|field| field == name).ok_or_else(|| {
+                    let hint = alternatives(name, "field", "fields", fields);
+                    unknown(codes::UNKNOWN_FIELD, span, "field", name, hint)
+                })?;
+                ty = &ty.components().expect("it is a record")[at];
+                path.push(at);
+            }
+            self.mapping.uncompared.push((line_name(field), index, path));
+        }
+        Ok(())
+    }
+
     fn rules(&mut self, field: Field<'_>) -> Read {
         let mut rules = Vec::new();
         for rule in field.one_or_more() {
@@ -111,7 +174,7 @@ impl Reader<'_> {
             if text.as_str().trim().is_empty() {
                 continue;
             }
-            let Sentence { is_optional, verb, name: (name, span), body, peer } =
+            let Sentence { node, is_optional, verb, name: (name, span), body, peer } =
                 Parser::whole(&text, Parser::sentence)?;
             let error =
                 |code, problem, hint| Box::new(Diagnostic::error(code, span, problem).help(hint));
@@ -132,7 +195,7 @@ impl Reader<'_> {
                     return Err(error(codes::SYNTAX, problem, hint));
                 }
             };
-            rules.push(Rule { is_optional, verb, body, peer });
+            rules.push(Rule { node, is_optional, verb, body, peer });
         }
         self.mapping.lines.insert(field.key.split_whitespace().map(str::to_owned).collect(), rules);
         Ok(())
@@ -146,18 +209,48 @@ impl Reader<'_> {
         let mut report = |error: Option<Box<Diagnostic>>| found.0.extend(error.map(|error| *error));
         let names = [&mapping.node, &mapping.from, &mapping.to].into_iter().flatten();
         names.chain(&mapping.name).for_each(|name| report(filler.text(name).err()));
-        mapping.time.iter().for_each(|time| report(filler.stamp(time).err()));
+        mapping.time.iter().for_each(|time| report(filler.time(time).err()));
         for (_, ty, template) in &mapping.state {
             report(filler.pattern(template, ty).err());
         }
         for rule in mapping.lines.values().flatten() {
             report(mapping.statement(rule, &mut filler).err());
+            if let Some(node) = &rule.node {
+                let name = filler.text(node).map_err(|error| report(Some(error))).ok().flatten();
+                let wrong = name.and_then(|name| model.node(&name).err());
+                let code = codes::UNKNOWN_LOCATION;
+                report(wrong.map(|reason| Diagnostic::error(code, node.span, reason).into()));
+            }
         }
         if let Some(span) = mapping.lines_at.filter(|_| mapping.name.is_empty()) {
             let message = "the mapping does not say which member names a line";
             found.add(error(span, message).help("add a line such as `name = \"$msg\"` at the top"));
         }
     }
+}
+
+/// The first words of the names of lines that a key stands for. `*` stands for all lines.
+fn line_name(field: Field<'_>) -> Vec<String> {
+    field.key.split_whitespace().filter(|word| *word != "*").map(str::to_owned).collect()
+}
+
+fn regex(field: Field<'_>) -> Read<Regex> {
+    let help = r"write one with named groups, as in `pattern = '(?<host>\S+): (?<msg>.*)'`";
+    let regex = Regex::new(field.string("a regular expression")?).map_err(|error| {
+        let text = error.to_string();
+        let reason =
+            text.lines().last().expect("an error has a text").trim_start_matches("error: ");
+        error_at(field, format!("this regular expression is wrong: {reason}"), help)
+    })?;
+    match regex.capture_names().flatten().next() {
+        Some(_) => Ok(regex),
+        None => Err(error_at(field, "this regular expression has no named group".to_owned(), help)),
+    }
+}
+
+fn error_at(field: Field<'_>, message: String, help: &str) -> Box<Diagnostic> {
+    let span = text(field).map_or(field.key_span, |text| text.span());
+    error(span, message).help(help).into()
 }
 
 fn text(field: Field<'_>) -> Read<Text> {

@@ -61,6 +61,8 @@ pub enum Form {
 /// A statement about a message.
 #[derive(Clone, Debug)]
 pub struct Sentence {
+    /// The node before the verb.
+    pub node: Option<Template>,
     pub is_optional: bool,
     /// `receives`, `does`, `sends` or `restarts`.
     pub verb: &'static str,
@@ -114,9 +116,15 @@ impl<'t> Parser<'t> {
     }
 
     pub fn sentence(&mut self) -> Parsed<Sentence> {
-        let is_optional = self.takes("may");
         let verbs =
             [("receives", "receive"), ("does", "do"), ("sends", "send"), ("restarts", "restart")];
+        let is_verb = |(_, word, _): Word<'_>| {
+            word == "may" || verbs.iter().any(|(verb, plain)| [verb, plain].contains(&&word))
+        };
+        let mut ahead = self.words.clone().map(is_verb);
+        let has_node = ahead.next() == Some(false) && ahead.next() == Some(true);
+        let node = if has_node { Some(self.atom()?) } else { None };
+        let is_optional = self.takes("may");
         let verb = verbs.into_iter().find(|(verb, plain)| self.takes(verb) || self.takes(plain));
         let Some((verb, _)) = verb else {
             return Err(self.unexpected("`receives`, `does`, `sends` or `restarts`"));
@@ -133,7 +141,7 @@ impl<'t> Parser<'t> {
         let has_peer =
             verb == "receives" && self.takes("from") || verb == "sends" && self.takes("to");
         let peer = if has_peer { Some(self.atom()?) } else { None };
-        Ok(Sentence { is_optional, verb, name: (name.to_owned(), span), body, peer })
+        Ok(Sentence { node, is_optional, verb, name: (name.to_owned(), span), body, peer })
     }
 
     pub fn template(&mut self) -> Parsed<Template> {

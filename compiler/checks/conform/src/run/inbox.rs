@@ -57,8 +57,8 @@ impl Inbox {
         self.by_age.values()
     }
 
-    /// The messages that fit a description and a condition, the oldest first. If a sender has sent
-    /// equal messages, only the oldest is included.
+    /// The messages that fit a description and a condition, the oldest first, and duplicates last.
+    /// If a sender has sent equal messages, only the oldest is included.
     pub fn fitting(
         &self,
         wanted: &Described,
@@ -85,7 +85,7 @@ impl Inbox {
                 }
             }
         }
-        found.sort_by_key(|envelope| envelope.id);
+        found.sort_by_key(|envelope| (envelope.receipts.get() > 0, envelope.id));
         found
     }
 }

@@ -68,13 +68,13 @@ impl Primary {
 fn difference(manner: Manner) -> Option<Vec<String>> {
     let [p, b, ann] = ["p", "b", "ann"].map(Loc::new);
     let text = include_str!("../../../../../examples/counter/counter.evml");
-    let (system, program) = compile(text, |_| [p, b, ann].map(Value::Loc).into());
+    let (system, probes, program) = compile(text, |_| [p, b, ann].map(Value::Loc).into());
     let program = program.expect("the parameters are locations");
     let add =
         program.schema().message(&Header::new(["add"]), &Value::Int(5)).expect("it is declared");
     let nodes = [p, b].map(|node| (node, program.at(node).expect("nothing faults"))).into();
     let setting = Setting { nodes, external: vec![ann], boot: true, ..Setting::default() };
-    let model = Model::new(&system, program.schema(), setting);
+    let model = Model::new(&system, probes, program.schema(), setting);
     let rate = Probability::new(0.2).expect("it is one");
     let environment = Environment {
         loss: rate,
@@ -93,7 +93,7 @@ fn difference(manner: Manner) -> Option<Vec<String>> {
         Outcome::Followed(_) => None,
         Outcome::Differed(difference) => {
             let difference = driver.shorten(difference).expect("it answers");
-            difference.refusal.explanation().trace(&model, None);
+            difference.refusal.explanation().trace(&model, None, crate::Places::Needed);
             Some(
                 difference.dialogue.into_iter().skip(1).map(|exchange| exchange.question).collect(),
             )

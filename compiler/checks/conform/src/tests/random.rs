@@ -12,6 +12,7 @@ use evc_runtime::{Header, Loc, Schema, Value};
 use serde_json::{Value as Json, json};
 
 use super::compile;
+use crate::Places;
 use crate::pattern::written;
 use crate::{Certainty, Mapping, Model, Reader, Search, Setting};
 
@@ -31,7 +32,8 @@ impl Subject {
     fn new(seed: u64) -> Option<Self> {
         let mut rng = Rng::new(seed);
         let text = evc_random::specification(&mut rng);
-        let (system, program) = compile(&text, |system| evc_random::parameters(system, &mut rng));
+        let (system, probes, program) =
+            compile(&text, |system| evc_random::parameters(system, &mut rng));
         let program = program?;
         let schema = program.schema();
         let locs = ["n", "m"].map(Loc::new);
@@ -44,7 +46,7 @@ impl Subject {
         let external = ["c", "d"].map(Loc::new).into();
         let boot = rng.below(2) == 0;
         let setting = Setting { nodes, external, boot, initial: messages, ..Setting::default() };
-        let model = Model::new(&system, schema, setting);
+        let model = Model::new(&system, probes, schema, setting);
 
         let has_duplicates = rng.below(3) == 0;
         let rate = Probability::new(0.2).unwrap();
@@ -87,7 +89,7 @@ impl Subject {
             for (line, number) in lines.iter().zip(1..) {
                 let statements = reader.line(file, "", number, &line.to_string());
                 statements
-                    .unwrap_or_else(|error| panic!("{error}: {line}"))
+                    .unwrap_or_else(|error| panic!("{error:?}: {line}"))
                     .into_iter()
                     .for_each(|it| search.add(it));
             }
@@ -96,10 +98,17 @@ impl Subject {
             assert!(
                 refusal.report(model, "the log", &|it| it.number.to_string()).contains("the log:")
             );
-            refusal.explanation().trace(model, None);
+            refusal.explanation().trace(model, None, Places::Unneeded);
             return Err(refusal.certainty);
         }
-        let (trace, _) = search.explanation().trace(model, None);
+        let (trace, _) = search.explanation().trace(model, None, Places::Needed);
+        let unplaced = |trace: &Trace| {
+            let record =
+                |record: &Record| Record { action: record.action.and(Some(0)), ..record.clone() };
+            Vec::from_iter(trace.records().iter().map(record))
+        };
+        let (quick, _) = search.explanation().trace(model, None, Places::Unneeded);
+        assert_eq!(unplaced(&quick), unplaced(&trace));
         if trace.posted().is_empty() {
             let text = trace.to_json_lines();
             let mut world = start(model, Options::calm(model.setting.boot));

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};
 use std::time::{Duration, Instant};
 
-use evc_api::conform::{Ending, Log, check_plain, unreadable};
+use evc_api::conform::{Ending, Log, check_plain, read_line, unreadable};
 use evc_api::{Error, Result};
 use evc_conform::Search;
 
@@ -56,8 +56,11 @@ pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> R
                 };
                 let (number, text) = line.map_err(|error| unreadable(path, &error))?;
                 let lines = log.line(file, number, &text);
-                let lines = lines.map_err(|error| Error::input(log.told(file, number, &error)))?;
+                let lines = lines.map_err(|error| Error::input(log.told(file, &error)))?;
                 lines.into_iter().for_each(|line| search.add(line));
+            }
+            if !is_open {
+                log.reader.finish(file).map_err(|error| Error::input(log.told(file, &error)))?;
             }
             open += usize::from(is_open);
         }
@@ -112,8 +115,16 @@ fn send(sender: &SyncSender<Numbered>, number: usize, line: &[u8]) -> io::Result
     sender.send(Ok((number, line))).map_err(|_| io::ErrorKind::BrokenPipe.into())
 }
 
-fn until_end(pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Result<()> {
-    pipe.split(b'\n').zip(1..).try_for_each(|(line, number)| send(sender, number, &line?))
+fn until_end(mut pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Result<()> {
+    for number in 1.. {
+        let mut line = Vec::new();
+        read_line(&mut pipe, &mut line)?;
+        if line.is_empty() {
+            break;
+        }
+        send(sender, number, &line)?;
+    }
+    Ok(())
 }
 
 /// Reads whole lines for ever. A file that is rotated or truncated is read again from its start.
@@ -123,7 +134,7 @@ fn tail(file: File, path: PathBuf, sender: &SyncSender<Numbered>) -> io::Result<
     let mut number = 0;
     let mut is_replaced = false;
     loop {
-        file.read_until(b'\n', &mut line)?;
+        read_line(&mut file, &mut line)?;
         if line.ends_with(b"\n") {
             number += 1;
             send(sender, number, &std::mem::take(&mut line))?;

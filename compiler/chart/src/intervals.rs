@@ -1,0 +1,141 @@
+//! Calls as intervals, one below the other. Time goes to the right, and only its order counts.
+
+use std::collections::BTreeSet;
+
+use evc_deployment::columns::{columns, printable, shortened};
+
+/// The greatest width of a label.
+const LABEL_COLUMNS_MAX: usize = 60;
+
+/// The sizes of a picture: of a character, of a row, of a step in time, and of the margin.
+const CHARACTER: usize = 8;
+const ROW: usize = 26;
+const STEP: usize = 36;
+const MARGIN: usize = 16;
+
+const STYLE: &str = "\
+text{font:13px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',monospace;\
+fill:#1f2328;white-space:pre}
+.paper{fill:#fff}.title{font-weight:700}.note{fill:#57606a}.rule{stroke:#d0d7de}
+.call{fill:#54aeff}.wrong{fill:#fa4549}.open{fill:none;stroke:#8c959f;stroke-dasharray:4 3}
+@media (prefers-color-scheme:dark){text{fill:#e6edf3}.paper{fill:#0d1117}.note{fill:#9aa6b2}\
+.rule{stroke:#30363d}.call{fill:#1f6feb}.wrong{fill:#da3633}}
+";
+
+/// A call.
+#[derive(Clone, Debug)]
+pub struct Interval {
+    /// The client.
+    pub actor: String,
+    /// What it does.
+    pub label: String,
+    /// Where it is recorded.
+    pub place: String,
+    /// The time of its start.
+    pub from: usize,
+    /// The time of its end, if it has one.
+    pub to: Option<usize>,
+}
+
+impl Interval {
+    fn cells(&self) -> [String; 3] {
+        let cell = |text: &String| {
+            let text = printable(text);
+            if columns(&text) <= LABEL_COLUMNS_MAX {
+                return text;
+            }
+            // The end of a long value is its latest part.
+            let end: Vec<char> = text.chars().rev().take(LABEL_COLUMNS_MAX / 2).collect();
+            shortened(&text, LABEL_COLUMNS_MAX / 2) + &String::from_iter(end.into_iter().rev())
+        };
+        [&self.actor, &self.label, &self.place].map(cell)
+    }
+}
+
+/// The cells of each row, padded to columns, with the steps of its start and its end.
+struct Layout {
+    rows: Vec<(String, usize, Option<usize>)>,
+    steps: usize,
+}
+
+impl Layout {
+    fn of(intervals: &[Interval]) -> Self {
+        let times: BTreeSet<usize> =
+            intervals.iter().flat_map(|it| it.to.into_iter().chain([it.from])).collect();
+        let step = |time: usize| times.range(..time).count();
+        let cells: Vec<_> = intervals.iter().map(Interval::cells).collect();
+        let width = |at: usize| cells.iter().map(|row| columns(&row[at])).max().unwrap_or(0);
+        let widths = [0, 1, 2].map(width);
+        let row = |(interval, cells): (&Interval, &[String; 3])| {
+            let padded = cells
+                .iter()
+                .zip(widths)
+                .map(|(cell, width)| format!("{cell}{}", " ".repeat(width + 2 - columns(cell))));
+            (padded.collect(), step(interval.from), interval.to.map(step))
+        };
+        Self { rows: intervals.iter().zip(&cells).map(row).collect(), steps: times.len() }
+    }
+}
+
+/// The intervals as indented lines of text.
+pub fn text(intervals: &[Interval]) -> String {
+    let Layout { rows, steps } = Layout::of(intervals);
+    let line = |(cells, from, to): (String, usize, Option<usize>)| {
+        let bar = match to {
+            Some(to) => format!("├{}┤", "─".repeat(2 * (to - from) - 1)),
+            None => format!("├{}", "┄".repeat(2 * (steps - from) - 1)),
+        };
+        format!("  {cells}{}{bar}\n", " ".repeat(2 * from))
+    };
+    rows.into_iter().map(line).collect()
+}
+
+/// The intervals as an SVG file, below a title and above lines with notes. The one that ends last
+/// is marked.
+pub fn svg(title: &str, intervals: &[Interval], notes: &[String]) -> String {
+    let Layout { rows, steps } = Layout::of(intervals);
+    let escaped = |text: &str| {
+        printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    };
+    let left = MARGIN + CHARACTER * rows.first().map_or(0, |(cells, ..)| columns(cells));
+    let right = left + STEP * steps;
+    let longest = notes.iter().map(|note| columns(note)).fold(columns(title), usize::max);
+    let width = right.max(MARGIN + CHARACTER * longest) + MARGIN;
+    let height = ROW * (rows.len() + notes.len() + 1) + 2 * MARGIN;
+    let line = |class: &str, row: usize, text: &str| {
+        let y = MARGIN + ROW * row + ROW * 2 / 3;
+        format!(
+            "<text class=\"{class}\" x=\"{MARGIN}\" y=\"{y}\" xml:space=\"preserve\">{}</text>\n",
+            escaped(text)
+        )
+    };
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+         viewBox=\"0 0 {width} {height}\" role=\"img\">\n<title>{}</title>\n<style>\n{STYLE}</style>\n\
+         <rect class=\"paper\" width=\"{width}\" height=\"{height}\"/>\n{}",
+        escaped(title),
+        line("title", 0, title),
+    );
+    let [top, bottom] = [1, rows.len() + 1].map(|row| MARGIN + ROW * row);
+    for x in (left..right).step_by(STEP) {
+        out += &format!("<path class=\"rule\" d=\"M{x} {top}V{bottom}\"/>\n");
+    }
+    let last = rows.iter().filter_map(|(.., to)| *to).max();
+    for ((cells, from, to), row) in rows.iter().zip(1..) {
+        let class = match to {
+            None => "open",
+            _ if *to == last => "wrong",
+            Some(_) => "call",
+        };
+        out += &line(if to.is_some() { "row" } else { "note" }, row, cells.trim_end());
+        out += &format!(
+            "<rect class=\"{class}\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" rx=\"4\"/>\n",
+            left + STEP * from,
+            MARGIN + ROW * row + ROW / 4,
+            STEP * (to.unwrap_or(steps) - from),
+            ROW / 2,
+        );
+    }
+    out.extend(notes.iter().zip(rows.len() + 1..).map(|(note, row)| line("note", row, note)));
+    out + "</svg>\n"
+}

@@ -1,0 +1,173 @@
+//! Probes: messages that ask a process whether it offers one action.
+//!
+//! A process may offer as many actions as its state has entries, and listing them at each event
+//! takes quadratic time. The handler of a probe is the code of the offers without the other kinds
+//! of actions. If a loop over a range only varies one component of the action, the probe tests that
+//! component instead. Code that may fault remains, so a probe faults if the offers do.
+
+use std::collections::BTreeMap;
+
+use evc_interp::{Machine, Message};
+use evc_ir::simplify::dead;
+use evc_ir::{
+    self as ir, Action, Binary, Direction, Expr, ExprKind, Header, Local, LocalId, MessageId, Pat,
+    Primitive, Stmt, StmtKind, System, Trigger, Ty, Unary, visit,
+};
+use evc_runtime::{Effects, Fault, Process, Value};
+
+/// The probes of a system, by the index of their action. That of `None` asks for no action.
+#[derive(Clone, Debug, Default)]
+pub struct Probes(BTreeMap<Option<u32>, u32>);
+
+impl Probes {
+    /// A system with further messages that are its probes.
+    pub fn add(system: &System) -> (System, Self) {
+        let mut probed = system.clone();
+        let mut probes = BTreeMap::new();
+        let Some(offers) = system[system.root].action(Trigger::Offer) else {
+            return (probed, Self(probes));
+        };
+        let actions =
+            system.messages.iter().zip(0..).filter(|(it, _)| it.direction == Direction::Action);
+        let (first, _) = actions.clone().next().expect("a process offers only actions");
+        let kinds = actions.map(|(action, index)| (action.ty.clone(), Some(index)));
+        for (ty, wanted) in kinds.chain([(Ty::Unit, None)]) {
+            let index = probed.messages.len() as u32;
+            let handler = handler(offers, wanted.map(MessageId), &ty);
+            probed.machines[system.root.index()]
+                .actions
+                .push(Action { trigger: Trigger::Receive(MessageId(index)), ..handler });
+            // No text can have this name.
+            let name = format!("probe {index}");
+            probed.messages.push(ir::Message {
+                header: Header::Literal(vec!["evc".into(), name.as_str().into()]),
+                name: name.into(),
+                direction: Direction::Internal,
+                ty,
+                is_input: false,
+                has_range: false,
+                is_deadline: false,
+                naturals: None,
+                ..first.clone()
+            });
+            probes.insert(wanted, index);
+        }
+        (probed, Self(probes))
+    }
+
+    /// Records offers of a process, among them the `wanted` action if the process offers it.
+    ///
+    /// # Errors
+    /// The fault of the offers.
+    pub(crate) fn offer(
+        &self,
+        machine: &Machine,
+        wanted: Option<&Message>,
+        fx: &mut Effects<Message>,
+    ) -> Result<(), Fault> {
+        match self.0.get(&wanted.and_then(|action| action.index)) {
+            Some(index) if !machine.halted() => {
+                let body = wanted.map_or(Value::Unit, |action| action.body.clone());
+                machine.clone().step(Message { index: Some(*index), body, authentic: false }, fx)
+            }
+            _ => machine.offer(fx),
+        }
+    }
+}
+
+/// The handler of the probe for an action whose body has a type.
+fn handler(offers: &Action, wanted: Option<MessageId>, ty: &Ty) -> Action {
+    let mut action = offers.clone();
+    let body = local(&mut action.locals, ty.clone());
+    action.pattern = Pat::Local(body);
+    narrow(&mut action.body, &mut action.locals, wanted, body);
+    dead::run(&mut action);
+    action
+}
+
+fn local(locals: &mut Vec<Local>, ty: Ty) -> LocalId {
+    locals.push(Local { name: "wanted".into(), ty });
+    LocalId(locals.len() as u32 - 1)
+}
+
+/// Removes from a block what cannot offer the wanted action, whose body is in a local.
+fn narrow(
+    block: &mut Vec<Stmt>,
+    locals: &mut Vec<Local>,
+    wanted: Option<MessageId>,
+    body: LocalId,
+) {
+    block.retain(|stmt| {
+        !matches!(stmt.kind, StmtKind::Send { message, .. } if Some(message) != wanted)
+            || may_fault(stmt)
+    });
+    for mut stmt in std::mem::take(block) {
+        for inner in visit::blocks_mut(&mut stmt) {
+            narrow(inner, locals, wanted, body);
+        }
+        block.extend(tested(&stmt, locals, body).unwrap_or_else(|| vec![stmt]));
+    }
+}
+
+fn may_fault(stmt: &Stmt) -> bool {
+    let is_pace = |delay: &Expr| matches!(delay.kind, ExprKind::Int(0..));
+    matches!(&stmt.kind, StmtKind::Send { delay: Some(delay), .. } if !is_pace(delay))
+        || matches!(stmt.kind, StmtKind::Perform(_))
+        || visit::exprs(stmt).into_iter().any(Expr::may_fault)
+}
+
+/// The statements that replace a loop over a range, if each of its actions has the number in the
+/// same component.
+fn tested(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stmt>> {
+    let StmtKind::For(pat, source, block) = &stmt.kind else { return None };
+    let mut source = source;
+    while let ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) = &source.kind {
+        source = inner;
+    }
+    let ExprKind::Primitive(Primitive::FromUpto, bounds) = &source.kind else { return None };
+    let mut is_safe = true;
+    let mut patterns = Vec::new();
+    visit::each_stmt(block, &mut |stmt| {
+        is_safe &= !may_fault(stmt);
+        if let StmtKind::Send { body, .. } = &stmt.kind {
+            patterns.push(component(pat, body));
+        }
+    });
+    patterns.dedup();
+    let span = stmt.span;
+    let statement = |kind| Stmt { kind, span };
+    let read = |id: LocalId, ty| Expr::new(ExprKind::Local(id), ty, span);
+    let (pattern, number) = match (&patterns[..], pat) {
+        _ if !is_safe => return None,
+        ([], _) => {
+            let evaluated = |bound: &Expr| statement(StmtKind::Let(Pat::Wild, bound.clone()));
+            return Some(bounds.iter().map(evaluated).collect());
+        }
+        ([Some(pattern)], Pat::Local(number)) => (pattern.clone(), *number),
+        _ => return None,
+    };
+    let [from, to] = [(); 2].map(|()| local(locals, Ty::Int));
+    let compared = |op, a, b| {
+        let [a, b] = [a, b].map(|id| read(id, Ty::Int).into());
+        Expr::new(ExprKind::Binary(op, a, b), Ty::Bool, span).into()
+    };
+    let is_within =
+        ExprKind::And(compared(Binary::AtMost, from, number), compared(Binary::Less, number, to));
+    let kinds = [
+        StmtKind::Let(Pat::Local(from), bounds[0].clone()),
+        StmtKind::Let(Pat::Local(to), bounds[1].clone()),
+        StmtKind::Let(pattern, read(body, locals[body.index()].ty.clone())),
+        StmtKind::If(Expr::new(is_within, Ty::Bool, span), block.clone(), Vec::new()),
+    ];
+    Some(kinds.map(statement).into())
+}
+
+/// The pattern that binds the variable of a loop to the component in which a body has it.
+fn component(variable: &Pat, body: &Expr) -> Option<Pat> {
+    let is_it =
+        |part: &Expr| matches!(part.kind, ExprKind::Local(id) if *variable == Pat::Local(id));
+    let ExprKind::Tuple(parts) = &body.kind else { return is_it(body).then(|| variable.clone()) };
+    let mut pats = vec![Pat::Wild; parts.len()];
+    pats[parts.iter().position(is_it)?] = variable.clone();
+    Some(Pat::Tuple(pats))
+}

@@ -1,0 +1,54 @@
+//! Linearizability of the histories that Jepsen records, for a register, a store and a queue.
+//!
+//! Reading order: `jepsen` turns a text into [`Call`]s. `decision` follows the calls of one key
+//! with the [algorithm](evc_reference::linearizability) of the library's `linearizable`.
+//! `sequential` has the objects, which know the whole history and so keep few states apart.
+//! `witness` reduces a violation to a few calls. Keys are independent: a history is linearizable if
+//! that of each key is (M. Herlihy, J. Wing, 1990).
+//!
+//! # Terms
+//!
+//! - A call is *certain* if it has completed with `:ok`, and *uncertain* after `:info` or without a
+//!   completion. An uncertain call may take effect at any time after it began, or never.
+//! - A call that has completed with `:fail` had no effect, and is left out.
+
+mod call;
+mod decision;
+mod jepsen;
+mod sequential;
+#[cfg(test)]
+mod tests;
+mod witness;
+
+use std::collections::BTreeMap;
+
+pub use call::{Call, Moment, Object, Operation};
+use decision::{Decision, Start, decide};
+pub use jepsen::{History, Mistake};
+pub use witness::Witness;
+
+/// Whether a history is linearizable.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// It is.
+    Linearizable,
+    /// It is not.
+    Violated(Witness),
+    /// No key is known to be violated, but too many orders fit the completion of this call.
+    Undecided(Call),
+}
+
+/// Decides whether calls are linearizable.
+pub fn check(object: Object, calls: &[Call]) -> Verdict {
+    let mut keys: BTreeMap<_, Vec<Call>> = BTreeMap::new();
+    calls.iter().for_each(|call| keys.entry(&call.key).or_default().push(call.clone()));
+    let mut verdict = Verdict::Linearizable;
+    for calls in keys.into_values() {
+        match decide(object, &calls, Start::Initial) {
+            Decision::Linearizable => {}
+            Decision::Violated => return Verdict::Violated(Witness::of(object, calls)),
+            Decision::Undecided(index) => verdict = Verdict::Undecided(calls[index].clone()),
+        }
+    }
+    verdict
+}
