@@ -46,3 +46,23 @@ install_node_packages() { # COUNT WHAT
   fi
   return 1
 }
+
+# Makes `cargo` able to compile for some targets. If the installed Rust lacks one, this takes a toolchain
+# of conda-forge, which changes nothing outside the folder `target`, or else asks rustup.
+use_targets() { # TARGET...
+  local target version=1.96.0 missing=() libraries=()
+  local tools=${CARGO_TARGET_DIR:-$(git rev-parse --show-toplevel)/target}/toolchain-$1
+  for target; do
+    [ -d "$(rustc --print target-libdir --target "$target")" ] || missing+=("$target")
+    libraries+=("rust-std-$target=$version")
+  done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  if [ -x "$tools/bin/cargo" ] || { command -v micromamba >/dev/null &&
+    micromamba create --quiet --yes --prefix "$tools" --channel conda-forge --no-deps "rust=$version" \
+      "rust-std-$(rustc --print host-tuple)=$version" "${libraries[@]}"; }; then
+    export PATH=$tools/bin:$PATH
+    unset RUSTC CARGO
+  else
+    rustup target add "${missing[@]}"
+  fi
+}

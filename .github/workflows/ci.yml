@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lints, tests, slow, tools]
+        part: [lints, tests, slow, tools, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,10 +22,24 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown
+      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown x86_64-pc-windows-msvc aarch64-apple-darwin
       # The cache holds the compiled dependencies, and none of our own packages.
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
           save-if: ${{ github.ref == 'refs/heads/main' }}
       - run: .ci/run ${{ matrix.part }}
+
+  # These systems build the packages and try them. They do not run the tests.
+  packages:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-15, windows-2025]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup default 1.95
+      - run: .ci/package program pip npm
+        shell: bash

@@ -21,6 +21,7 @@ const GROUPS: &[&str] = &[
     "compiler/build",
     "compiler/macros",
     "compiler/cli",
+    "editors",
     "examples",
     "tests",
 ];

@@ -122,9 +122,10 @@ pub fn texts() -> Vec<Text> {
     let is_made = |path: &str| {
         MADE_BY_TOOLS.iter().any(|(start, end)| path.starts_with(start) && path.ends_with(end))
     };
-    // Pictures and archives are no texts, and a file may be deleted but not yet committed.
+    // Pictures, archives and links are no texts, and a file may be deleted but not yet committed.
     let text = |path: &str| {
-        let text = std::fs::read_to_string(root().join(path)).ok()?;
+        let file = Some(root().join(path)).filter(|file| !file.is_symlink())?;
+        let text = std::fs::read_to_string(file).ok()?;
         Some(Text { path: path.to_owned(), text })
     };
     let texts: Vec<Text> =

@@ -111,7 +111,7 @@ impl Report {
         Witness { calls, others, is_from_any_state }: &Witness,
     ) -> (Vec<Interval>, Vec<String>) {
         let hidden = others.len().saturating_sub(OTHERS_MAX);
-        let mut shown: Vec<&Call> = calls.iter().chain(&others[hidden..]).collect();
+        let mut shown: Vec<&Call> = calls.iter().chain(others.iter().skip(hidden)).collect();
         shown.sort_by_key(|call| call.began);
         let interval = |call: &Call| Interval {
             actor: format!("process {}", call.process),

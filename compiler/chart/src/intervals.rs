@@ -64,7 +64,8 @@ impl Layout {
             intervals.iter().flat_map(|it| it.to.into_iter().chain([it.from])).collect();
         let step = |time: usize| times.range(..time).count();
         let cells: Vec<_> = intervals.iter().map(Interval::cells).collect();
-        let width = |at: usize| cells.iter().map(|row| columns(&row[at])).max().unwrap_or(0);
+        let column = |at: usize| cells.iter().filter_map(move |row| row.get(at));
+        let width = |at| column(at).map(|cell| columns(cell)).max().unwrap_or(0);
         let widths = [0, 1, 2].map(width);
         let row = |(interval, cells): (&Interval, &[String; 3])| {
             let padded = cells

@@ -11,7 +11,6 @@ mod cmd;
 mod credentials;
 mod deployment;
 mod failure;
-mod failure_options;
 mod generated;
 mod host;
 mod interpreted;

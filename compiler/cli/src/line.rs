@@ -2,14 +2,16 @@
 
 use clap::{Parser, Subcommand};
 
-use crate::{cmd, output};
+use evc_options::output::Options;
+
+use crate::cmd;
 
 /// Check, simulate, verify, run and build distributed protocols written in evml.
 #[derive(Debug, Parser)]
 #[command(name = "evc", version, max_term_width = 100)]
 pub struct Line {
     #[command(flatten)]
-    pub(crate) output: output::Options,
+    pub(crate) output: Options,
     #[command(subcommand)]
     pub(crate) command: Command,
 }

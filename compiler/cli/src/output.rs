@@ -2,37 +2,12 @@
 
 use std::io::Write;
 
-use clap::ValueEnum;
 use evc_api::Error;
 use evc_base::{Diagnostic, SourceMap};
-use evc_driver::render::{Format, render};
+use evc_options::output::{MessageFormat, Options};
 
 use crate::failure::{Failure, Outcome, environment};
-use crate::terminal::{self, Color};
-
-mod json;
-
-/// The format of diagnostics.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum MessageFormat {
-    /// With the source text around them.
-    Human,
-    /// One line each.
-    Short,
-    /// One JSON object per line.
-    Json,
-}
-
-/// The options that every command has.
-#[derive(Debug, clap::Args)]
-pub struct Options {
-    /// When to use colour
-    #[arg(long, global = true, value_enum, default_value = "auto", value_name = "WHEN")]
-    color: Color,
-    /// The format of diagnostics
-    #[arg(long, global = true, value_enum, default_value = "human", value_name = "FORM")]
-    message_format: MessageFormat,
-}
+use crate::terminal;
 
 /// Prints diagnostics.
 #[derive(Clone, Copy, Debug)]
@@ -50,11 +25,7 @@ impl Output {
 
     /// Prints diagnostics to standard error.
     pub fn show(&self, sources: &SourceMap, diagnostics: &[Diagnostic]) {
-        let text = match self.format {
-            MessageFormat::Human => render(sources, diagnostics, Format::Human, self.color),
-            MessageFormat::Short => render(sources, diagnostics, Format::Short, self.color),
-            MessageFormat::Json => json::lines(sources, diagnostics),
-        };
+        let text = self.format.render(sources, diagnostics, self.color);
         // If standard error is closed, the exit status still reports the error.
         let _ = std::io::stderr().write_all(text.as_bytes());
     }

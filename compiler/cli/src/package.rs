@@ -8,7 +8,7 @@ mod runtime;
 
 use std::path::Path;
 
-pub use compile::compile;
+pub use compile::{compile, has_cargo};
 pub use lock::lock;
 pub use origin::module;
 pub use project::fit;

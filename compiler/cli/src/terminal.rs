@@ -10,20 +10,10 @@ use std::io::{IsTerminal, Stderr, Stdout};
 use anstream::{AutoStream, ColorChoice};
 use clap::ValueEnum;
 use evc_api::{Palette, Style};
+use evc_options::output::Color;
 
 #[cfg(test)]
 mod tests;
-
-/// When to use colour.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Color {
-    /// On a terminal, unless NO_COLOR is set.
-    Auto,
-    /// Always.
-    Always,
-    /// Never.
-    Never,
-}
 
 /// Sets the colour mode of the whole program, including help and usage errors.
 pub fn choose(color: Color) {

@@ -24,7 +24,7 @@ use crate::outline::{Entry, Sort};
 use crate::rename::{References, Refused};
 use crate::shape::Fold;
 use crate::{
-    colours, complete, disk, fixes, hints, hover, layout, outline, rename, shape, signature,
+    colours, complete, fixes, hints, hover, layout, outline, rename, shape, signature, storage,
 };
 
 /// The state of the session with an editor.
@@ -147,7 +147,11 @@ impl Session {
             return Ok(Value::Null);
         };
         let name = &checked.analysis.sources.source(place.file).name;
-        let text = if is_uri(name) { Some(Address::of(name)) } else { disk::library(name) };
+        let text = if is_uri(name) {
+            Some(Address::of(name))
+        } else {
+            storage::library(&*self.documents.storage, name)
+        };
         let range = self.range(&checked, place);
         Ok(text.map_or(Value::Null, |text| json!({ "uri": self.uri(&text), "range": range })))
     }
@@ -322,7 +326,7 @@ impl Session {
     fn workspace_symbols(&mut self, params: Value) -> Answer {
         let params: lsp::WorkspaceSymbolParams = read(params)?;
         let mut texts: BTreeSet<Address> =
-            disk::specifications(&self.folders).into_iter().collect();
+            storage::specifications(&*self.documents.storage, &self.folders).into_iter().collect();
         texts.extend(self.documents.addresses().cloned());
         let mut found = Vec::new();
         for address in texts {

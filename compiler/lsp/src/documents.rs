@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use evc_base::{Diagnostic, FileId};
-use evc_driver::{Analysis, Disk, LoadError, Loader};
+use evc_driver::{Analysis, LoadError, Loader};
 
 use crate::address::{self, Address};
-use crate::disk::{self, Stamp};
 use crate::names::Names;
+use crate::storage::{self, Stamp, Storage};
 
 /// The analysis of a text and of all that it includes.
 pub struct Checked {
@@ -84,8 +84,9 @@ pub enum Shown {
 }
 
 /// The open texts.
-#[derive(Default)]
 pub struct Documents {
+    /// The files of all other texts.
+    pub storage: Box<dyn Storage>,
     open: BTreeMap<Address, Document>,
     /// The text that was changed last.
     changed: Option<Address>,
@@ -101,7 +102,9 @@ struct Asking<'d> {
 impl Loader for Asking<'_> {
     fn load(&self, uri: &str) -> Result<String, LoadError> {
         // The stamp is taken before reading, so that a change in the meantime is noticed.
-        self.asked.borrow_mut().insert(Address::of(uri), disk::stamp(uri));
+        self.asked
+            .borrow_mut()
+            .insert(Address::of(uri), storage::stamp(&*self.documents.storage, uri));
         self.documents.load(uri)
     }
 }
@@ -113,7 +116,7 @@ impl Loader for Documents {
             return Ok(document.text.clone());
         }
         match address::path(uri) {
-            Some(path) => Disk.load(&path),
+            Some(path) => self.storage.load(&path),
             None => Err(LoadError::Io {
                 path: uri.to_owned(),
                 source: std::io::ErrorKind::NotFound.into(),
@@ -123,6 +126,11 @@ impl Loader for Documents {
 }
 
 impl Documents {
+    /// No open texts.
+    pub fn new(storage: Box<dyn Storage>) -> Self {
+        Self { storage, open: BTreeMap::new(), changed: None }
+    }
+
     /// Opens a text, and replaces it if it is already open.
     pub fn open(&mut self, uri: &str, version: i32, text: String) {
         let address = Address::of(uri);
@@ -169,7 +177,8 @@ impl Documents {
         let known = self.open.values().filter_map(|document| document.checked.as_ref());
         let asked = known.flat_map(|checked| &checked.asked);
         let on_disk = asked.filter(|(address, _)| !self.open.contains_key(address));
-        let changed = on_disk.filter(|(address, stamp)| disk::stamp(address.as_str()) != **stamp);
+        let changed = on_disk
+            .filter(|(address, stamp)| storage::stamp(&*self.storage, address.as_str()) != **stamp);
         let changed: BTreeSet<Address> = changed.map(|(address, _)| address.clone()).collect();
         changed.iter().for_each(|address| self.touch(address));
     }
@@ -240,7 +249,7 @@ impl Documents {
     fn check(&self, address: &Address) -> Result<Checked, LoadError> {
         let loader = Asking { documents: self, asked: RefCell::default() };
         let analysis = evc_driver::analyse(&loader, address.as_str())?;
-        let is_library = disk::is_library(&analysis.sources.source(analysis.file).text);
+        let is_library = storage::is_library(&analysis.sources.source(analysis.file).text);
         let asked = loader.asked.into_inner();
         Ok(Checked { analysis, is_library, all: OnceLock::new(), asked, names: OnceLock::new() })
     }

@@ -4,13 +4,14 @@
 //! check`, and with information about places: what a name refers to, where it is used, what can be
 //! written. All answers are derived from the compiler's trees.
 //!
-//! Reading order: `serve` handles messages, `documents` stores texts and analyses, `closer`
-//! computes slow diagnostics, `answers` lists all requests. Each request calls one module: `hover`,
+//! Reading order: `server` handles messages, for `serve` or `embedded`. `documents` stores texts
+//! and analyses, `closer` computes slow diagnostics, `answers` lists all requests. Each request
+//! calls one module: `hover`,
 //! `complete`, `signature`, `rename`, `outline`, `colours`, `hints`, `shape`, `layout` or `fixes`.
 //! These work on bytes and trees, and do not depend on the protocol; they use `names` and `source`
-//! to search trees. `disk` accesses files, `address` identifies texts by URI, `lines` converts
-//! positions, `client` contains the editor's capabilities, `convert` converts diagnostics to the
-//! protocol.
+//! to search trees. `storage` and `disk` access files, `address` identifies texts by URI, `lines`
+//! converts positions, `client` contains the editor's capabilities, `convert` converts diagnostics
+//! to the protocol.
 
 mod address;
 mod answers;
@@ -21,6 +22,7 @@ mod complete;
 mod convert;
 mod disk;
 mod documents;
+mod embedded;
 mod fields;
 mod fixes;
 mod hints;
@@ -31,14 +33,18 @@ mod names;
 mod outline;
 mod rename;
 mod serve;
+mod server;
 mod shape;
 mod signature;
 mod source;
+mod storage;
 
 #[cfg(test)]
 mod tests;
 
+pub use embedded::Embedded;
 use lsp_server::Connection;
+pub use storage::{Entry, Stamp, Storage};
 
 /// Why the server ended without being asked to.
 #[derive(Debug, thiserror::Error)]

@@ -8,10 +8,10 @@ use evc_driver::Analysis;
 use evc_hir::{DefKind, Referent, Use};
 
 use crate::address::{Address, is_uri};
-use crate::disk;
 use crate::documents::{Changed, Checked, Documents};
 use crate::layout::Change;
 use crate::names::{self, Names, Symbol, symbol};
+use crate::storage;
 
 /// A byte range of a text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,7 +52,8 @@ pub fn references(
     }
     let name = checked.analysis.sources.text(here.span);
     let name = name.split(['\'', ':']).next().unwrap_or(name);
-    let mut texts: BTreeSet<Address> = disk::specifications(folders).into_iter().collect();
+    let mut texts: BTreeSet<Address> =
+        storage::specifications(&*documents.storage, folders).into_iter().collect();
     texts.extend(documents.addresses().cloned());
     let others: Vec<Address> =
         texts.into_iter().filter(|text| mentions(documents, text, name)).collect();

@@ -7,7 +7,7 @@ import * as vscode from "vscode";
 
 import { configuration } from "./configuration";
 import { pictureOf, showPage, Texts } from "./pages";
-import { program, run, tellMissing, type Outcome } from "./program";
+import { launcher, program, run, tellMissing, type Outcome } from "./program";
 
 /** The specification that a command is about: the one of a code lens, or the active one. */
 async function specification(argument: unknown): Promise<vscode.Uri | undefined> {
@@ -82,7 +82,8 @@ export class Commands {
     if (file === undefined) return;
     const args = ["--message-format", "short", "check", file.fsPath];
     const folder = vscode.workspace.getWorkspaceFolder(file) ?? vscode.TaskScope.Workspace;
-    const execution = new vscode.ProcessExecution(program(file), args);
+    const { command, args: first, env } = launcher(file);
+    const execution = new vscode.ProcessExecution(command, [...first, ...args], { env });
     const definition = { type: "process" };
     const task = new vscode.Task(definition, folder, "check", "evc", execution, ["$evc"]);
     task.presentationOptions = { reveal: vscode.TaskRevealKind.Silent, clear: true };

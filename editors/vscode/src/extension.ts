@@ -6,7 +6,7 @@ import { LanguageClient, type LanguageClientOptions } from "vscode-languageclien
 import { Commands } from "./commands";
 import { newExample } from "./example";
 import { Texts } from "./pages";
-import { program, tellMissing } from "./program";
+import { launcher, program, tellMissing } from "./program";
 
 let client: LanguageClient | undefined;
 
@@ -16,7 +16,9 @@ async function start(log: vscode.LogOutputChannel): Promise<void> {
     synchronize: { fileEvents: vscode.workspace.createFileSystemWatcher("**/*.{evml,esh,eml}") },
     outputChannel: log,
   };
-  const server = { command: program(), args: ["lsp"] };
+  const { command, args, env } = launcher();
+  if (args.length > 0) log.appendLine("evc is not installed, so the extension uses its own module.");
+  const server = { command, args: [...args, "lsp"], options: { env: { ...process.env, ...env } } };
   client = new LanguageClient("evml", "evml", server, options);
   try {
     await client.start();

@@ -4,6 +4,8 @@ import { spawn } from "node:child_process";
 import * as path from "node:path";
 import * as vscode from "vscode";
 
+import { choose, type Launcher } from "./launcher";
+
 /** What a run of evc left behind. */
 export interface Outcome {
   /** The exit status; null if it was stopped. */
@@ -16,6 +18,11 @@ export interface Outcome {
 export function program(scope?: vscode.Uri): string {
   const configured = vscode.workspace.getConfiguration("evml", scope).get<string>("server.path");
   return configured?.trim() || "evc";
+}
+
+/** The way to start evc for a file. */
+export function launcher(scope?: vscode.Uri): Launcher {
+  return choose(program(scope), __dirname);
 }
 
 /** Says that evc cannot be started, and leads to the setting that names it. */
@@ -37,7 +44,9 @@ export function run(
 ): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const cwd = path.dirname(file.fsPath);
-    const child = spawn(program(file), args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
+    const evc = launcher(file);
+    const env = { ...process.env, ...evc.env };
+    const child = spawn(evc.command, [...evc.args, ...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
     const cancelled = token?.onCancellationRequested(() => child.kill());
     let [output, errors] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));

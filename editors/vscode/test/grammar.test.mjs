@@ -155,7 +155,8 @@ test("every specification has the colours of what the compiler reads", async (co
     const tokens = spawnSync(evc, ["dump", file, "--phase", "tokens"], { encoding: "utf8" });
     for (const row of tokens.stdout.split("\n")) {
       const [, line, column, sort] = /^(\d+):(\d+)\s+(\S+)/.exec(row) ?? [];
-      if (fitting[sort] === undefined) continue;
+      // The `std` of `include std/link` is a part of a name.
+      if (fitting[sort] === undefined || row.endsWith(" std")) continue;
       // Two signs stand before each line, and two lines stand for one.
       const [source, colours] = [shown[2 * line - 2], shown[2 * line - 1]].map((one) => one.slice(2));
       const before = [...source].slice(0, column - 1).join("").length;

@@ -41,8 +41,8 @@ impl Front {
         let first = self.head.load(Ordering::Relaxed);
         let client = self.calls.location();
         let mut reasons = String::new();
-        for place in (first..self.servers.len()).chain(0..first) {
-            let server = self.servers[place];
+        let in_turn = self.servers.iter().copied().enumerate().cycle().skip(first);
+        for (place, server) in in_turn.take(self.servers.len()) {
             let request = |id| Msg::Request(Request { client, id, command: command.clone() });
             match self.calls.call(server, request).await {
                 Ok(Msg::Reply(reply)) => {

@@ -269,7 +269,7 @@ pub fn start_log(level: LevelFilter) {
 enum Command {
     Help,
     Version,
-    Run(Request),
+    Run(Box<Request>),
     /// Let another program step the processes.
     Step(PathBuf),
 }
@@ -386,7 +386,7 @@ fn parse(
             false => Err("`--stepped` runs no nodes: leave out `--node` and `--until`".into()),
         };
     }
-    Ok(Command::Run(Request {
+    Ok(Command::Run(Box::new(Request {
         config,
         nodes,
         number,
@@ -399,7 +399,7 @@ fn parse(
         gateways,
         inspect,
         only_inputs,
-    }))
+    })))
 }
 
 fn header(text: &str) -> Result<Header, lexopt::Error> {

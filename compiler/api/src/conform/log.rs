@@ -33,7 +33,8 @@ impl Log<'_> {
 
     /// The statements of the record that ends with a line of text.
     pub fn line(&mut self, file: usize, number: usize, text: &str) -> Result<Vec<Line>, Unread> {
-        let name = self.paths[file].file_name().unwrap_or_default().to_string_lossy();
+        let path = self.paths.get(file).expect("the line is from one of the files");
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
         let name = Path::new(name.strip_suffix(".gz").unwrap_or(&name));
         let stem = name.file_stem().unwrap_or_default().to_string_lossy();
         self.reader.line(file, &stem, number, text)

@@ -17,10 +17,11 @@ const TEXT_EVENTS_MAX: u64 = 300;
 const PAGE: &str = include_str!("html/page.html");
 const STYLE: &str = include_str!("html/page.css");
 /// The parts of the script, in the order of their dependencies.
-const PROGRAM: [&str; 4] = [
+const PROGRAM: [&str; 5] = [
     include_str!("html/model.js"),
     include_str!("html/picture.js"),
     include_str!("html/panel.js"),
+    include_str!("html/frame.js"),
     include_str!("html/page.js"),
 ];
 

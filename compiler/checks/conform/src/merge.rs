@@ -26,7 +26,7 @@ pub fn merge(lines: Vec<Line>) -> Vec<Line> {
         let Origin { file, number, .. } = line.origin;
         let latest: &mut Option<i128> = latest.entry((file, line.node)).or_default();
         *latest = match is_interleaved {
-            true => Some(((number as i128) << 32) / lengths[&file] as i128),
+            true => lengths.get(&file).map(|length| ((number as i128) << 32) / *length as i128),
             false => time(&line).or(*latest),
         };
         (*latest, line)

@@ -109,7 +109,9 @@ impl Pattern {
     pub fn free(&mut self, path: &[usize]) {
         match (self, path) {
             (whole, []) => *whole = Self::Any,
-            (Self::Product(_, parts), [at, rest @ ..]) => parts[*at].free(rest),
+            (Self::Product(_, parts), [at, rest @ ..]) => {
+                parts.get_mut(*at).expect("the path follows the type").free(rest);
+            }
             _ => {}
         }
     }

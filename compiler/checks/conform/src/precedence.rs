@@ -76,7 +76,7 @@ impl Passed {
             self.settled.push((then, past));
         }
         let count = self.settled.partition_point(|(then, _)| *then < time);
-        self.settled[..count].last().map(|(_, past)| past)
+        self.settled.get(count.checked_sub(1)?).map(|(_, past)| past)
     }
 }
 
@@ -271,8 +271,8 @@ impl Relation {
             if let Some(vector) = stamp(event).and(event.vector()) {
                 for earlier in vectors.values() {
                     let is_earlier = |(other, _): &(&Vector, usize)| other.is_earlier(vector);
-                    let last = earlier[..earlier.partition_point(is_earlier)].last();
-                    let last = last.filter(|last| is_earlier(last));
+                    let (before, _) = earlier.split_at(earlier.partition_point(is_earlier));
+                    let last = before.last().filter(|last| is_earlier(last));
                     last.into_iter().for_each(|(_, at)| join(past, relation.past(*at)));
                 }
                 vectors.entry(event.node).or_default().push((vector, relation.pasts.len()));

@@ -34,9 +34,8 @@ impl Probes {
         for (ty, wanted) in kinds.chain([(Ty::Unit, None)]) {
             let index = probed.messages.len() as u32;
             let handler = handler(offers, wanted.map(MessageId), &ty);
-            probed.machines[system.root.index()]
-                .actions
-                .push(Action { trigger: Trigger::Receive(MessageId(index)), ..handler });
+            let root = probed.machines.get_mut(system.root.index()).expect("a system has its root");
+            root.actions.push(Action { trigger: Trigger::Receive(MessageId(index)), ..handler });
             // No text can have this name.
             let name = format!("probe {index}");
             probed.messages.push(ir::Message {
@@ -153,10 +152,12 @@ fn tested(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stm
     };
     let is_within =
         ExprKind::And(compared(Binary::AtMost, from, number), compared(Binary::Less, number, to));
+    let [lower, upper] = &bounds[..] else { unreachable!("a range has two bounds") };
+    let ty = locals.get(body.index()).expect("the body is a local").ty.clone();
     let kinds = [
-        StmtKind::Let(Pat::Local(from), bounds[0].clone()),
-        StmtKind::Let(Pat::Local(to), bounds[1].clone()),
-        StmtKind::Let(pattern, read(body, locals[body.index()].ty.clone())),
+        StmtKind::Let(Pat::Local(from), lower.clone()),
+        StmtKind::Let(Pat::Local(to), upper.clone()),
+        StmtKind::Let(pattern, read(body, ty)),
         StmtKind::If(Expr::new(is_within, Ty::Bool, span), block.clone(), Vec::new()),
     ];
     Some(kinds.map(statement).into())
@@ -167,7 +168,7 @@ fn component(variable: &Pat, body: &Expr) -> Option<Pat> {
     let is_it =
         |part: &Expr| matches!(part.kind, ExprKind::Local(id) if *variable == Pat::Local(id));
     let ExprKind::Tuple(parts) = &body.kind else { return is_it(body).then(|| variable.clone()) };
-    let mut pats = vec![Pat::Wild; parts.len()];
-    pats[parts.iter().position(is_it)?] = variable.clone();
-    Some(Pat::Tuple(pats))
+    let place = parts.iter().position(is_it)?;
+    let pat = |at| if at == place { variable.clone() } else { Pat::Wild };
+    Some(Pat::Tuple((0..parts.len()).map(pat).collect()))
 }

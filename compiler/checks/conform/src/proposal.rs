@@ -171,7 +171,7 @@ impl<'m> Survey<'m> {
         let other =
             || common.iter().find(|(_, values)| prefix(values) == Some("")).map(|(path, _)| *path);
         let path = usual.or_else(other)?;
-        Some((path, prefix(&common[path])?))
+        Some((path, prefix(common.get(path)?)?))
     }
 
     /// The member that names a line: a usual one, or the text with the fewest different values.
@@ -195,7 +195,7 @@ impl<'m> Survey<'m> {
             let Some(kind) = line.get(name).and_then(Json::as_str) else { continue };
             let place = *places.entry(kind).or_insert(kinds.len());
             kinds.extend((place == kinds.len()).then(|| (kind, 0, Members::new())));
-            let (_, count, members) = &mut kinds[place];
+            let (_, count, members) = kinds.get_mut(place).expect("each kind has its place");
             *count += 1;
             for (path, value) in line {
                 members.entry(path.clone()).or_insert_with(|| value.clone());
@@ -215,7 +215,8 @@ impl<'m> Survey<'m> {
         };
         let verbs = verbs(message);
         let is_send = kind.contains("send") || kind.contains("sent");
-        let verb = verbs.iter().find(|verb| is_send && **verb == "sends").unwrap_or(&verbs[0]);
+        let verb = verbs.iter().find(|verb| is_send && **verb == "sends").or(verbs.first());
+        let verb = verb.expect("each direction has a verb");
         format!("{verb} {} {}", message.name, template(&message.ty, &message.name, members))
     }
 }

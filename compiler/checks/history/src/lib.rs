@@ -12,6 +12,11 @@
 //!   completion. An uncertain call may take effect at any time after it began, or never.
 //! - A call that has completed with `:fail` had no effect, and is left out.
 
+#![expect(
+    clippy::indexing_slicing,
+    reason = "a wrong number has to end the decision: to leave out a call would change the verdict"
+)]
+
 mod call;
 mod decision;
 mod jepsen;

@@ -1,6 +1,7 @@
 //! An SMT solver as a child process. This is the only module of the crate with I/O.
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
+use std::path::PathBuf;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
@@ -39,6 +40,13 @@ impl Program {
         }
     }
 
+    /// The file beside the running program, where pip installs a solver, or else its name.
+    fn path(self) -> PathBuf {
+        let file = format!("{}{}", self.name(), std::env::consts::EXE_SUFFIX);
+        let beside = std::env::current_exe().ok().map(|own| own.with_file_name(file));
+        beside.filter(|path| path.is_file()).unwrap_or_else(|| self.name().into())
+    }
+
     /// The options with which it reads commands of SMT-LIB from its standard input.
     fn options(self) -> &'static [&'static str] {
         match self {
@@ -61,7 +69,7 @@ pub struct Solver {
 }
 
 impl Solver {
-    /// Starts a program of the PATH.
+    /// Starts a program that is beside the running one, or on the PATH.
     ///
     /// # Errors
     /// If it is not there, or does not answer.
@@ -74,7 +82,7 @@ impl Solver {
     /// # Errors
     /// As [`Self::start`].
     pub fn start_until(program: Program, deadline: Option<Instant>) -> io::Result<Self> {
-        let mut command = Command::new(program.name());
+        let mut command = Command::new(program.path());
         command.args(program.options()).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn()?;
         let input = child.stdin.take().expect("standard input is a pipe");

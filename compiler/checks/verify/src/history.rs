@@ -1,11 +1,11 @@
 //! Histories: the messages that a process has handled, as lists that share their beginnings.
 
-use std::hash::BuildHasher;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use evc_interp::Message;
 use evc_runtime::Loc;
-use foldhash::quality::FixedState;
+use rustc_stable_hash::StableSipHasher128;
 
 /// The messages that the process of a location has handled since it was installed.
 #[derive(Clone)]
@@ -21,6 +21,13 @@ struct Link {
     digest: u64,
 }
 
+/// A hash that does not depend on the width of a pointer, so that a browser takes the same sample.
+fn stable_hash(value: &impl Hash) -> u64 {
+    let mut hasher = StableSipHasher128::new();
+    value.hash(&mut hasher);
+    Hasher::finish(&hasher)
+}
+
 impl History {
     /// The history of a process that has handled nothing.
     pub(crate) fn empty(loc: Loc) -> Self {
@@ -29,7 +36,7 @@ impl History {
 
     /// The history after one more message.
     pub(crate) fn then(&self, msg: Message) -> Self {
-        let digest = FixedState::default().hash_one((self.digest(), &msg));
+        let digest = stable_hash(&(self.digest(), &msg));
         Self {
             loc: self.loc,
             last: Some(Arc::new(Link { before: self.last.clone(), msg, digest })),
@@ -46,7 +53,7 @@ impl History {
     /// collision only leaves a history out.
     pub(crate) fn digest(&self) -> u64 {
         let link = self.last.as_ref();
-        link.map_or_else(|| FixedState::default().hash_one(self.loc), |link| link.digest)
+        link.map_or_else(|| stable_hash(&self.loc), |link| link.digest)
     }
 
     /// The messages, oldest first.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use evc_api::Disk;
 use evc_api::upgrade::OldVersion;
+use evc_clients::Language;
 use evc_codegen::Rust;
 use evc_driver::{Analysis, FewerPasses};
 use evc_ir::System;
@@ -19,6 +20,7 @@ use crate::overwrite::Inputs;
 use crate::package;
 use crate::variant::Variant;
 
+mod client;
 mod confirmation;
 
 use confirmation::Confirmation;
@@ -32,6 +34,24 @@ enum Emit {
     Rust,
     /// The message automata, on standard output or in a file.
     Ir,
+    /// The inputs and outputs as types in Python, with a client for a gateway.
+    Python,
+    /// The same in TypeScript.
+    Typescript,
+    /// The same in Go.
+    Go,
+}
+
+impl Emit {
+    /// The language, if the product is a client.
+    fn language(self) -> Option<Language> {
+        match self {
+            Self::Crate | Self::Rust | Self::Ir => None,
+            Self::Python => Some(Language::Python),
+            Self::Typescript => Some(Language::TypeScript),
+            Self::Go => Some(Language::Go),
+        }
+    }
 }
 
 /// Generate a cargo package from a specification and compile it to a node program
@@ -39,7 +59,7 @@ enum Emit {
 pub struct Arguments {
     /// The specification
     file: String,
-    /// The package's folder [default: target/evc/NAME], or the file for `--emit rust` and `ir`
+    /// The package's folder [default: target/evc/NAME], or the file for any other product
     #[arg(long, value_name = "PATH")]
     out: Option<PathBuf>,
     /// The product of the build
@@ -58,8 +78,8 @@ pub struct Arguments {
     #[arg(long, value_name = "OLD")]
     from: Option<String>,
     /// The configuration for the random runs in which the program is compared with the definition
-    /// of the language [default: those beside the specification]
-    #[arg(long, short, value_name = "CONFIG", conflicts_with_all = ["emit", "no_compile"])]
+    /// of the language, or for the types of a client [default: those beside the specification]
+    #[arg(long, short, value_name = "CONFIG", conflicts_with = "no_compile")]
     config: Option<PathBuf>,
     /// Do not compare the program with the definition
     #[arg(long, conflicts_with = "config")]
@@ -76,6 +96,11 @@ pub struct Arguments {
 /// Generates the requested output.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     refuse_senseless(arguments)?;
+    if let Some(language) = arguments.emit.language() {
+        let out = arguments.out.as_deref();
+        let config = arguments.config.as_deref();
+        return deliver(&client::text(language, &arguments.file, config, out, output)?, out);
+    }
     let analysis = deployment::analyse(&arguments.file, output)?;
     Inputs::of(&analysis).protect(&arguments.out)?;
     let mut system = deployment::lower(&analysis, output)?;
@@ -111,6 +136,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             };
             deliver(&package::module(&rust, &analysis), arguments.out.as_deref())
         }
+        Emit::Python | Emit::Typescript | Emit::Go => unreachable!("a client is written above"),
         Emit::Crate if variant == Variant::Interpreted => {
             let name = variant.program(&package::name(&arguments.file, &system.name));
             let folder = arguments.out.clone().unwrap_or_else(|| Path::new(PACKAGES).join(&name));
@@ -152,9 +178,18 @@ fn release(program: &Path, confirmation: Option<&Confirmation<'_>>) -> Outcome {
     confirmed.and_then(|()| print(&format!("{}\n", program.display())))
 }
 
-/// Refuses a variant if it would make no difference to the requested output.
+/// Refuses an option that would make no difference to the requested output.
 fn refuse_senseless(arguments: &Arguments) -> Outcome {
     let variant = arguments.variant;
+    if matches!(arguments.emit, Emit::Rust | Emit::Ir) && arguments.config.is_some() {
+        return Err(environment("`--emit rust` and `--emit ir` need no configuration")
+            .help("leave out `--config`"));
+    }
+    let is_for_program = variant != Variant::Default || arguments.tls || arguments.from.is_some();
+    if arguments.emit.language().is_some() && is_for_program {
+        return Err(environment("a client is the same for all node programs")
+            .help("leave out `--variant`, `--tls` and `--from`"));
+    }
     let why = match variant {
         Variant::Default | Variant::NoPasses => return Ok(()),
         Variant::Unoptimised => "differs only in how its package is compiled",
@@ -164,7 +199,7 @@ fn refuse_senseless(arguments: &Arguments) -> Outcome {
         Emit::Rust => "--emit rust",
         Emit::Ir => "--emit ir",
         Emit::Crate if arguments.no_compile && variant == Variant::Interpreted => "--no-compile",
-        Emit::Crate => return Ok(()),
+        Emit::Crate | Emit::Python | Emit::Typescript | Emit::Go => return Ok(()),
     };
     Err(environment(format!(
         "the variant `{variant}` {why}: expected the build of a program, found `{found}`"

@@ -1,33 +1,15 @@
 //! `evc check`
 
-use std::path::PathBuf;
-
 use evc_api::Disk;
 use evc_api::upgrade::{Comparison, OldVersion};
-use evc_base::{Diagnostic, counted};
+use evc_base::Diagnostic;
 use evc_driver::Analysis;
-use evc_hir::DefKind;
+pub use evc_options::check::Arguments;
+use evc_options::check::summary;
 
 use crate::deployment;
 use crate::failure::{Failure, Outcome, environment};
 use crate::output::{Output, print};
-
-/// Parse and type-check specifications, and report all errors
-#[derive(Debug, clap::Args)]
-pub struct Arguments {
-    /// The specifications; `-` is standard input
-    #[arg(required = true, value_name = "FILE")]
-    files: Vec<String>,
-    /// Print the type of every declaration
-    #[arg(long)]
-    types: bool,
-    /// Also say how the specification takes over from this older version
-    #[arg(long, value_name = "OLD")]
-    from: Option<String>,
-    /// With `--from`, the configuration that gives `drop` and the headers that are parameters
-    #[arg(long, short, value_name = "CONFIG", requires = "from")]
-    config: Option<PathBuf>,
-}
 
 /// Checks all files, even if some have errors.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
@@ -39,12 +21,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         if arguments.types {
             print(&evc_driver::dump::types(&analysis))?;
         } else if arguments.from.is_none() && !found.iter().any(Diagnostic::is_error) {
-            let hir = &analysis.hir;
-            let messages = counted(hir.messages.len() as u64, "message");
-            let defs = hir.defs.iter().skip(hir.library);
-            let defs = defs.filter(|def| def.kind != DefKind::ProcessState).count();
-            let defs = counted(defs as u64, "definition");
-            print(&format!("{path}: ok, {messages}, {defs}\n"))?;
+            print(&summary(path, &analysis))?;
         }
         if let Some(old) = &arguments.from
             && !found.iter().any(Diagnostic::is_error)

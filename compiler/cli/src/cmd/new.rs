@@ -92,9 +92,12 @@ fn next(folder: &Path, name: &str) -> String {
     let shown = folder.display().to_string();
     let is_plain = |c: char| c.is_alphanumeric() || "/\\-_.:".contains(c);
     let shown = if shown.chars().all(is_plain) { shown } else { format!("\"{shown}\"") };
+    let to_run = match package::has_cargo() {
+        true => "cargo test\n  cargo run".to_owned(),
+        false => format!("evc run {name}.evml --config {name}.toml"),
+    };
     format!(
         "Created the project {shown}. Try\n  cd {shown}\n  \
-         evc sim {name}.evml --config {name}.toml --seed 1\n  evc verify .\n  cargo test\n  \
-         cargo run\n"
+         evc sim {name}.evml --config {name}.toml --seed 1\n  evc verify .\n  {to_run}\n"
     )
 }

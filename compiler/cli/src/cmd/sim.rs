@@ -6,6 +6,7 @@ use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
 use evc_api::sim::{self, MixedReport, Report};
 use evc_api::{ChartFormat, Deployment, Disk, Host};
+pub use evc_options::sim::Arguments;
 
 use crate::deployment::{configure, load};
 use crate::failure::{Outcome, answered, write, write_with};
@@ -14,10 +15,8 @@ use crate::output::{Output, print, print_with};
 use crate::overwrite::Inputs;
 use crate::terminal;
 
-mod arguments;
 mod interactive;
 
-pub use arguments::Arguments;
 use interactive::Person;
 
 /// Simulates the requested runs, and prints the results.

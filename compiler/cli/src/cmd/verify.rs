@@ -4,6 +4,7 @@ use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
 use evc_api::verify::{self, Case, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Disk, Trace};
+pub use evc_options::verify::Arguments;
 
 use crate::deployment::{configure, load};
 use crate::failure::{Failure, Outcome, answered, write};
@@ -12,10 +13,7 @@ use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::{interruption, terminal};
 
-mod arguments;
 mod explore;
-
-pub use arguments::Arguments;
 
 /// Verifies the requested specifications, and prints the results.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 
 #[cfg(test)]
+#[cfg(target_os = "linux")]
 mod tests;
 
 const MIB: u64 = 1 << 20;
@@ -56,6 +57,12 @@ const HIERARCHIES: [Hierarchy; 2] = [
     },
 ];
 
+/// The bytes of a machine's memory, as far as they are known.
+struct Machine {
+    total: Option<u64>,
+    free: Option<u64>,
+}
+
 /// The files in which a system reports its memory.
 pub struct System {
     /// The folder that stands for `/`.
@@ -74,8 +81,7 @@ impl System {
     /// less. A request gets at most nine tenths of the free memory, because a machine without free
     /// memory stops responding. Both have to fit into the room.
     pub fn granted(&self, asked: Option<u64>, threads: usize) -> u64 {
-        let total = self.kib("/proc/meminfo", "MemTotal:");
-        let free = self.kib("/proc/meminfo", "MemAvailable:");
+        let Machine { total, free } = self.machine();
         let wanted = match (asked, total.zip(free)) {
             (Some(asked), _) => free.map_or(asked, |free| asked.min(free / 10 * 9)),
             (None, Some((total, free))) => (total / 2).min(free / 4 * 3),
@@ -88,6 +94,20 @@ impl System {
         // A table that doubles needs the space of both sizes at once, even if it does not fill it.
         let in_process = self.room_in_process(threads).map(|room| tenths(room, 4));
         in_container.into_iter().chain(in_process).fold(wanted, u64::min)
+    }
+
+    #[cfg(target_os = "linux")]
+    fn machine(&self) -> Machine {
+        let bytes = |key| self.kib("/proc/meminfo", key);
+        Machine { total: bytes("MemTotal:"), free: bytes("MemAvailable:") }
+    }
+
+    #[cfg(not(target_os = "linux"))]
+    fn machine(&self) -> Machine {
+        let mut system = sysinfo::System::new();
+        system.refresh_memory();
+        let known = |bytes| Some(bytes).filter(|bytes| *bytes > 0);
+        Machine { total: known(system.total_memory()), free: known(system.available_memory()) }
     }
 
     /// The room of the program with some threads, if a container or `ulimit` sets one.

@@ -1,5 +1,6 @@
 //! Compiles packages with cargo.
 
+use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -45,9 +46,18 @@ fn tell(words: &str) {
     }
 }
 
+/// Whether cargo is installed.
+pub fn has_cargo() -> bool {
+    Command::new(cargo_program()).arg("--version").output().is_ok()
+}
+
+fn cargo_program() -> OsString {
+    std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into())
+}
+
 /// A cargo command for the package in a folder.
 fn cargo(folder: &Path, command: &str) -> Command {
-    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    let mut cargo = Command::new(cargo_program());
     cargo.arg(command).arg("--manifest-path").arg(folder.join("Cargo.toml"));
     cargo
 }
@@ -58,7 +68,10 @@ fn output(cargo: &mut Command, folder: &Path) -> Outcome<Output> {
             "the package was written to `{}`, but cargo cannot be run: {error}",
             folder.display()
         ))
-        .help("install Rust; `--engine interp` and `evc build --no-compile` need none")
+        .help(
+            "install Rust; `evc run`, `--engine interp` and `evc build --variant interpreted` need \
+             none",
+        )
     })
 }
 

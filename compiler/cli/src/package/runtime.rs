@@ -3,11 +3,11 @@
 use include_dir::{Dir, DirEntry, include_dir};
 
 /// The sources of the crates.
-static BASE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/base/src");
-static CONFIG: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/config/src");
-static CORE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/core/src");
-static NET: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/net/src");
-static STORE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/store/src");
+static BASE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/$EVC_RUNTIME_SOURCES/base/src");
+static CONFIG: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/$EVC_RUNTIME_SOURCES/config/src");
+static CORE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/$EVC_RUNTIME_SOURCES/core/src");
+static NET: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/$EVC_RUNTIME_SOURCES/net/src");
+static STORE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/$EVC_RUNTIME_SOURCES/store/src");
 
 /// The crates of the runtime: folder, manifest for use without a workspace, and sources.
 ///

@@ -140,7 +140,7 @@ fn a_machine_without_cargo_still_gets_the_package() {
     let ended = end_of(command.env("CARGO", folder.join("no-cargo-here")), b"");
     assert_eq!((ended.status, &*ended.out), (Some(2), ""), "{}", ended.err);
     assert!(ended.err.contains("cargo cannot be run"), "{}", ended.err);
-    assert!(ended.err.contains("help: ") && ended.err.contains("--no-compile"), "{}", ended.err);
+    assert!(ended.err.contains("help: ") && ended.err.contains("`evc run`"), "{}", ended.err);
     for file in ["Cargo.toml", "src/main.rs", "src/spec.rs"] {
         assert!(folder.join(file).exists(), "{file} is not written");
     }

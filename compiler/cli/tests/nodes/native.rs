@@ -129,7 +129,7 @@ fn compiled(said: &str) -> Vec<&str> {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn only_what_changed_is_compiled() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -175,7 +175,7 @@ fn released(version: &str, test: &str) -> PathBuf {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn projects_and_packages_of_released_versions_build() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -348,7 +348,7 @@ fn make_keys(config: &Path, names: &[&str]) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn only_what_the_monitor_has_signed_counts_for_both_kinds_of_nodes() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -532,7 +532,7 @@ fn generated_rust_is_verified_compared_and_tested() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn generated_rust_that_does_otherwise_is_found() {
     use std::os::unix::fs::PermissionsExt;
 

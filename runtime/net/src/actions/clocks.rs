@@ -16,6 +16,7 @@ pub(super) struct Reading {
 
 impl Reading {
     /// Reads the clocks.
+    #[expect(clippy::disallowed_methods, reason = "only this clock goes on during a suspension")]
     pub fn now() -> Self {
         Self { monotonic: Instant::now(), wall: SystemTime::now() }
     }

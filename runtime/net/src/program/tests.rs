@@ -35,7 +35,7 @@ fn command_lines() {
     let line = "--config c.toml --node a --node=b -n a --until done -q --metrics [::]:9000 \
                 --trace a.jsonl --data kept --log-time --node-number 2 --listen [::]:7000 \
                 --gateway c=[::1]:7200 --gateway=d=[::1]:7201 --only-inputs";
-    assert_eq!(command(line), Ok(Command::Run(request)));
+    assert_eq!(command(line), Ok(Command::Run(request.into())));
     let stepped = Ok(Command::Step(PathBuf::from("c.toml")));
     assert_eq!(command("--stepped --config c.toml"), stepped);
     assert!(command("--stepped --config c.toml --node a").unwrap_err().contains("`--node`"));

@@ -267,8 +267,8 @@ impl Subject {
         // A state that no step has written yet is still an initial one.
         assert_eq!(continued.stored.len(), usual.stored.len(), "{context}");
         for (at, stored) in continued.stored.iter().enumerate() {
-            let known = [&usual.stored[at], &variant.stored[at]];
-            assert!(known.contains(&stored), "state {at}: {stored:?}, {known:?}: {context}");
+            let known = [usual.stored.get(at), variant.stored.get(at)];
+            assert!(known.contains(&Some(stored)), "state {at}: {stored:?}, {known:?}: {context}");
         }
         assert_eq!(continued.trace, usual.trace, "{context}");
         variant

@@ -27,8 +27,9 @@ pub fn add_leases(protocol: &mut Protocol, rng: &mut Rng) {
     let holder = pick(&["true", "slf = home"], rng);
     let renews = pick(&["", "", "& !l.holds"], rng);
     let grant = pick(&["n + 1", "1", "if l.granted = 0 then 1 else 0"], rng);
-    let trust = pick(&["10", "10", "20"], rng);
-    let honour = pick(&["10", "11", "15", "20", "22", "30", "10..30", "22..30"], rng);
+    let trust = pick(&["10", "20", "20"], rng);
+    // Many timers are longer than the deadline, but by less than the drift.
+    let honour = pick(&["10", "11", "20", "21", "21", "22", "23", "30", "10..30", "21..30"], rng);
     let mut text = format!(
         "action lapse : Int\n\
          action release : Int\n\
@@ -57,5 +58,5 @@ pub fn add_leases(protocol: &mut Protocol, rng: &mut Rng) {
     let others = specification.split_off(main);
     let others = others["main ".len()..].trim_end();
     *specification += &format!("{text}main ({others}) || Leases @ nodes\n");
-    protocol.options.extend(["--drift", pick(&["0", "10", "50"], rng)].map(str::to_owned));
+    protocol.options.extend(["--drift", pick(&["0", "10", "50", "50"], rng)].map(str::to_owned));
 }

@@ -59,6 +59,7 @@ function visit(number, event) {
   now.hover = undefined;
   if (number !== undefined) reveal(number);
   remember();
+  tellParent();
   tell();
   ask();
 }

@@ -159,7 +159,8 @@ impl Reader<'_> {
                     let hint = alternatives(name, "field", "fields", fields);
                     unknown(codes::UNKNOWN_FIELD, span, "field", name, hint)
                 })?;
-                ty = &ty.components().expect("it is a record")[at];
+                ty =
+                    ty.components().and_then(|all| all.get(at)).expect("the record has this field");
                 path.push(at);
             }
             self.mapping.uncompared.push((line_name(field), index, path));

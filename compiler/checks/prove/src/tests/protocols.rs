@@ -34,7 +34,7 @@ fn both_consensus_protocols_are_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn aneris_is_proved() {
     check_proofs(&[ANERIS]);
 }
@@ -63,7 +63,7 @@ fn check_mistakes(path: &str, name: &str, mistakes: &[(&str, &str)]) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_in_two_thirds_are_not_proved() {
     let mistakes = [
         ("let quorum = 2 * faults + 1", "let quorum = 2 * faults"),
@@ -80,7 +80,7 @@ fn mistakes_in_two_thirds_are_not_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_in_paxos_are_not_proved() {
     let mistakes = [
         ("if m.ballot = a.ballot_num then", "if true then"),
@@ -98,7 +98,7 @@ fn mistakes_in_paxos_are_not_proved() {
 const OPEN_DECISIONS: (&str, &str) = ("internal pax_decision :", "input pax_decision :");
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn invented_messages_of_aneris_are_not_proved() {
     let Some(solver) = &mut solver() else { return };
     // The lemmas play no part in validity.
@@ -113,7 +113,7 @@ fn invented_messages_of_aneris_are_not_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn other_orders_of_aneris_are_not_proved() {
     let mistakes = [
         OPEN_DECISIONS,
@@ -138,7 +138,7 @@ fn wrong_handovers_are_not_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_in_refinements_are_not_proved() {
     check_mistakes(VOTING, "consensus", &[("2 * bag-size some >", "2 * bag-size some >=")]);
     check_mistakes(PCON, "voting", &[("m.vote : d < c or d = c & w = v", "m.vote : true")]);

@@ -29,8 +29,7 @@ fn status(name: &str, keys: &str, found: i64, times: [Value; 4]) -> i32 {
     write("registers.evml", SPECIFICATION);
     write("registers.toml", "[locations]\na = 'localhost:1'\nb = 'localhost:2'\n");
     write("map.toml", &format!("time = '$at'\n{keys}"));
-    let line =
-        |at: usize, message, value| json!({"at": times[at], "receives": message, "value": value});
+    let line = |at: usize, message, value| json!({"at": times.get(at), "receives": message, "value": value});
     let a = [line(0, "call", json!([1, "k", 5])), line(1, "answer", json!([1, "k", 0]))];
     let b = [line(2, "call", json!([2, "k", 0])), line(3, "answer", json!([2, "k", found]))];
     let other = line(0, "call", json!([3, "l", 9]));
@@ -50,8 +49,8 @@ fn status(name: &str, keys: &str, found: i64, times: [Value; 4]) -> i32 {
         statuses.extend(ended.status);
     }
     statuses.dedup();
-    assert_eq!(statuses.len(), 1, "{name}");
-    statuses[0]
+    let [status] = statuses[..] else { panic!("{name}: {statuses:?}") };
+    status
 }
 
 #[test]

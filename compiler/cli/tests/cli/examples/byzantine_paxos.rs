@@ -73,7 +73,7 @@ fn lines(text: &str, begin: &[&str]) -> String {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn liars_take_no_state() {
     let mut found = String::new();
     for size in ["1-1", "1-2", "2-1"] {
@@ -97,7 +97,7 @@ fn liars_take_no_state() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn one_liar_too_many_makes_acceptors_disagree() {
     let spec = path(&chain(), "byzantine.evml");
     let config = "byzantine-two-liars.toml";
@@ -114,7 +114,7 @@ fn one_liar_too_many_makes_acceptors_disagree() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_are_found_in_every_state_and_in_random_runs() {
     let mut found = String::new();
     for (at, Mistake { right, wrong, changes, seed }) in MISTAKES.into_iter().enumerate() {
@@ -163,7 +163,7 @@ fn with_liar(folder: &Path, liar: &str) -> String {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn liars_reveal_mistakes_in_every_state_and_in_random_runs() {
     let mut found = String::new();
     for (at, (right, wrong, liar)) in CREDULOUS.into_iter().enumerate() {

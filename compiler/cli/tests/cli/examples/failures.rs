@@ -54,7 +54,7 @@ pub fn examples() -> &'static Path {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn what_the_systems_promise_holds_in_storms() {
     let systems = [(RING, 100), (TWO_THIRDS, 30), (PAXOS, 10), (PAXOS_AWAY, 5), (ANERIS, 5)];
     for (system, runs) in systems {
@@ -68,7 +68,7 @@ fn what_the_systems_promise_holds_in_storms() {
 /// Clients end a segment with each broadcast, so Aneris discards its history while a leader and its
 /// replica are cut off: for a short time, and for so long that the replica is left behind.
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn aneris_keeps_one_order_while_it_discards() {
     let folder = folder("discards");
     let lossy = fs::read_to_string(examples().join("aneris/lossy.toml")).expect("it is there");
@@ -144,7 +144,7 @@ fn verify(examples: &Path, name: &str, config: &str, options: &[&str]) -> Ended 
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn every_order_of_messages_keeps_what_the_systems_promise() {
     for name in ["leader-ring", "two-thirds", "paxos", "aneris"] {
         let folder = examples().join(name).display().to_string();
@@ -155,7 +155,7 @@ fn every_order_of_messages_keeps_what_the_systems_promise() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_are_found_in_every_order_of_messages() {
     let mistakes = [
         ("leader-ring", "three", "vote = uid slf, !s.elected", "vote >= uid slf, !s.elected"),
@@ -172,7 +172,7 @@ fn mistakes_are_found_in_every_order_of_messages() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn paxos_gets_what_the_voters_can_decide() {
     let verified = |examples: &Path| {
         run(&["verify", &examples.join("handover/one-slot.evml").display().to_string()])

@@ -117,7 +117,7 @@ impl Mistake {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn who_believes_one_replica_has_no_atomic_object() {
     let mistake = Mistake {
         what: "a proxy believes one replica",
@@ -140,7 +140,7 @@ fn who_believes_one_replica_has_no_atomic_object() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn mistakes_violate_the_invariants_of_the_proof() {
     let found = thread::scope(|scope| {
         let search = |(at, mistake): (usize, &'static Mistake)| {
@@ -169,7 +169,7 @@ fn mistakes_violate_the_invariants_of_the_proof() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn one_more_liar_than_tolerated_breaks_the_agreement() {
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/pbft");
     let path = |file: &str| example.join(file).display().to_string();
@@ -186,7 +186,7 @@ fn one_more_liar_than_tolerated_breaks_the_agreement() {
 /// The primary of the first view does not answer, so the proxy asks all after its `patience`, and
 /// they pass the request on.
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_proxy_asks_the_primary_and_then_all() {
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/pbft");
     let path = |file: &str| example.join(file).display().to_string();

@@ -42,7 +42,7 @@ fn the_claims_hold_in_two_terms() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_claims_hold_with_pre_votes() {
     holds("pre-votes", 7, &expect!["raft: 97216 states"]);
 }
@@ -64,19 +64,19 @@ fn the_claims_hold_while_proposals_are_repeated() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_claims_hold_while_the_leader_hands_over() {
     holds("transfer", 7, &expect!["raft: 38515 states"]);
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_claims_hold_with_timers() {
     holds("timers", 7, &expect!["raft: 176195 states"]);
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_claims_hold_with_reads() {
     holds("reads", 8, &expect!["raft: 94460 states"]);
     holds("later-reads", 8, &expect!["raft: 95882 states"]);

@@ -34,7 +34,7 @@ fn verify(folder: &Path, name: &str) -> Ended {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn each_specification_refines_the_one_before() {
     for (name, verdict) in [
         ("voting", "refines consensus: held"),
@@ -48,7 +48,7 @@ fn each_specification_refines_the_one_before() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
     let mistakes = [
         ("voting", "2 * bag-size some > bag-size acceptors", "2 * bag-size some >= 2"),

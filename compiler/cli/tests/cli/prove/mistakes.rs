@@ -40,7 +40,7 @@ fn plant(path: &str, config: &str, mistakes: &[(&str, &str, &str)]) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_automaton_is_proved() {
     let mistakes = [
         ("one_leader", "e1 = location", "e1 <> location"),
@@ -54,7 +54,7 @@ fn no_mistake_in_automaton_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_bakery_is_proved() {
     let mistakes =
         [("visits_grow", "(visit + 1,", "(visit - 1,"), ("visits_rise", "(visit + 1,", "(visit,")];
@@ -62,7 +62,7 @@ fn no_mistake_in_bakery_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_commit_is_proved() {
     let mistakes = [
         (
@@ -102,7 +102,7 @@ fn no_mistake_in_leader_ring_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_paxos_synod_is_proved() {
     let mistakes = [
         ("accepted_promised", "(if promised", "(if true or promised"),
@@ -125,7 +125,7 @@ fn no_mistake_in_ping_pong_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_raft_election_is_proved() {
     let mistakes = [
         ("terms_positive", "((term + 1,", "((term - 1,"),
@@ -139,7 +139,7 @@ fn no_mistake_in_raft_election_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_ricart_agrawala_is_proved() {
     let mistakes = [
         ("clock_ahead", "(clock + 1,", "(clock - 1,"),
@@ -167,7 +167,7 @@ fn no_mistake_in_token_ring_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_two_phase_commit_is_proved() {
     let mistakes = [
         ("stable", "  if map-has txn log", "  if false & map-has txn log"),

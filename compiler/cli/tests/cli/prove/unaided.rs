@@ -15,13 +15,13 @@ fn check(names: &[&str]) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn services_are_proved_unaided() {
     check(&["client_server", "lock_server", "dispenser", "versions", "baton"]);
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_commit_and_an_election_are_proved_unaided() {
     check(&["two_phase", "chang_roberts"]);
 }

@@ -205,7 +205,7 @@ fn paxos_bears_delays_below_its_patience() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn paxos_does_not_bear_four_times_its_patience() {
     let case = Case::new("impatient", PAXOS, &[PATIENT]);
     let text = case.attack("termination --delay 1..200 --steps 700 --trace TRACE", 0);
@@ -226,7 +226,7 @@ fn aneris_stays_undecided_without_a_handover() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn aneris_hands_over_a_slot_under_attack() {
     let case = Case::new("handover", ANERIS, &[]);
     expect![[r#"

@@ -21,7 +21,7 @@ use crate::command::{end_of, root};
 use programs::{TWO_THIRDS, VARIANTS, program};
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn all_variants_take_the_same_options() {
     let answers = VARIANTS.map(|variant| {
         [&["--help"][..], &["--version"], &["--what"], &["--config", "nowhere.toml"]].map(|line| {
@@ -52,7 +52,7 @@ fn trace<P: Process, S: Schema<Msg = P::Msg>>(
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn each_program_does_what_the_definition_says() {
     let spec = Spec::load(&root().join(TWO_THIRDS));
     let path = root().join("examples/two-thirds/lossy.toml");

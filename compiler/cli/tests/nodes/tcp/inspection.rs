@@ -54,5 +54,49 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         shown += &format!("{more:?}: {:?}\n{}{}", ended.status, ended.out, ended.err);
     }
     shown += &end_of(&mut command(&["run"], &["--inspect", "0.0.0.0:1"]), b"").err;
-    expect![[r#""#]].assert_eq(&shown);
+    expect![[r#"
+        /state: HTTP/1.1 200 OK {"a":{"Tally":{"sum":5,"all":[3,2]}}}
+        /state/b: HTTP/1.1 404 Not Found `b` does not run in this program
+        /state/a/Tally.sun: HTTP/1.1 404 Not Found there is no field `sun`: did you mean `sum`?
+        /state: HTTP/1.1 403 Forbidden the header `Host` has to name a loopback address
+        ["--state"]: Some(0)
+        a: Tally = {sum := 5; all := [3; 2]}
+        warning[EV0304]: the internal message `was` is never received
+          ┌─ tally.evml:3:10
+          │
+        3 │ internal was : Int * Int List
+          │          ^^^ no class in `main` handles it
+          │
+          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
+
+        ["--state", "Tally.all"]: Some(0)
+        a: Tally.all = [3; 2]
+        warning[EV0304]: the internal message `was` is never received
+          ┌─ tally.evml:3:10
+          │
+        3 │ internal was : Int * Int List
+          │          ^^^ no class in `main` handles it
+          │
+          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
+
+        ["--state", "Taly"]: Some(1)
+        warning[EV0304]: the internal message `was` is never received
+          ┌─ tally.evml:3:10
+          │
+        3 │ internal was : Int * Int List
+          │          ^^^ no class in `main` handles it
+          │
+          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
+
+        error: the state has no part `Taly`: did you mean `Tally`?
+        warning[EV0304]: the internal message `was` is never received
+          ┌─ tally.evml:3:10
+          │
+        3 │ internal was : Int * Int List
+          │          ^^^ no class in `main` handles it
+          │
+          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
+
+        error: `--inspect 0.0.0.0:1`: 0.0.0.0 is not a loopback address, and inspection has no authentication; use 127.0.0.1:1 or [::1]:1
+    "#]].assert_eq(&shown);
 }

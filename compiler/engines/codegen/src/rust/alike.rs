@@ -116,7 +116,10 @@ impl VisitMut for Renamed {
                     arms.remove(index);
                     arms.push(arm);
                 }
-                Some(index) => arms[index].pat = either(&arms[index].pat, &arm.pat),
+                Some(index) => {
+                    let earlier = arms.get_mut(index).expect("the arm was found there");
+                    earlier.pat = either(&earlier.pat, &arm.pat);
+                }
                 None => arms.push(arm),
             }
         }

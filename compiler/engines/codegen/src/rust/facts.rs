@@ -228,7 +228,7 @@ impl Facts {
 
     /// The locals of a function that are slices.
     pub fn slices(&self, id: FunctionId) -> &Slices {
-        &self.slices[id.index()]
+        self.slices.get(id.index()).expect("each function was analysed")
     }
 
     /// Whether an expression is a calculation that cannot fault itself, and that clippy does not

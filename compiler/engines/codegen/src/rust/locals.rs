@@ -13,7 +13,8 @@ pub fn names(system: &System, locals: &[Local], block: &[Stmt], exprs: &[&Expr])
     let mut fields = BTreeMap::new();
     let mut define = |pat: &Pat, value: &Expr| match (pat, &value.kind) {
         (Pat::Local(id), ExprKind::Unary(Unary::Field(at), record)) => {
-            fields.extend(record.ty.fields().map(|all| (*id, all[*at as usize].to_string())));
+            let field = record.ty.fields().and_then(|all| all.get(*at as usize));
+            fields.extend(field.map(|field| (*id, field.to_string())));
         }
         (Pat::Tuple(pats), _) => {
             for (pat, field) in pats.iter().zip(value.ty.fields().into_iter().flatten()) {

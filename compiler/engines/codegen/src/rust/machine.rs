@@ -69,8 +69,8 @@ impl MachineContext<'_> {
         let methods = shown().map(|(id, var)| {
             let doc = docs([format!("The state `{}`.", printable(&var.name)).as_str()]);
             let complex = self.context.is_complex(&var.ty).then(types::complex);
-            let method = &self.names.accessors[id.index()];
-            let field = &self.names.vars[id.index()];
+            let method = self.names.accessors.get(id.index()).expect("each state has a method");
+            let field = self.names.vars.get(id.index()).expect("each state has a field");
             let ty = self.var_type(id, var);
             quote!(#doc #complex pub fn #method(&self) -> &#ty { &self.#field })
         });

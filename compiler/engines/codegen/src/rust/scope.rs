@@ -114,9 +114,9 @@ impl<'a> Scope<'a> {
     ) -> Self {
         let names = locals::names(context.system, locals, body, exprs);
         // The names of the specification have priority.
-        let mut order: Vec<_> = (0..locals.len()).collect();
-        order.sort_by_key(|index| locals[*index].name != names[*index]);
-        let named = order.into_iter().map(|index| (index, taken.snake(&names[index])));
+        let mut order: Vec<_> = locals.iter().zip(&names).enumerate().collect();
+        order.sort_by_key(|(_, (local, name))| local.name != **name);
+        let named = order.into_iter().map(|(index, (_, name))| (index, taken.snake(name)));
         let locals = BTreeMap::from_iter(named).into_values().collect();
         // Only function values capture variables. Without any, reserve no names for captures,
         // because a machine can have many variables.

@@ -30,7 +30,8 @@ impl Slices {
                 // The function value may outlive the function.
                 ExprKind::Lambda(_, body) => visit::any(body, &reads),
                 ExprKind::Invoke(callee, args) if loops && *callee == id => {
-                    own.slice(&args[param.index()]).is_none()
+                    let arg = args.get(param.index()).expect("a call has all its arguments");
+                    own.slice(arg).is_none()
                 }
                 _ => false,
             };

@@ -53,7 +53,8 @@ impl ActionBuilder {
     /// Gives the element of a loop the first name that the specification has for it.
     pub fn name_element(&mut self, id: ir::LocalId, name: &str) {
         if self.elements.remove(&id) {
-            self.locals[id.index()].name = name.into();
+            let element = self.locals.get_mut(id.index()).expect("an element is a local");
+            element.name = name.into();
         }
     }
 

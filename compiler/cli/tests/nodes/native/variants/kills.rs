@@ -106,7 +106,7 @@ async fn endure(site: &Site) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn killed_nodes_of_four_variants_lose_no_decision() {
     block_on(endure(&Site::new("variants killed", 250))).expect("the client has a runtime");
 }

@@ -41,7 +41,7 @@ async fn take_turns(site: &Site) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn each_variant_goes_on_with_the_stored_state_of_each_other_one() {
     block_on(take_turns(&Site::new("variants in turn", 0))).expect("the client has a runtime");
 }

@@ -4,13 +4,12 @@ use std::num::NonZeroU64;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use evc_api::ChartFormat;
 use evc_api::parts::Part;
 use evc_api::sim::{self, Attack, Delay, Keep, Mixed, RunSettings, Schedule, Settings, Window};
+use evc_api::{ChartFormat, Error};
 use evc_runtime::rng::Probability;
 
-use crate::failure::{Outcome, environment};
-use crate::failure_options::FailureOptions;
+use crate::failures::FailureOptions;
 
 /// Which message is delivered next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -146,7 +145,7 @@ pub struct Arguments {
     #[arg(long, value_name = "EVENT")]
     pub chart_to: Option<u64>,
     #[command(flatten)]
-    pub failures: FailureOptions,
+    failures: FailureOptions,
 }
 
 fn delay(text: &str) -> Result<Delay, String> {
@@ -164,28 +163,28 @@ fn delay(text: &str) -> Result<Delay, String> {
 
 impl Arguments {
     /// Checks that the options are compatible.
-    pub fn check_compatible(&self) -> Outcome {
+    pub fn check_compatible(&self) -> evc_api::Result {
         if let Some(path) = &self.chart {
             ChartFormat::of(path)?;
         }
         if let (Some(from), Some(to)) = (self.chart_from, self.chart_to)
             && from > to
         {
-            return Err(environment(format!(
+            return Err(Error::environment(format!(
                 "`--chart-from` {from} is greater than `--chart-to` {to}"
             )));
         }
         let is_mixed = self.schedule == Order::Mixed;
         if self.calm.is_some() && !is_mixed {
-            return Err(environment("`--calm` belongs to the mixed schedule")
+            return Err(Error::environment("`--calm` belongs to the mixed schedule")
                 .help("add `--schedule mixed`"));
         }
         if is_mixed && (self.interactive || self.attack.is_some()) {
-            return Err(environment("the mixed schedule chooses each step itself")
+            return Err(Error::environment("the mixed schedule chooses each step itself")
                 .help("leave out `--schedule`"));
         }
         if self.interactive && self.file == "-" {
-            return Err(environment(
+            return Err(Error::environment(
                 "standard input is used for the commands: name the file of the specification",
             ));
         }

@@ -4,16 +4,15 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use evc_api::Failures;
 use evc_api::parts::Part;
 use evc_api::verify::{
     self, Byzantine, Delays, Keeping, Limits, Mixing, Question, ReductionKind, SearchSettings,
     Settings, Share, Strategy, Upgrade,
 };
+use evc_api::{Error, Failures};
 use evc_search::Network;
 
-use crate::failure::{Outcome, environment};
-use crate::failure_options::FailureOptions;
+use crate::failures::FailureOptions;
 
 /// An engine that steps the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -250,9 +249,9 @@ enum Promises {
 
 impl Arguments {
     /// Checks that the parts of a search differ.
-    pub fn check_part(&self) -> Outcome {
+    pub fn check_part(&self) -> evc_api::Result {
         if self.part.is_some() && matches!(self.search, Search::Auto | Search::Breadth) {
-            return Err(environment("a breadth-first search has no parts")
+            return Err(Error::environment("a breadth-first search has no parts")
                 .help("add `--search mixed`, `--search swarm` or `--search random`"));
         }
         Ok(())

@@ -1,0 +1,26 @@
+name: playground
+
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+  pages: write
+  id-token: write
+
+jobs:
+  publish:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: github-pages
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown
+      - run: npm ci && npm run build
+        working-directory: editors/web
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: editors/web/out/site
+      - uses: actions/deploy-pages@v4

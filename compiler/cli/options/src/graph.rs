@@ -1,0 +1,58 @@
+//! The options of `evc graph`.
+
+use clap::ValueEnum;
+use evc_chart::graph;
+use evc_ir::System;
+
+/// The subject of a graph.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum What {
+    /// The roles, and the messages that they send each other.
+    Roles,
+    /// The machines with their states and actions, and which spawns which.
+    Machine,
+    /// Which messages cause which, and the machines that handle them.
+    Flow,
+}
+
+/// How a graph is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Format {
+    /// A picture.
+    Svg,
+    /// For Graphviz.
+    Dot,
+    /// For documents that show Mermaid.
+    Mermaid,
+}
+
+/// Draw the roles of a specification, its machines, or the flow of its messages
+///
+/// The picture goes to standard output: `evc graph ring.evml > ring.svg`
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// The specification; `-` is standard input
+    pub file: String,
+    /// The subject of the graph
+    #[arg(long, value_enum, default_value = "roles")]
+    what: What,
+    /// The format
+    #[arg(long, value_enum, default_value = "svg")]
+    pub format: Format,
+}
+
+impl Arguments {
+    /// The requested graph of a specification.
+    pub fn draw(&self, system: &System) -> String {
+        let graph = match self.what {
+            What::Roles => graph::roles(system),
+            What::Machine => graph::machines(system),
+            What::Flow => graph::flow(system),
+        };
+        match self.format {
+            Format::Svg => graph::svg(&graph),
+            Format::Dot => graph::dot(&graph),
+            Format::Mermaid => graph::mermaid(&graph),
+        }
+    }
+}

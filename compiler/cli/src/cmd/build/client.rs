@@ -1,0 +1,40 @@
+//! The typed client of a gateway, for `evc build --emit python`, `typescript` and `go`.
+
+use std::path::Path;
+
+use evc_api::Disk;
+use evc_api::discovery::{self, Pair};
+use evc_clients::{Interface, Language};
+use evc_ir::Direction;
+use evc_runtime::upgrade::Table;
+
+use crate::deployment::Session;
+use crate::failure::Outcome;
+use crate::output::Output;
+use crate::overwrite::Inputs;
+
+/// The client for a specification. Its configuration gives the type parameters, and the headers
+/// that depend on parameters.
+pub fn text(
+    language: Language,
+    file: &str,
+    config: Option<&Path>,
+    out: Option<&Path>,
+    output: &Output,
+) -> Outcome<String> {
+    let Pair { specification, configuration } = discovery::usual(&Disk, Path::new(file), config)?;
+    let session = Session::open(&specification, &configuration, output)?;
+    Inputs::of(&session.analysis).and([&configuration]).protect(out.map(Path::to_owned).iter())?;
+    let table = Table::of(&session.program()?.schema());
+    let declared = |direction| -> Vec<_> {
+        let messages = session.system.messages.iter().zip(&table.messages);
+        messages.filter(|(message, _)| message.direction == direction).map(|(_, it)| it).collect()
+    };
+    let parameters = session.config.type_parameters.iter().cloned().collect();
+    Ok(language.client(&Interface::new(
+        &session.system.name,
+        &declared(Direction::Input),
+        &declared(Direction::Output),
+        &parameters,
+    )))
+}

@@ -1,0 +1,146 @@
+// The page in a real browser.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { gzipSync } from "node:zlib";
+
+import { catalog, root } from "../scripts/catalog.mjs";
+import { browse, enter, PROGRAM, run, verdict, write } from "./kit.mjs";
+
+const { browser, address, end } = await browse();
+after(end);
+
+const { entries, texts } = catalog();
+const SHOP = texts["/examples/shop/shop.evml"];
+const MENDED = SHOP.replace("true, paid'base", "true, buy'base");
+
+/** Runs a test with a new page, which must have no error, and must ask no other host for anything. */
+function onPage(name, use, { hash = "", ...options } = {}) {
+  test(name, async () => {
+    const context = await browser.newContext(options);
+    context.setDefaultTimeout(60_000);
+    const wrong = [];
+    context.on("request", (request) => request.url().includes(address.slice(0, -1)) || /^(blob|data):/.test(request.url()) || wrong.push(request.url()));
+    context.on("weberror", (error) => wrong.push(error.error()));
+    context.on("dialog", (dialog) => (wrong.push(dialog.message()), dialog.dismiss()));
+    const open = async (place) => {
+      const page = await context.newPage();
+      await page.goto(place);
+      await page.waitForSelector("body:not([inert])");
+      return page;
+    };
+    await use(await open(address + hash), open);
+    await context.close();
+    assert.deepEqual(wrong, []);
+  });
+}
+
+onPage("the shop has a counterexample, through which one steps beside the text", async (page) => {
+  await page.click("#verify");
+  assert.equal(await verdict(page), "guarantee one_owner: violated");
+  const { stdout } = run(PROGRAM, ["verify", "shop.evml", "--config", "shop.toml"], `${root}examples/shop`);
+  assert.equal(await page.textContent("#output"), stdout);
+  await page.getByText("2: shop receives buy").waitFor();
+  assert.match(await page.locator(".receiver").first().textContent(), /buy'base/);
+  await page.click("#later");
+  await page.getByText("3: shop receives buy").waitFor();
+  await page.click("#later");
+  await page.getByText("4: bank receives charge").waitFor();
+  assert.match(await page.locator(".receiver").first().textContent(), /charge'base/);
+});
+
+onPage("a shared address has the texts, and repeats the run", async (page, open) => {
+  assert.notEqual(MENDED, SHOP);
+  await write(page, "specification", MENDED);
+  await enter(page, "verify shop.evml --crashes shop --recovery kept");
+  assert.match(await verdict(page), /^verified/);
+  await page.click("#share");
+  await page.getByText("the address of this page").waitFor();
+  const other = await open(page.url());
+  assert.match(await verdict(other), /^verified/);
+  assert.equal(await other.textContent("#output"), await page.textContent("#output"));
+  assert.match(await verdict(await open(page.url().slice(0, -40))), /address is damaged/);
+  await other.click("#reset");
+  await other.waitForURL(/#v=[\d.]+&example=shop$/);
+});
+
+onPage("Stop ends a search without a verdict, and the next command runs", async (page) => {
+  await write(page, "configuration", texts["/examples/shop/shop.toml"].replace("times = 3", "times = 200"));
+  await write(page, "specification", MENDED.replace("if sold then {} else", "if false then {} else").replace("guarantee one_owner", ""));
+  await enter(page, "verify shop.evml --plain");
+  await page.locator("#status", { hasText: /\d+ (states|mixed runs)/ }).waitFor();
+  await page.click("#stop");
+  assert.equal(await verdict(page), "Stopped. There is no verdict.");
+  await page.click("#check");
+  assert.match(await verdict(page), /^shop.evml: ok/);
+});
+
+onPage("recursion that is too deep is no verdict", async (page) => {
+  const deep = "letrec sum n = if n = 0 then 0 else 1 + sum (n - 1) ;;\nclass Deep = (\\slf. \\buyer. if sum (if buyer = slf then 1 else 9990) = 0 then {paid'send slf buyer} else {}) o buy'base ;;\nmain (Deep || ";
+  await write(page, "specification", SHOP.replace("main (", deep));
+  await page.click("#verify");
+  assert.match(await verdict(page), /too deep for a browser; this is no fault and no verdict/);
+  await page.click("#reset");
+  await write(page, "specification", `${SHOP}\nlet x = y ;;`);
+  await page.waitForSelector("#specification .cm-lintRange-error");
+});
+
+onPage("markup stays text in hovers, charts and output", async (page) => {
+  const markup = "<img src=x onerror=alert(1)></script><script>alert(2)</script> ![a](x.png)";
+  const text = `specification shop\nparameter shop : Loc parameter bank : Loc\n(** ${markup} *)\ninput buy : Loc\noutput note : String\nmain ((\\slf. \\to. {note'send to "${markup}"}) o buy'base) @ {shop}`;
+  await write(page, "specification", text);
+  await page.locator("#specification .message", { hasText: "buy'base" }).hover();
+  assert.ok((await page.textContent(".cm-tooltip .prose")).includes(markup));
+  await page.click("#sim");
+  await verdict(page);
+  assert.ok((await page.textContent("#output")).includes("<img src=x"));
+  const chart = page.frameLocator("#frame");
+  await chart.locator("#picture", { hasText: "<img src=x" }).waitFor();
+  assert.equal((await chart.locator("img").count()) + (await page.locator("img[src]").count()), 0);
+});
+
+onPage("errors are underlined with their help, and a fix applies", async (page) => {
+  await write(page, "specification", SHOP.replace("charge'send bank", "charge'send banc"));
+  await page.hover("#specification .cm-lintRange-error");
+  assert.match(await page.textContent(".cm-diagnostic"), /unknown name `banc`[^]*`bank`/);
+  await page.click(".cm-diagnosticAction");
+  await page.waitForSelector("#reset", { state: "hidden" });
+  await write(page, "configuration", texts["/examples/shop/shop.toml"].replace('"buy"', '"bye"'));
+  await page.hover("#configuration .cm-lintRange-error");
+  assert.match(await page.textContent("#configuration .cm-diagnostic"), /bye[^]*buy/);
+});
+
+onPage("each command of the tutorial runs, or says that it needs the program", async (page) => {
+  const steps = entries.filter(({ isStep }) => isStep);
+  for (const { title } of steps) {
+    assert.ok((await page.textContent("#guide h2")).endsWith(title));
+    for (const line of await page.locator("#guide .line").all()) {
+      await line.click();
+      const needsProgram = /^evc (prove|run|send)/.test(await line.textContent());
+      assert.match(await verdict(page), needsProgram ? /needs an installed evc/ : /^(?!error)./);
+    }
+    if (title !== steps.at(-1).title) await page.click("#guide .primary");
+  }
+}, { hash: `#example=${entries[0].id}` });
+
+onPage("the keyboard alone gets to the counterexample, on a phone's width", async (page) => {
+  const tabTo = async (id) => {
+    for (let keys = 0; (await page.evaluate(() => document.activeElement.id)) !== id; keys += 1) {
+      assert.ok(keys < 20, `Tab does not reach ${id}`);
+      await page.keyboard.press("Tab");
+    }
+    await page.keyboard.press("Enter");
+  };
+  await tabTo("verify");
+  await page.getByText("2: shop receives buy").waitFor();
+  await tabTo("later");
+  await page.getByText("3: shop receives buy").waitFor();
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+}, { viewport: { width: 360, height: 740 } });
+
+test("the page has at most 3.5 MB with gzip", () => {
+  const site = `${root}editors/web/out/site/`;
+  const bytes = readdirSync(site).reduce((sum, name) => sum + gzipSync(readFileSync(site + name)).length, 0);
+  assert.ok(bytes <= 3_500_000, `${bytes} bytes`);
+});
