@@ -25,8 +25,10 @@ summary() {
 
 # Installs a package of Debian, where this user may do so.
 install_package() { # NAME
-  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null && apt-get update -qq &&
-    apt-get install -qq -y --no-install-recommends "$1" >/dev/null
+  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null &&
+    # Checks that run side by side take turns.
+    flock "$(command -v apt-get)" \
+      sh -c 'apt-get update -qq && apt-get install -qq -y --no-install-recommends "$0"' "$1" >/dev/null
 }
 
 # Installs what the lock file of the current folder names. It is fetched once; after that nothing needs

@@ -131,8 +131,7 @@ impl Report {
             (Object::Register, false) => "The register begins as nil.",
             (Object::Store, false) => "The value begins empty.",
         };
-        let more =
-            if hidden > 0 { format!(", or of {hidden} earlier ones,") } else { String::new() };
+        let more = if hidden > 0 { format!(", or of {hidden} more,") } else { String::new() };
         let choice = (!others.is_empty())
             .then(|| format!("It does not help if any of the dashed calls{more} take effect."));
         (

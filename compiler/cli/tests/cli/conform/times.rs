@@ -29,10 +29,11 @@ fn status(name: &str, keys: &str, found: i64, times: [Value; 4]) -> i32 {
     write("registers.evml", SPECIFICATION);
     write("registers.toml", "[locations]\na = 'localhost:1'\nb = 'localhost:2'\n");
     write("map.toml", &format!("time = '$at'\n{keys}"));
-    let line = |at: usize, message, value| json!({"at": times.get(at), "receives": message, "value": value});
-    let a = [line(0, "call", json!([1, "k", 5])), line(1, "answer", json!([1, "k", 0]))];
-    let b = [line(2, "call", json!([2, "k", 0])), line(3, "answer", json!([2, "k", found]))];
-    let other = line(0, "call", json!([3, "l", 9]));
+    let [t0, t1, t2, t3] = &times;
+    let line = |at: &Value, message, value| json!({"at": at, "receives": message, "value": value});
+    let a = [line(t0, "call", json!([1, "k", 5])), line(t1, "answer", json!([1, "k", 0]))];
+    let b = [line(t2, "call", json!([2, "k", 0])), line(t3, "answer", json!([2, "k", found]))];
+    let other = line(t0, "call", json!([3, "l", 9]));
     let mut statuses = Vec::new();
     for seed in 0..3 {
         let rng = &mut Rng::new(seed);

@@ -67,6 +67,8 @@ pub(crate) struct Functions {
     step_weights: BTreeMap<DefId, u32>,
     /// The number of references to each definition; empty until it is needed.
     uses: BTreeMap<DefId, u32>,
+    /// The definitions in conditions of updates; `None` until it is needed.
+    guards: Option<BTreeSet<DefId>>,
 }
 
 impl Functions {
@@ -228,7 +230,33 @@ impl<'a> Lowering<'a> {
             borrows |= holds_elements(&from);
             ty = (*to).clone();
         }
-        borrows && id.0 as usize >= self.hir.library && ty.is_data() && !holds_elements(&ty)
+        let is_own = id.0 as usize >= self.hir.library;
+        borrows && is_own && ty.is_data() && !holds_elements(&ty) && !self.guards_update(id)
+    }
+
+    /// Whether a definition is in the condition of an `if … then {s with …} else s`. No pass moves
+    /// a call, because it may fault, so with a call such an update would change a copy.
+    fn guards_update(&mut self, id: DefId) -> bool {
+        let hir = self.hir;
+        let guards = self.functions.guards.get_or_insert_with(|| {
+            let mut guards = BTreeSet::new();
+            let mut add = |part: &hir::Expr| {
+                if let ExprKind::Global(id, _) = part.kind {
+                    guards.insert(id);
+                }
+            };
+            let mut look = |part: &hir::Expr| {
+                if let ExprKind::If(condition, yes, no) = &part.kind
+                    && let (ExprKind::Update(..), ExprKind::Local(..))
+                    | (ExprKind::Local(..), ExprKind::Update(..)) = (&yes.kind, &no.kind)
+                {
+                    condition.each(&mut add);
+                }
+            };
+            hir.defs.iter().for_each(|def| def.body.each(&mut look));
+            guards
+        });
+        guards.contains(&id)
     }
 
     /// Whether an application of a small query is inlined all the same: a call would copy lists or
