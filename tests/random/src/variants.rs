@@ -16,6 +16,9 @@ const SYNONYMS: [[&str; 2]; 4] = [
     ["if true & ", "if "],
 ];
 
+/// The name of the [included](including) copy that does not run.
+pub const IDLE_COPY: &str = "idle";
+
 /// The same specification in which some classes have other names.
 pub fn renamed(text: &str, rng: &mut Rng) -> String {
     rename(text, &[&OBSERVED[..], &["K", "F", "At"]].concat(), rng)
@@ -71,6 +74,63 @@ pub fn with_other_state(text: &str, rng: &mut Rng) -> String {
         false => format!("{line}\n"),
     };
     text.lines().map(change).collect()
+}
+
+/// A text that only includes a specification from the file `part.evml`, under another name. A
+/// second copy may follow, which does not run.
+pub fn including(text: &str, rng: &mut Rng) -> String {
+    let parameters: Vec<&str> = text.lines().filter(|it| it.starts_with("parameter ")).collect();
+    let names = parameters.iter().filter_map(|line| line.split(' ').nth(1));
+    let arguments: Vec<String> = names.map(|name| format!("{name} = {name}")).collect();
+    // The actions and assumptions of a copy hold even if its main class does not run.
+    let is_inert = !["\nenable ", "\nassume "].iter().any(|word| text.contains(word));
+    let copies: &[&str] = if is_inert && rng.below(3) > 0 { &["one", IDLE_COPY] } else { &["one"] };
+    let file = ["part", "\"part.evml\""][rng.below(2) as usize];
+    let include = |copy| format!("include {file} as {copy} where {}\n", arguments.join(" and "));
+    let includes: String = copies.iter().map(include).collect();
+    format!("specification whole\n{}\n{includes}main one_main\n", parameters.join("\n"))
+}
+
+/// Two versions of a specification. The newer has appended a constructor or a field to a message.
+pub struct Growth {
+    /// The older text.
+    pub old: String,
+    /// The newer text.
+    pub new: String,
+    /// Whether the newer sends values that the older cannot express.
+    pub is_lossy: bool,
+}
+
+/// Versions of a specification with a further message, which grows. They behave alike on their own.
+pub fn grown(text: &str, rng: &mut Rng) -> Growth {
+    let heard = ["z'send slf", "out'send ann"][rng.below(2) as usize];
+    let (head, main) = text.rsplit_once("main ").expect("it has a main class");
+    let version = |constructor: &str, field: &str, body: &str, number: &str| {
+        format!(
+            "{head}data Kind = Zero of Unit | Some of Int{constructor}\n\
+             internal wide : {{kind : Kind; sender : Loc{field}}}\n\
+             let plain n = if n = 0 then Zero () else Some n ;;\n\
+             class Tell = (\\slf. \\n. {{wide'send (next slf) {{{body}}}}}) o go'base ;;\n\
+             let number kind = {number}if is_Some kind then get_Some kind else 0 ;;\n\
+             class Hear = (\\slf. \\it. {{{heard} (number it.kind)}}) o wide'base ;;\n\
+             main ({}) || (Tell || Hear) @ nodes\n",
+            main.trim_end()
+        )
+    };
+    let usual = "kind := plain n; sender := slf";
+    let is_lossy = rng.below(2) == 0;
+    let new = match rng.below(2) {
+        0 => {
+            let rich = "kind := if n = 1 then One () else plain n; sender := slf";
+            let body = if is_lossy { rich } else { usual };
+            version(" | One of Unit", "", body, "if is_One kind then 1 else ")
+        }
+        _ => {
+            let more = if is_lossy { "n" } else { "0" };
+            version("", "; more : Int", &format!("{usual}; more := {more}"), "")
+        }
+    };
+    Growth { old: version("", "", usual, ""), new, is_lossy }
 }
 
 /// Gives most of these classes other names.

@@ -69,8 +69,8 @@ impl Summary {
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
     }
 
-    /// The body of the only action of a type that can send a message, if the message repeats all
-    /// components of the action, and these are numbers or locations.
+    /// The body of the only action of a type that can send a message: if the type has one value, or
+    /// if the message repeats all components of the action, and these are numbers or locations.
     pub fn action_for(
         &self,
         ty: &Ty,
@@ -78,6 +78,9 @@ impl Summary {
         to: Option<Loc>,
         body: &Pattern,
     ) -> Option<Value> {
+        if *ty == Ty::Unit {
+            return Some(Value::Unit);
+        }
         let mut sends = self.sends.as_ref()?.iter().filter(|send| send.index == index);
         let send = sends.next().filter(|_| sends.next().is_none())?;
         let value = |path: &[usize], ty: &Ty| {

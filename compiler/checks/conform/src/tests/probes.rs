@@ -1,11 +1,14 @@
 //! A probe finds an action just if the list of all offers has it, and faults just if that does.
 
 use evc_interp::{Machine, Message};
+use evc_ir::{MessageId, Ty};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Value};
 
 use super::compile;
 use crate::Probes;
+use crate::actions::Summary;
+use crate::pattern::Pattern;
 
 /// Compares the probes of a process with its offers, which it returns, and with further actions.
 fn compare(probes: &Probes, machine: &Machine, others: &[Message], text: &str) -> Vec<Message> {
@@ -75,4 +78,22 @@ fn on_ranges() {
         machine.step(action(0), &mut Effects::new()).unwrap();
         compare(&probes, &machine, &actions, &text);
     }
+}
+
+/// A send with a determined action needs one probe, and no list of the offers.
+#[test]
+fn an_action_without_a_value_is_determined_whatever_it_sends() {
+    let text = r"specification s
+import cons-bag
+parameter all : Loc Bag
+internal ask : Int
+action begin : Unit
+process P = \slf. 0 on begin slf () s = cons-bag (ask'send slf s) {ask'send m s | m in all} ;;
+enable begin from (\slf. \s. {()}) o P'memory ;;
+main P
+";
+    let (system, ..) = compile(text, |_| Vec::new());
+    let summary = Summary::of(system[system.root].on(MessageId(1)));
+    assert!(summary.mentions(7), "the handler is opaque");
+    assert_eq!(summary.action_for(&Ty::Unit, 0, None, &Pattern::Any), Some(Value::Unit));
 }

@@ -101,7 +101,7 @@ fn compare_with(
         let began = now();
         let mut protocol = (comparison.generate)(&mut Rng::new(seed));
         protocol.options.extend(options.iter().map(ToString::to_string));
-        let input = Input { protocol, old: None };
+        let input = Input::new(protocol);
         let case = Case::new(input, seed, &folder.join(seed.to_string())).written();
         let compared = catch_unwind(AssertUnwindSafe(|| (comparison.compare)(&case)));
         let seconds = now().duration_since(began).as_secs();
@@ -201,7 +201,7 @@ fn rare_protocols_have_the_verdicts_of_the_definition() {
             truths: None,
             proofs: Vec::new(),
         };
-        let case = Case::new(Input { protocol, old: None }, 0, &folder);
+        let case = Case::new(Input::new(protocol), 0, &folder);
         witnesses::verdicts(&case).unwrap_or_else(|wrong| panic!("{}: {wrong}", case.command(&[])));
     }
 }

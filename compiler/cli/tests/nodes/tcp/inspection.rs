@@ -11,7 +11,7 @@ use crate::command::{end_of, evc, folder};
 
 const SPECIFICATION: &str = r"specification tally
 input add : Int
-internal was : Int * Int List
+output was : Int * Int List
 type Tally = {sum : Int; all : Int List}
 process Tally = \slf. {sum := 0; all := []}
   on add slf n s = ({sum := s.sum + n; all := n . s.all}, {was'send slf (s.sum, s.all)}) ;;
@@ -61,42 +61,10 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         /state: HTTP/1.1 403 Forbidden the header `Host` has to name a loopback address
         ["--state"]: Some(0)
         a: Tally = {sum := 5; all := [3; 2]}
-        warning[EV0304]: the internal message `was` is never received
-          ┌─ tally.evml:3:10
-          │
-        3 │ internal was : Int * Int List
-          │          ^^^ no class in `main` handles it
-          │
-          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
-
         ["--state", "Tally.all"]: Some(0)
         a: Tally.all = [3; 2]
-        warning[EV0304]: the internal message `was` is never received
-          ┌─ tally.evml:3:10
-          │
-        3 │ internal was : Int * Int List
-          │          ^^^ no class in `main` handles it
-          │
-          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
-
         ["--state", "Taly"]: Some(1)
-        warning[EV0304]: the internal message `was` is never received
-          ┌─ tally.evml:3:10
-          │
-        3 │ internal was : Int * Int List
-          │          ^^^ no class in `main` handles it
-          │
-          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
-
         error: the state has no part `Taly`: did you mean `Tally`?
-        warning[EV0304]: the internal message `was` is never received
-          ┌─ tally.evml:3:10
-          │
-        3 │ internal was : Int * Int List
-          │          ^^^ no class in `main` handles it
-          │
-          = help: handle it with `was'base`, or declare it as `output` if it goes to clients
-
         error: `--inspect 0.0.0.0:1`: 0.0.0.0 is not a loopback address, and inspection has no authentication; use 127.0.0.1:1 or [::1]:1
     "#]].assert_eq(&shown);
 }

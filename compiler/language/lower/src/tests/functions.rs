@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::kit::check_ir;
+use super::kit::{check_ir, try_lower};
 
 #[test]
 fn transitions_that_fire_together() {
@@ -94,4 +94,21 @@ fn conditional_functions_within_values() {
               only a sends ou
         "#]],
     );
+}
+
+#[test]
+fn a_query_stays_a_function_unless_it_guards_an_update() {
+    let has_function = |transition: &str| {
+        let text = format!(
+            r"type R = {{all : Int List; n : Int}}
+              let is_due x (s : R) = s.n + x > p & s.n * x < 2 * p & s.all <> [x; x + 1] ;;
+              class S = State (\l. {{all := []; n := 0}}, \l.\x.\s. {transition}, a'base) ;;
+              main (\l.\x.\s. {{ou'send c x | is_due (x + 1) s}}) o (a'base, S)"
+        );
+        let system = try_lower(&text).unwrap_or_else(|findings| panic!("{findings:#?}"));
+        system.functions.iter().any(|function| function.name == "is_due")
+    };
+    assert!(has_function("{s with all := x . s.all; n := if is_due x s then 1 else 0}"));
+    assert!(!has_function("if is_due x s then {s with all := x . s.all} else s"));
+    assert!(!has_function("if is_due x s then s else {s with all := x . s.all}"));
 }

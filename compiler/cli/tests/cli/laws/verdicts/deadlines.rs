@@ -31,7 +31,7 @@ pub const NEEDS_DRIFT: &str = "a run needs the drift";
 
 /// A random protocol with deadlines.
 pub fn protocol(rng: &mut Rng) -> Protocol {
-    let mut protocol = Input { protocol: evc_random::protocol(rng), old: None }.plain().protocol;
+    let mut protocol = Input::new(evc_random::protocol(rng)).plain().protocol;
     add_leases(&mut protocol, rng);
     protocol
 }

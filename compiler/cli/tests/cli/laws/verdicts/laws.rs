@@ -10,6 +10,8 @@ pub struct Input {
     pub protocol: Protocol,
     /// The text for `--from`.
     pub old: Option<String>,
+    /// The text that the specification includes.
+    pub part: Option<String>,
 }
 
 /// How the verdicts on a claim in two verifications are related.
@@ -45,7 +47,7 @@ pub struct Law {
 /// The law that few claims fall under.
 pub const LIAR: Law = Law { name: "a liar", instance: liar };
 
-pub const LAWS: [Law; 16] = [
+pub const LAWS: [Law; 18] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
     Law { name: "more clients", instance: more_clients },
@@ -55,6 +57,7 @@ pub const LAWS: [Law; 16] = [
     Law { name: "a silent liar", instance: silent_liar },
     Law { name: "other names", instance: other_names },
     Law { name: "aliases", instance: aliases },
+    Law { name: "an include", instance: include },
     Law { name: "another search", instance: another_search },
     Law { name: "mixed runs", instance: mixed_runs },
     Law { name: "a limit", instance: limit },
@@ -62,9 +65,15 @@ pub const LAWS: [Law; 16] = [
     Law { name: "an upgrade without change", instance: upgrade_without_change },
     Law { name: "an upgrade at once", instance: upgrade_at_once },
     Law { name: "an upgrade that waits", instance: upgrade_that_waits },
+    Law { name: "a message that grows", instance: growth },
 ];
 
 impl Input {
+    /// The input of a protocol in one text.
+    pub fn new(protocol: Protocol) -> Self {
+        Self { protocol, old: None, part: None }
+    }
+
     /// The value of an option; empty for a flag.
     pub fn option(&self, name: &str) -> Option<&str> {
         let mut words = self.protocol.options.iter().skip_while(|word| *word != name);
@@ -90,7 +99,7 @@ impl Input {
     }
 
     fn with_text(&self, specification: String) -> Self {
-        Self { protocol: Protocol { specification, ..self.protocol.clone() }, old: None }
+        Self::new(Protocol { specification, ..self.protocol.clone() })
     }
 
     /// This input with more text in the configuration, before a table.
@@ -212,6 +221,14 @@ fn aliases(input: &Input, rng: &mut Rng) -> Option<Instance> {
     same(input.clone(), input.with_text(variants::aliased(&input.protocol.specification, rng)))
 }
 
+fn include(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // Liars would also send the messages of a second copy.
+    let first = input.honest();
+    let part = &input.protocol.specification;
+    let second = first.with_text(variants::including(part, rng));
+    same(first, Input { part: Some(part.clone()), ..second })
+}
+
 fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
     // Reductions give liars further values.
     let first = input.honest();
@@ -276,4 +293,13 @@ fn upgrade_that_waits(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let first = second.with_text(old.clone());
     let second = Input { old: Some(old), ..second };
     Some(Instance { first, second, relation: Relation::MorePrefixes })
+}
+
+/// An appended constructor or field changes no verdict, unless old nodes miss values with it.
+fn growth(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let variants::Growth { old, new, is_lossy } =
+        variants::grown(&input.protocol.specification, rng);
+    let first = input.plain().with_text(new);
+    let second = Input { old: Some(old), ..first.clone() };
+    if is_lossy { wider(first, second) } else { same(first, second) }
 }

@@ -34,7 +34,7 @@ const NOT_DRAWN: [(&str, &str); 10] = [
 fn each_option_is_drawn_or_has_a_reason() {
     let mut drawn = BTreeSet::new();
     for seed in 0..PROTOCOLS {
-        let input = Input { protocol: protocol(&mut Rng::new(seed)), old: None };
+        let input = Input::new(protocol(&mut Rng::new(seed)));
         let words = |input, more| Case::new(input, seed, Path::new("")).words(more);
         for (_, instance) in draw(&input, seed) {
             drawn.extend(

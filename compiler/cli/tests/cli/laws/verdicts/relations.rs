@@ -1,5 +1,6 @@
 //! The check of laws: both verifications of an instance, claim by claim.
 
+use evc_random::variants;
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
 use evc_verify::{Conclusion, End, Findings, Found};
@@ -44,8 +45,9 @@ fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'st
         Err(_) if second.input.old.is_some() => return Ok(vec!["refused"]),
         second => second?,
     };
-    let mut pairs: Vec<(Claim, Claim)> =
-        first.claims.iter().copied().zip(second.claims.clone()).collect();
+    let is_idle = |claim: &Claim| second.reference.name(*claim).starts_with(variants::IDLE_COPY);
+    let counterparts = second.claims.iter().copied().filter(|claim| !is_idle(claim));
+    let mut pairs: Vec<(Claim, Claim)> = first.claims.iter().copied().zip(counterparts).collect();
     if relation == Relation::Goal {
         pairs = vec![(first.reference.claim("avoided").expect("it is defined"), second.claims[0])];
     }

@@ -132,8 +132,7 @@ pub fn translations(case: &Case) -> Compared<Vec<String>> {
 pub fn proofs(case: &Case) -> Compared<Vec<String>> {
     let mut protocol = case.input.protocol.clone();
     protocol.options = ["--dup", "2", "--allow-faults"].map(str::to_owned).into();
-    let verification =
-        Verification::new(&case.variant(Input { protocol, old: None }, "honest"), &[])?;
+    let verification = Verification::new(&case.variant(Input::new(protocol), "honest"), &[])?;
     let Verification { scope: Scope { deployment, bounds, .. }, reference, claims, .. } =
         &verification;
     let Analysis { hir, sources, file, .. } = &deployment.analysis;
