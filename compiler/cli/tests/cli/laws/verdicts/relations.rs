@@ -39,11 +39,13 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
 
 /// Compares the verdicts on each claim. Returns the second verdict wherever the first restricts it.
 fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'static str>> {
-    let first = Verification::new(first, &[])?;
-    let second = match Verification::new(second, &[]) {
+    let prepare = |case: &Case| match Verification::new(case, &[]) {
         // Some states cannot be taken over.
-        Err(_) if second.input.old.is_some() => return Ok(vec!["refused"]),
-        second => second?,
+        Err(_) if case.input.old.is_some() => Ok(None),
+        prepared => prepared.map(Some),
+    };
+    let Some((first, second)) = prepare(first)?.zip(prepare(second)?) else {
+        return Ok(vec!["refused"]);
     };
     let is_idle = |claim: &Claim| second.reference.name(*claim).starts_with(variants::IDLE_COPY);
     let counterparts = second.claims.iter().copied().filter(|claim| !is_idle(claim));
