@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 
 import { catalog, root } from "../scripts/catalog.mjs";
-import { browse, PROGRAM, run, verdict } from "./kit.mjs";
+import { browse, PROGRAM, run } from "./kit.mjs";
 
 async function timed(work) {
   const start = performance.now();
@@ -24,7 +24,18 @@ async function open(hash) {
   await page.waitForSelector("body:not([inert])");
   return page;
 }
-const verify = (page) => timed(() => page.click("#verify").then(() => verdict(page)));
+
+/** The milliseconds from a click on Verify to the verdict. The page takes them, because the driver polls only twice a second. */
+const verify = (page) =>
+  page.evaluate(async () => {
+    const start = performance.now();
+    const status = document.getElementById("status");
+    document.getElementById("verify").click();
+    await new Promise((end) => {
+      new MutationObserver(() => status.matches(".good, .bad, .unsure") && end()).observe(status, { attributes: true });
+    });
+    return performance.now() - start;
+  });
 console.log(`the first Verify of the shop: ${(await verify(await open(""))).toFixed(0)} ms`);
 
 const page = await open("#example=paxos&config=duel.toml");
