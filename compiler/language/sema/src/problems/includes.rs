@@ -75,7 +75,9 @@ pub fn missing_arguments(span: Span, file: &str, missing: &[SmolStr]) -> Diagnos
     let first = missing.first().map_or("", SmolStr::as_str);
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here("its main class depends on parameters that are not set")
-        .help(format!("write `include {file} where {first} = …`, with `and` between arguments"))
+        .help(format!(
+            "add `where {first} = …` to the `include`, or `and {first} = …` after other arguments"
+        ))
 }
 
 /// A definition of an included specification that needs parameters which are not given.
@@ -85,7 +87,9 @@ pub fn depends_on_missing(span: Span, name: &str, file: &str, missing: &[SmolStr
     let title = format!("`{name}` depends on parameters that `include {file}` does not set");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here(format!("depends on {}", names.join(", ")))
-        .help(format!("write `include {file} where {first} = …`, with `and` between arguments"))
+        .help(format!(
+            "add `where {first} = …` to the `include`, or `and {first} = …` after other arguments"
+        ))
 }
 
 /// Parameters that a refined specification needs and is not given.

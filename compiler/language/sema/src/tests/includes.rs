@@ -182,7 +182,7 @@ fn arguments_that_are_missing_or_too_many() {
         expect![[r#"
             error[EV0113]: `include echo` lacks arguments for `type T`, `limit`, `ask`
               1:9 `echo` its main class depends on parameters that are not set
-              help: write `include echo where type T = …`, with `and` between arguments
+              help: add `where type T = …` to the `include`, or `and type T = …` after other arguments
             echo_main : Interface Class
             main : Interface Class
         "#]],
@@ -668,7 +668,7 @@ fn actions_come_with_the_specification_that_has_them() {
         expect![[r#"
         error[EV0113]: `include ticker` lacks an argument for `most`
           3:17 `ticker` its main class depends on parameters that are not set
-          help: write `include ticker where most = …`, with `and` between arguments
+          help: add `where most = …` to the `include`, or `and most = …` after other arguments
         action tick, ``outer tick`` : Int
         ticker_main : Interface Class
         enable tick : Int Class
