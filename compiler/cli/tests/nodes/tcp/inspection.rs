@@ -11,10 +11,11 @@ use crate::command::{end_of, evc, folder};
 
 const SPECIFICATION: &str = r"specification tally
 input add : Int
-output was : Int * Int List
+internal was : Int * Int List
 type Tally = {sum : Int; all : Int List}
 process Tally = \slf. {sum := 0; all := []}
-  on add slf n s = ({sum := s.sum + n; all := n . s.all}, {was'send slf (s.sum, s.all)}) ;;
+  on add slf n s = ({sum := s.sum + n; all := n . s.all}, {was'send slf (s.sum, s.all)})
+  on was slf _ s = s ;;
 main Tally
 ";
 
