@@ -104,6 +104,7 @@ pub struct Growth {
 /// Versions of a specification with a further message, which grows. They behave alike on their own.
 pub fn grown(text: &str, rng: &mut Rng) -> Growth {
     let heard = ["z'send slf", "out'send ann"][rng.below(2) as usize];
+    let loud = rng.below(2);
     let (head, main) = text.rsplit_once("main ").expect("it has a main class");
     let version = |constructor: &str, field: &str, body: &str, number: &str| {
         format!(
@@ -113,7 +114,12 @@ pub fn grown(text: &str, rng: &mut Rng) -> Growth {
              class Tell = (\\slf. \\n. {{wide'send (next slf) {{{body}}}}}) o go'base ;;\n\
              let number kind = {number}if is_Some kind then get_Some kind else 0 ;;\n\
              class Hear = (\\slf. \\it. {{{heard} (number it.kind)}}) o wide'base ;;\n\
-             main ({}) || (Tell || Hear) @ nodes\n",
+             output echo : Int\n\
+             class Echo = (\\slf. \\it. {{echo'send bob (number it.kind) | true}}) o wide'base ;;\n\
+             let quiet : Prop = forall e : Event. forall n : Int. \
+             echo'base observes n @ e => n <> {loud} ;;\n\
+             guarantee quiet\n\
+             main ({}) || (Tell || Hear || Echo) @ nodes\n",
             main.trim_end()
         )
     };
@@ -131,6 +137,11 @@ pub fn grown(text: &str, rng: &mut Rng) -> Growth {
         }
     };
     Growth { old: version("", "", usual, ""), new, is_lossy }
+}
+
+/// A [grown] text that never violates the claim about the further message.
+pub fn silenced(text: &str) -> String {
+    text.replace("(number it.kind) | true}", "(number it.kind) | false}")
 }
 
 /// Gives most of these classes other names.

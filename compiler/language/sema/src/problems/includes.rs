@@ -72,24 +72,18 @@ pub fn missing_arguments(span: Span, file: &str, missing: &[SmolStr]) -> Diagnos
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let what = if missing.len() == 1 { "an argument" } else { "arguments" };
     let title = format!("`include {file}` lacks {what} for {}", names.join(", "));
-    let first = missing.first().map_or("", SmolStr::as_str);
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here("its main class depends on parameters that are not set")
-        .help(format!(
-            "add `where {first} = …` to the `include`, or `and {first} = …` after other arguments"
-        ))
+        .help(add_argument(missing))
 }
 
 /// A definition of an included specification that needs parameters which are not given.
 pub fn depends_on_missing(span: Span, name: &str, file: &str, missing: &[SmolStr]) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
-    let first = missing.first().map_or("", SmolStr::as_str);
     let title = format!("`{name}` depends on parameters that `include {file}` does not set");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here(format!("depends on {}", names.join(", ")))
-        .help(format!(
-            "add `where {first} = …` to the `include`, or `and {first} = …` after other arguments"
-        ))
+        .help(add_argument(missing))
 }
 
 /// Parameters that a refined specification needs and is not given.
@@ -189,4 +183,10 @@ pub fn function_as_decider(span: Span, ty: &str) -> Diagnostic {
         .help(
             "give a decider, such as `(op =)`, unless the function holds exactly for equal values",
         )
+}
+
+/// The fix for an `include` that lacks these arguments.
+fn add_argument(missing: &[SmolStr]) -> String {
+    let first = missing.first().expect("an argument is missing");
+    format!("add `where {first} = …` to the `include`, or `and {first} = …` after other arguments")
 }

@@ -270,9 +270,12 @@ fn goal(input: &Input, _: &mut Rng) -> Option<Instance> {
 fn upgrade_without_change(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let first = input.plain();
     let old = Some(variants::respelled(&input.protocol.specification, rng));
+    let has_first_messages = input.protocol.configuration.contains("[[messages]]");
     match rng.below(4) {
         // In further runs, a node stays old and the first messages are never sent.
-        0 => wider(first.clone(), Input { old, ..first.with("--when-upgraded", "go") }),
+        0 if has_first_messages => {
+            wider(first.clone(), Input { old, ..first.with("--when-upgraded", "go") })
+        }
         _ => same(first.clone(), Input { old, ..first }),
     }
 }
@@ -295,10 +298,18 @@ fn upgrade_that_waits(input: &Input, rng: &mut Rng) -> Option<Instance> {
     Some(Instance { first, second, relation: Relation::MorePrefixes })
 }
 
-/// An appended constructor or field changes no verdict, unless old nodes miss values with it.
+/// An appended constructor or field changes no verdict, unless nodes without it miss values
+/// with it. The same holds for the way back.
 fn growth(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let variants::Growth { old, new, is_lossy } =
         variants::grown(&input.protocol.specification, rng);
+    let (old, new) = if rng.below(3) == 0 { (new, old) } else { (old, new) };
+    if rng.below(2) == 0 {
+        // Only old nodes violate the added claim, so their own messages have to reach them.
+        let first = input.plain().with_text(old.clone());
+        let second = Input { old: Some(old), ..first.with_text(variants::silenced(&new)) };
+        return Some(Instance { first, second, relation: Relation::MorePrefixes });
+    }
     let first = input.plain().with_text(new);
     let second = Input { old: Some(old), ..first.clone() };
     if is_lossy { wider(first, second) } else { same(first, second) }

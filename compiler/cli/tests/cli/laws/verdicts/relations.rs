@@ -12,6 +12,9 @@ use super::verification::Verification;
 /// The number of laws that are drawn for each protocol.
 const LAWS_DRAWN: usize = 3;
 
+/// The only reason why an upgrade of a random protocol may be refused, in its two wordings.
+const UNSTORABLE: [&str; 2] = ["contains functions or messages", "contains messages, so it cannot"];
+
 /// The instances of some random laws for a protocol.
 pub fn draw(input: &Input, seed: u64) -> Vec<(Law, Instance)> {
     let rng = &mut Rng::new(!seed);
@@ -40,8 +43,7 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
 /// Compares the verdicts on each claim. Returns the second verdict wherever the first restricts it.
 fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'static str>> {
     let prepare = |case: &Case| match Verification::new(case, &[]) {
-        // Some states cannot be taken over.
-        Err(_) if case.input.old.is_some() => Ok(None),
+        Err(why) if UNSTORABLE.iter().any(|reason| why.contains(reason)) => Ok(None),
         prepared => prepared.map(Some),
     };
     let Some((first, second)) = prepare(first)?.zip(prepare(second)?) else {

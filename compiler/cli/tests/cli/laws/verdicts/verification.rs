@@ -72,6 +72,9 @@ impl Verification {
 pub fn told(error: Error) -> String {
     match error {
         Error::Input(reason) | Error::Environment(reason) => format!("error: {}", reason.message),
-        Error::Diagnostics(_) => REFUSED.to_owned(),
+        Error::Diagnostics(found) => {
+            let errors = found.all.iter().filter(|it| it.is_error());
+            errors.fold(REFUSED.to_owned(), |text, error| format!("{text}: {}", error.message))
+        }
     }
 }
