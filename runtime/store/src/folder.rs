@@ -59,12 +59,29 @@ impl<F: Files> Folder<F> {
         }
         let mut bytes = Start::bytes(self.run);
         format::put(self.run, number, number, content, &mut bytes);
-        while let Err(error) = self.write(name, &bytes) {
+        self.replace(name, &bytes)?;
+        Ok(bytes)
+    }
+
+    /// Writes a file, which is there completely or not at all.
+    pub fn replace(&mut self, name: &str, bytes: &[u8]) -> Result<(), StoreError> {
+        while let Err(error) = self.write(name, bytes) {
             if !self.makes_room(&error)? {
                 return Err(system("write", self.files.path(name))(error));
             }
         }
-        Ok(bytes)
+        Ok(())
+    }
+
+    /// Overwrites bytes of a file, without a sync.
+    pub fn overwrite(&mut self, name: &str, place: u64, bytes: &[u8]) -> Result<(), StoreError> {
+        while let Err(error) = self.files.write(name, place, bytes) {
+            // Some file systems need free space even to overwrite bytes.
+            if !self.makes_room(&error)? {
+                return Err(system("write to", self.files.path(name))(error));
+            }
+        }
+        Ok(())
     }
 
     fn write(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {

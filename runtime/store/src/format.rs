@@ -6,17 +6,18 @@
 //! |---|---|
 //! | `log-N` | the frames from the number N on; the first one describes who writes the log |
 //! | `state-N` | one frame, which replaces all frames before the number N |
-//! | `note`, `starts`, `peers`, `origin`, `refused` | a [note](crate::Note) in the frame 0 |
+//! | `watermark` | how far the log is synced: frame 0 has the number of the newest log, frame 1 is empty |
+//! | `note`, `starts`, `peers`, `origin`, `refused`, `directory` | a [note](crate::Note) in the frame 0 |
 //! | `reserve` | pseudo-random bytes, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!
-//! A file whose name ends in `.new` is incomplete, and ignored. Every log, state or note starts
+//! A file whose name ends in `.new` is incomplete, and ignored. Every file with frames starts
 //! with the same 16 bytes, followed by frames. Numbers are big-endian:
 //!
 //! ```text
 //! offset  bytes  what
 //!      0      7  the characters `evcdata`
-//!      7      1  version of the format, now 4
+//!      7      1  version of the format, now 5
 //!      8      8  run: a random number that the node keeps as long as it has its folder
 //! ```
 //!
@@ -38,14 +39,14 @@
 //!
 //! Several frames may be written at the same time. So after a crash, the last frames of the last
 //! log can be incomplete, and intact frames can follow them. The node has not relied on any of
-//! these frames. But if an intact frame says that a damaged frame was already synced, the disk is
-//! damaged.
+//! these frames. But if the watermark or an intact frame says that a damaged frame was already
+//! synced, the disk is damaged.
 //!
-//! Version 3 has only the note `note`. A program that does not renew the others must not use the
-//! folder, so they need a version of their own. Version 2 has the same frames, but no note, and
-//! nodes have put less into its frames. In version 1, frames have neither a character nor `synced`,
-//! and are not compressed. Each frame was synced before the next was written, and the next follows
-//! it directly.
+//! Version 4 has no watermark, and version 3 only the note `note`. A program that does not renew
+//! these files must not use the folder, so they need versions of their own. Version 2 has the same
+//! frames, but no note, and nodes have put less into its frames. In version 1, frames have neither
+//! a character nor `synced`, and are not compressed. Each frame was synced before the next was
+//! written, and the next follows it directly.
 
 use std::borrow::Cow;
 
@@ -53,7 +54,7 @@ use lz4_flex::block;
 use sha2::{Digest, Sha256};
 
 /// The version of the format that is written. Older ones are read.
-pub const VERSION: u8 = 4;
+pub const VERSION: u8 = 5;
 
 /// The first bytes of a file.
 const MAGIC: [u8; 7] = *b"evcdata";

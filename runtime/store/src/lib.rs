@@ -8,9 +8,9 @@
 //! - a batch survives if it and all earlier batches are [written](BatchWriter::write);
 //! - batches come back whole and in order, and none is missing before another one;
 //! - any other batch comes back only if no earlier batch is missing;
-//! - damage is an error, never an omission, unless it concerns the end of the log: damaged last
-//!   batches look like those that a crash has interrupted, so they are cut off and
-//!   [reported](Notice).
+//! - a damaged, shortened, missing or older log or state is an error, never an omission. Only
+//!   batches that a crash may have interrupted are cut off, and [reported](Notice). After a power
+//!   loss, these include the last written ones, unless the system has stored the `watermark`.
 //!
 //! [`Files`] is what the store needs from a file system. [`Disk`] is the real one; the tests use
 //! one that loses, tears and reorders what was not synced.
@@ -24,6 +24,7 @@ mod note;
 mod problems;
 mod reading;
 pub mod store;
+mod watermark;
 
 #[cfg(test)]
 mod tests;

@@ -31,8 +31,8 @@ pub enum StoreError {
     },
     /// A file is not there.
     #[error(
-        "`{path}` is missing, but later files are there: restore it if you can. Without it, remove \
-         the folder; the node has then lost its state"
+        "`{path}` is missing, or a log before it is missing or cut: restore exactly that file if \
+         you can. Without it, remove the folder; the node has then lost its state"
     )]
     Missing {
         /// The file.

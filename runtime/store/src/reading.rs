@@ -1,11 +1,13 @@
 //! Reads a folder.
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 
 use crate::files::Files;
 use crate::format::{self, Frame, START_BYTES, Start, Unusable};
 use crate::note::Note;
 use crate::problems::{Notice, StoreError, system};
+use crate::watermark::{self, Watermark};
 
 /// The name of the log from the frame of that number on.
 pub(crate) fn log(number: u64) -> String {
@@ -80,16 +82,24 @@ pub(crate) struct Reading {
     /// The last log, and the length of its intact part.
     pub last: Option<(u64, usize)>,
     pub next: u64,
+    /// The watermark; folders of the versions 1 to 4 have none.
+    pub watermark: Option<Watermark>,
+    /// The newest version of the format among the files.
+    version: u8,
 }
 
 impl Reading {
     pub fn of<F: Files>(files: &F) -> Result<Self, StoreError> {
+        let mut found =
+            Self { kept: Kept::default(), last: None, next: 0, watermark: None, version: 0 };
+        // The watermark comes first, because another program may make the log longer.
+        found.watermark = found.watermark(files)?;
         let names = files.names().map_err(system("read", files.path("")))?;
         let newest = numbers(&names, "state-").last().copied();
         let first = newest.unwrap_or(0);
         let mut logs = numbers(&names, "log-");
         logs.retain(|number| *number >= first);
-        let mut found = Self { kept: Kept::default(), last: None, next: first };
+        found.next = first;
         if let Some(number) = newest {
             found.kept.state = Some(found.single(files, &state(number), number)?);
         }
@@ -97,20 +107,48 @@ impl Reading {
             let content = found.single(files, note.name(), 0)?;
             found.kept.notes.insert(note, content);
         }
-        if logs.is_empty() && newest.is_none() {
+        let missing = |name: &str| StoreError::Missing { path: files.path(name) };
+        let Watermark { log: newest_log, synced } = found.watermark.unwrap_or_default();
+        // Notes are written only after a log has begun.
+        if logs.is_empty() && newest.is_none() && found.kept.notes.is_empty() && synced == 0 {
+            found.kept.run = None;
             return Ok(found);
         }
         if logs.first() != Some(&first) {
-            return Err(StoreError::Missing { path: files.path(&log(first)) });
+            // A state, which has the number of its log, may have replaced the first logs.
+            let replaced = logs.first().filter(|_| newest.is_none());
+            return Err(missing(&replaced.map_or_else(|| log(first), |number| state(*number))));
         }
         let last = logs.last().copied();
         for number in logs {
             if number != found.next {
-                return Err(StoreError::Missing { path: files.path(&log(found.next)) });
+                return Err(missing(&log(found.next)));
             }
             found.log(files, number, last == Some(number))?;
         }
+        let (last, place) = found.last.expect("a log was read");
+        if last < newest_log {
+            return Err(missing(&log(newest_log)));
+        }
+        if found.next < synced {
+            return Err(StoreError::Damaged { path: files.path(&log(last)), place });
+        }
+        if found.watermark.is_none() && found.version >= watermark::SINCE_VERSION {
+            return Err(missing(watermark::NAME));
+        }
         Ok(found)
+    }
+
+    /// The watermark of a folder, if it has one.
+    fn watermark<F: Files>(&mut self, files: &F) -> Result<Option<Watermark>, StoreError> {
+        let (start, frames) = match self.open(files, watermark::NAME) {
+            Err(StoreError::System { source, .. }) if source.kind() == ErrorKind::NotFound => {
+                return Ok(None);
+            }
+            opened => opened?,
+        };
+        let damaged = StoreError::Damaged { path: files.path(watermark::NAME), place: START_BYTES };
+        Watermark::read(start, &frames).map(Some).ok_or(damaged)
     }
 
     /// The start of a file, and the bytes behind it. The file must have the same run as the other
@@ -123,6 +161,7 @@ impl Reading {
             Err(Unusable::Version(found)) => return Err(StoreError::Version { path, found }),
             Ok(_) | Err(Unusable::Broken) => return Err(StoreError::Damaged { path, place: 0 }),
         };
+        self.version = self.version.max(start.version);
         bytes.drain(..START_BYTES);
         Ok((start, bytes))
     }

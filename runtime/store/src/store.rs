@@ -8,6 +8,7 @@ use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::note::Note;
 use crate::problems::{Notice, StoreError, is_full, system};
 use crate::reading::{Kept, Reading, log, numbers, state};
+use crate::watermark::{self, Watermark};
 
 /// A folder to which batches are appended. The store gives each batch its place, and a
 /// [`BatchWriter`] writes the batch. Several writers can write at the same time.
@@ -53,6 +54,7 @@ pub struct Untouched<F> {
     last: Option<(u64, usize)>,
     /// The number of the next frame.
     next: u64,
+    has_watermark: bool,
 }
 
 impl<F: Files> Untouched<F> {
@@ -61,8 +63,10 @@ impl<F: Files> Untouched<F> {
     /// # Errors
     /// If something is damaged or missing, or the system refuses something.
     pub fn read(files: F) -> Result<(Self, Kept), StoreError> {
-        let Reading { kept, last, next } = Reading::of(&files)?;
-        Ok((Self { files, run: kept.run, last, next }, kept))
+        let Reading { kept, last, next, watermark, .. } = Reading::of(&files)?;
+        // A new folder gets a new run, so a watermark that a crash has left there is void.
+        let has_watermark = watermark.is_some() && kept.run.is_some();
+        Ok((Self { files, run: kept.run, last, next, has_watermark }, kept))
     }
 
     /// Opens the folder for writing. A new folder gets the run `run`. Incomplete writes at the end
@@ -71,7 +75,7 @@ impl<F: Files> Untouched<F> {
     /// # Errors
     /// If the system refuses something.
     pub fn open(self, run: u64) -> Result<Store<F>, StoreError> {
-        let Self { mut files, run: stored_run, last, next } = self;
+        let Self { mut files, run: stored_run, last, next, has_watermark } = self;
         // A program that was killed may have created or written more than it had synced.
         files.sync_folder().map_err(system("sync", files.path("")))?;
         let mut folder = Folder::new(files, stored_run.unwrap_or(run));
@@ -91,6 +95,10 @@ impl<F: Files> Untouched<F> {
         };
         if last.is_some() {
             store.end()?;
+        }
+        // A folder with a log of this version always has a watermark, also after a crash.
+        if !has_watermark {
+            store.renew_watermark(last.map_or(0, |(number, _)| number))?;
         }
         Ok(store)
     }
@@ -149,6 +157,12 @@ impl<F: Files> Store<F> {
         files.sync(log).map_err(system("sync", path))
     }
 
+    /// Replaces the watermark by a synced one. `log` is the number of the newest log.
+    fn renew_watermark(&mut self, log: u64) -> Result<(), StoreError> {
+        let file = Watermark { log, synced: self.synced() }.file(self.folder.run);
+        self.folder.replace(watermark::NAME, &file)
+    }
+
     /// Begins another log, and returns its number; `head` describes who writes it. The store must
     /// be [idle](Self::is_idle).
     ///
@@ -167,6 +181,7 @@ impl<F: Files> Store<F> {
         (self.log, self.space) = (name, self.length);
         self.last_block = last_block::<F>(&bytes);
         self.next += 1;
+        self.renew_watermark(number)?;
         Ok(number)
     }
 
@@ -207,9 +222,14 @@ impl<F: Files> Store<F> {
         Ok(Some(Placed { log: self.log.clone(), number, place, blocks }))
     }
 
-    /// Notes that a batch is written.
-    pub fn written(&mut self, placed: &Placed) {
+    /// Notes that a batch is written, and raises the watermark.
+    ///
+    /// # Errors
+    /// If the system refuses something.
+    pub fn written(&mut self, placed: &Placed) -> Result<(), StoreError> {
         self.under_way.remove(&placed.number);
+        let update = Watermark::update(self.folder.run, self.synced());
+        self.folder.overwrite(watermark::NAME, watermark::PLACE as u64, &update)
     }
 
     /// Provides space up to that place of the file, and more if the disk has it.

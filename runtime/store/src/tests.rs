@@ -11,6 +11,5 @@ use crate::{Store, StoreError};
 fn append<F: Files>(store: &mut Store<F>, batch: &[u8]) -> Result<(), StoreError> {
     let placed = store.place(batch)?.expect("nothing is being written");
     store.batch_writer().write(&placed)?;
-    store.written(&placed);
-    Ok(())
+    store.written(&placed)
 }

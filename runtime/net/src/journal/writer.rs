@@ -187,7 +187,7 @@ impl Shared {
                         log.unsynced.push_back((placed.number(), last));
                         drop(log);
                         batch_writer.write(&placed)?;
-                        self.written(shared_log, &placed);
+                        self.written(shared_log, &placed)?;
                     }
                     None => {
                         self.lock().jobs.push_front(Job::Entries(entries, last));
@@ -206,9 +206,17 @@ impl Shared {
     }
 
     /// Notes that a batch is written, and tells the node what would survive a crash now.
-    fn written<F: Files>(&self, shared_log: &SharedLog<F>, placed: &Placed) {
+    fn written<F: Files>(
+        &self,
+        shared_log: &SharedLog<F>,
+        placed: &Placed,
+    ) -> Result<(), StoreError> {
         let mut log = shared_log.lock();
-        log.store.written(placed);
+        // The other thread may have failed while this one wrote.
+        if log.has_failed {
+            return Ok(());
+        }
+        log.change(|store| store.written(placed))?;
         let synced = log.store.synced();
         let mut last = None;
         while let Some((_, entry)) = log.unsynced.pop_front_if(|(number, _)| *number < synced) {
@@ -226,6 +234,7 @@ impl Shared {
             self.news.notify_one();
         }
         self.warn(&notices);
+        Ok(())
     }
 
     /// Begins another log, which the state of that number will precede.

@@ -43,8 +43,7 @@ fn write(
         some.push(placed.swap_remove(world.below(placed.len() as u64) as usize));
     }
     world.at_once(|| some.iter().try_for_each(|placed| batch_writer.write(placed)))?;
-    some.iter().for_each(|placed| store.written(placed));
-    Ok(())
+    some.iter().try_for_each(|placed| store.written(placed))
 }
 
 /// Appends some batches, to a new log now and then. Returns the last one that has begun, with what

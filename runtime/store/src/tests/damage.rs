@@ -4,7 +4,7 @@ use super::append;
 use super::world::World;
 use crate::files::Files;
 use crate::format::{HEAD_BYTES, without_space};
-use crate::{Kept, Notice, Store, StoreError, read};
+use crate::{Kept, Note, Notice, Store, StoreError, read, watermark};
 
 /// Writes batches of which none waits for another.
 fn append_at_once(store: &mut Store<World>, batches: [&[u8]; 2]) {
@@ -12,7 +12,7 @@ fn append_at_once(store: &mut Store<World>, batches: [&[u8]; 2]) {
     for placed in &placed {
         store.batch_writer().write(placed).unwrap();
     }
-    placed.iter().for_each(|placed| store.written(placed));
+    placed.iter().for_each(|placed| store.written(placed).unwrap());
 }
 
 /// A store with a state and two logs.
@@ -43,45 +43,85 @@ fn everything_comes_back() {
     assert_eq!(world.names().unwrap()[..3], names);
 }
 
+/// The files whose contents matter.
+fn files(world: &World) -> Vec<String> {
+    world.names().unwrap().into_iter().filter(|name| name != "reserve").collect()
+}
+
+/// Checks that a damaged folder is refused, or still has everything. Returns the error.
+#[track_caller]
+fn refusal(world: &World, intact: &Kept) -> Option<StoreError> {
+    let found = read(world).map(|found| Kept { notices: Vec::new(), ..found });
+    found.map(|found| assert_eq!(found, *intact)).err()
+}
+
 #[test]
 fn every_changed_byte_is_found() {
     let (intact, kept) = world();
-    let mut cut = 0;
-    for name in intact.names().unwrap().iter().filter(|name| *name != "reserve") {
+    for name in &files(&intact) {
         let bytes = intact.read(name).unwrap();
-        // Behind the last log is space.
-        let end = without_space(&bytes).len();
+        // The space behind the last log and the second frame of the watermark may be torn.
+        let end = if name == "watermark" { watermark::PLACE } else { without_space(&bytes).len() };
         for place in 0..bytes.len() {
             let (world, _) = world();
             world.edit(name, |bytes| bytes[place] ^= 0x10);
-            match read(&world) {
-                Err(StoreError::Damaged { path, .. }) => assert_eq!(path, *name),
-                Err(StoreError::Version { path, found: 20 }) => assert_eq!(path, *name),
-                Err(error) => panic!("{error}"),
-                // Only the last batch can be one that a crash has interrupted.
-                Ok(mut found) => {
-                    let [Notice::Cut { bytes, .. }] = found.notices[..] else {
-                        panic!("{found:?}")
-                    };
-                    if place < end {
-                        assert_eq!(bytes, HEAD_BYTES + 1);
-                        found.logs[1].batches.push(b"f".to_vec());
-                        cut += 1;
-                    } else {
-                        assert_eq!(bytes, place + 1 - end);
-                    }
-                    found.notices.clear();
-                    assert_eq!(found, kept);
-                }
+            match refusal(&world, &kept) {
+                Some(StoreError::Damaged { path, .. }) => assert_eq!(path, *name),
+                Some(StoreError::Version { path, found: 21 }) => assert_eq!(path, *name),
+                Some(error) => panic!("{error}"),
+                None => assert!(place >= end, "{name} {place}"),
             }
         }
     }
-    assert_eq!(cut, HEAD_BYTES + 1);
+}
+
+#[test]
+fn no_file_loses_its_end_in_silence() {
+    let (intact, kept) = world();
+    for name in &files(&intact) {
+        for length in 0..intact.read(name).unwrap().len() {
+            let (cut, _) = world();
+            cut.edit(name, |bytes| bytes.truncate(length));
+            refusal(&cut, &kept);
+            let (zeroed, _) = world();
+            zeroed.edit(name, |bytes| bytes[length..].fill(0));
+            refusal(&zeroed, &kept);
+        }
+    }
+}
+
+#[test]
+fn an_older_copy_of_the_last_log_is_found() {
+    let world = World::new(3);
+    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    store.begin(b"first").unwrap();
+    let name = "log-00000000000000000000";
+    let older = world.read(name).unwrap();
+    append(&mut store, b"a").unwrap();
+    world.edit(name, |bytes| *bytes = older);
+    assert!(matches!(read(&world), Err(StoreError::Damaged { path, .. }) if path == name));
+}
+
+#[test]
+fn an_interrupted_write_is_cut_off() {
+    let world = World::new(3);
+    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    store.begin(b"first").unwrap();
+    append(&mut store, b"a").unwrap();
+    let placed = store.place(b"b").unwrap().unwrap();
+    store.batch_writer().write(&placed).unwrap();
+    world.edit("log-00000000000000000000", |bytes| {
+        let last = without_space(bytes).len() - 1;
+        bytes[last] ^= 1;
+    });
+    let found = read(&world).unwrap();
+    assert_eq!(found.logs[0].batches, [b"a"]);
+    assert!(matches!(found.notices[..], [Notice::Cut { bytes, .. }] if bytes == HEAD_BYTES + 1));
 }
 
 #[test]
 fn space_behind_a_log_is_no_damage() {
-    // Whoever copies a folder, or a crash, may keep the space that a former log had.
+    // A copy of a folder, or a crash, may keep the space that a former log had.
     let (world, kept) = world();
     world.edit("log-00000000000000000002", |bytes| bytes.extend([0; 100]));
     assert_eq!(read(&world).unwrap(), kept);
@@ -89,14 +129,24 @@ fn space_behind_a_log_is_no_damage() {
 
 #[test]
 fn a_missing_file_is_found() {
-    for (name, missing) in [
-        ("log-00000000000000000002", "log-00000000000000000002"),
-        ("state-00000000000000000002", "log-00000000000000000000"),
-    ] {
+    for name in &files(&world().0) {
         let (mut world, _) = world();
         world.remove(name).unwrap();
         let error = read(&world).unwrap_err();
-        assert!(matches!(&error, StoreError::Missing { path } if path == missing), "{error}");
+        assert!(matches!(&error, StoreError::Missing { path } if path == name), "{error}");
+    }
+}
+
+#[test]
+fn a_folder_with_only_a_note_or_a_watermark_is_not_new() {
+    for left in ["watermark", "starts"] {
+        let (mut world, _) = world();
+        let (store, _) = Store::open(world.clone(), 7).unwrap();
+        store.notes().write(Note::Starts, b"one").unwrap();
+        for name in files(&world).iter().filter(|name| *name != left) {
+            world.remove(name).unwrap();
+        }
+        assert!(matches!(read(&world), Err(StoreError::Missing { .. })), "{left}");
     }
 }
 

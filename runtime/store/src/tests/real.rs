@@ -27,7 +27,7 @@ fn write(
             scope.spawn(|| batch_writer.write(placed).unwrap());
         }
     });
-    placed.drain(..).for_each(|placed| store.written(&placed));
+    placed.drain(..).for_each(|placed| store.written(&placed).unwrap());
 }
 
 #[test]

@@ -98,7 +98,7 @@ const LOG: [&str; 5] = [
 ];
 
 #[test]
-fn the_fourth_version_is_written_with_the_frames_of_the_second() {
+fn the_fifth_version_is_written_with_the_frames_of_the_second() {
     let world = World::new(1);
     let (mut store, _) = Store::open(world.clone(), 7).unwrap();
     store.begin(b"head").unwrap();
@@ -106,9 +106,9 @@ fn the_fourth_version_is_written_with_the_frames_of_the_second() {
     for placed in &placed {
         store.batch_writer().write(placed).unwrap();
     }
-    placed.iter().for_each(|placed| store.written(placed));
+    placed.iter().for_each(|placed| store.written(placed).unwrap());
     let log = world.read("log-00000000000000000000").unwrap();
-    let expected = LOG.concat().replace("6576636461746102", "6576636461746104");
+    let expected = LOG.concat().replace("6576636461746102", "6576636461746105");
     assert_eq!(without_space(&log), bytes(&expected));
 }
 
@@ -141,4 +141,20 @@ fn the_second_version_is_read() {
     assert_eq!((kept.run, kept.notices.len()), (Some(7), 0));
     assert_eq!(kept.logs[0].head, b"head");
     assert_eq!(kept.logs[0].batches, [b"a".to_vec(), b"b".to_vec(), vec![b'a'; 100]]);
+}
+
+#[test]
+fn an_older_folder_gets_a_watermark_and_needs_it_from_then_on() {
+    let mut world = world();
+    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    store.begin(b"next").unwrap();
+    append(&mut store, b"c").unwrap();
+    let expected = [
+        "65766364617461050000000000000007",
+        "660000000800000000000000000000000000000004d5c3f372d14da1c80000000000000003",
+        "6600000000000000000000000100000000000000057a1581027106bc99",
+    ];
+    assert_eq!(world.read("watermark").unwrap(), bytes(&expected.concat()));
+    world.remove("watermark").unwrap();
+    assert!(matches!(read(&world), Err(StoreError::Missing { path }) if path == "watermark"));
 }
