@@ -7,8 +7,12 @@ use evc_tests::root;
 use serde_json::Value;
 
 /// What a compiler or a tool has written, and no person edits: how the paths begin and end.
-const MADE_BY_TOOLS: &[(&str, &str)] =
-    &[("Cargo.lock", ""), ("tests/codegen/", ".rs"), ("runtime/log/src/raft.rs", "")];
+const MADE_BY_TOOLS: &[(&str, &str)] = &[
+    ("Cargo.lock", ""),
+    ("tests/codegen/", ".rs"),
+    ("runtime/log/src/raft.rs", ""),
+    ("runtime/log/src/released/", ".rs"),
+];
 
 /// A package of the workspace.
 pub struct Package {

@@ -16,8 +16,11 @@ use tracing::{info, warn};
 use crate::archive::{self, Archive, Catalog};
 use crate::batch::{Batch, tag};
 use crate::calls::{Flights, Reader, Waiter};
+use crate::command::decode;
 use crate::error::{CallError, Failure};
+use crate::identity::{FORMAT, Identity};
 use crate::machine::StateMachine;
+use crate::recovery::Recovery;
 use crate::snapshot::{self, Head};
 
 /// How often an idle applier looks whether a snapshot is written.
@@ -27,6 +30,8 @@ const POLL: Duration = Duration::from_millis(100);
 pub(crate) enum Job<M: StateMachine> {
     /// A committed batch with its position. The applier skips one that it has.
     Apply(u64, Batch),
+    /// Committed batches from a peer, with their positions. The node does not have them.
+    Fetched(Vec<(u64, Batch)>),
     /// Reads for which all earlier batches have come.
     Read(Vec<Reader<M>>),
     /// The member's own batches up to this number have come, or are in a snapshot.
@@ -98,10 +103,16 @@ impl<M: StateMachine> Replica<M> {
         if self.index <= self.kept {
             return Ok(());
         }
-        let restored = self.machine.restore(self.index, &mut reader);
-        restored
-            .and_then(|()| reader.check())
-            .map_err(Failure::of_file(archive::snapshot_path(folder)))
+        let path = archive::snapshot_path(folder);
+        let Err(error) =
+            self.machine.restore(self.index, &mut reader).and_then(|()| reader.check())
+        else {
+            return Ok(());
+        };
+        // The state machine may report a damaged file in its own words, or refuse an intact one.
+        let checked = snapshot::Reader::open(&path).and_then(|mut reader| reader.check());
+        checked.map_err(Failure::of_own_file(&path))?;
+        Err(Failure::of_file(path)(error))
     }
 
     /// Applies the commands of a batch, and answers their callers.
@@ -117,9 +128,7 @@ impl<M: StateMachine> Replica<M> {
             if index <= self.kept {
                 continue;
             }
-            let command = rmp_serde::from_slice(bytes);
-            let command = command
-                .map_err(|error| Failure::Undecodable { index, reason: error.to_string() })?;
+            let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
             let reply = self.machine.apply(index, command).map_err(Failure::of_machine)?;
             if let Some(waiter) = waiter {
                 waiter.answer(Ok(reply));
@@ -149,23 +158,52 @@ pub(crate) struct Applier<M: StateMachine> {
 }
 
 impl<M: StateMachine> Applier<M> {
-    /// Brings a state machine to the end of the archive in a member's folder. Blocks.
+    /// Brings a state machine to the last batch in a member's folder, which the archive or the node
+    /// has. Blocks.
     pub fn open(
-        at: Loc,
+        identity: &Identity,
         folder: &Path,
+        recovery: Recovery,
         snapshot_bytes: u64,
         machine: M,
         flights: Flights<M::Reply>,
     ) -> Result<(Self, Jobs<M>), Failure> {
-        let mut replica = Replica { kept: machine.applied(), index: 0, machine };
+        let applied = machine.applied();
+        let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
+        let mut replica = Replica { kept: applied, index: 0, machine };
+        if !identity.has_run && recovery.position == identity.inherited {
+            // The commands of the machine are from another cluster, so the backup replaces them.
+            let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.head.index);
+            if applied > stored {
+                return Err(ahead(stored));
+            }
+            replica.kept = 0;
+        }
         replica.restore(folder)?;
         let replay = |batch: &Batch| replica.apply(batch, std::iter::empty());
-        let archive = Archive::open(folder, snapshot_bytes, replay)?;
+        let archive = Archive::open(folder, recovery.synced(), snapshot_bytes, replay)?;
         let (sender, jobs) = mpsc::channel();
-        let progress = Arc::new(Progress { index: replica.index.into(), ..Progress::default() });
+        let progress = Arc::new(Progress::default());
         let queue = Jobs { sender, progress: Arc::clone(&progress) };
+        let at = identity.loc();
         let proposer = tag(at.name().as_bytes());
-        Ok((Self { at, proposer, replica, archive, flights, jobs, progress, writing: None }, queue))
+        let mut applier =
+            Self { at, proposer, replica, archive, flights, jobs, progress, writing: None };
+        for (position, batch) in &recovery.batches {
+            let is_new = applier.store(*position, batch)?;
+            applier.apply(batch, is_new)?;
+        }
+        if applier.is_ahead() && identity.format == FORMAT {
+            return Err(ahead(applier.replica.index));
+        }
+        applier.progress.index.store(applier.replica.index, Ordering::Relaxed);
+        Ok((applier, queue))
+    }
+
+    /// Whether the state machine has commands that the archive lacks. Only a folder of format 1
+    /// allows that.
+    pub fn is_ahead(&self) -> bool {
+        self.replica.kept > self.replica.index
     }
 
     /// Does jobs until it is stopped. Blocks.
@@ -198,15 +236,18 @@ impl<M: StateMachine> Applier<M> {
         match job {
             Job::Apply(position, batch) => {
                 self.progress.backlog_bytes.fetch_sub(batch.bytes().len(), Ordering::Relaxed);
-                let id = batch.id();
-                let own = (id.proposer == self.proposer).then(|| self.flights.take(id.number));
-                let waiters = own.into_iter().flatten();
-                if position > self.archive.catalog().position {
-                    self.archive.append(position, &batch)?;
-                    self.replica.apply(&batch, waiters)?;
-                } else {
-                    // A fetched snapshot has the batch, but not its replies.
-                    waiters.flatten().for_each(|waiter| waiter.answer(Err(CallError::Unknown)));
+                let is_new = self.store(position, &batch)?;
+                self.apply(&batch, is_new)?;
+            }
+            Job::Fetched(batches) => {
+                let before = self.archive.catalog().position;
+                for (position, batch) in &batches {
+                    self.store(*position, batch)?;
+                }
+                // Otherwise a crash could leave a state machine with a disk ahead of the archive.
+                self.archive.sync()?;
+                for (position, batch) in &batches {
+                    self.apply(batch, *position > before)?;
                 }
             }
             Job::Read(readers) => {
@@ -237,6 +278,28 @@ impl<M: StateMachine> Applier<M> {
         Ok(())
     }
 
+    /// Appends a batch to the archive; `false` if that has it already.
+    fn store(&mut self, position: u64, batch: &Batch) -> Result<bool, Failure> {
+        let is_new = position > self.archive.catalog().position;
+        if is_new {
+            self.archive.append(position, batch)?;
+        }
+        Ok(is_new)
+    }
+
+    /// Gives the state machine a batch if it is new, and answers the callers.
+    fn apply(&mut self, batch: &Batch, is_new: bool) -> Result<(), Failure> {
+        let id = batch.id();
+        let own = (id.proposer == self.proposer).then(|| self.flights.take(id.number));
+        let waiters = own.into_iter().flatten();
+        if is_new {
+            return self.replica.apply(batch, waiters);
+        }
+        // A fetched snapshot has the batch, but not its replies.
+        waiters.flatten().for_each(|waiter| waiter.answer(Err(CallError::Unknown)));
+        Ok(())
+    }
+
     /// The current state. Its position is exact unless the machine is ahead of the log.
     fn view(&mut self) -> Result<(Head, M::Snapshot), Failure> {
         let index = self.replica.index.max(self.replica.kept);
@@ -258,8 +321,7 @@ impl<M: StateMachine> Applier<M> {
                 ),
             }
         }
-        let is_exact = self.replica.index >= self.replica.kept;
-        if self.writing.is_none() && is_exact && self.archive.is_long() {
+        if self.writing.is_none() && !self.is_ahead() && self.archive.is_long() {
             let path = self.archive.begin_snapshot()?;
             let (head, state) = self.view()?;
             let progress = Arc::clone(&self.progress);

@@ -2,7 +2,8 @@
 //!
 //! The node stores each batch before the archive gets it, and repeats the batches since its own
 //! last state after a crash. So the archive is synced only before the node forgets batches, and may
-//! end in a torn record. It keeps the segments since the snapshot before the last one, for members
+//! end in a torn record. Damage is taken for that only behind the batches that the node has
+//! forgotten. The archive keeps the segments since the snapshot before the last one, for members
 //! that are fetching that.
 
 #[cfg(test)]
@@ -38,6 +39,13 @@ pub(crate) fn incoming_path(folder: &Path) -> PathBuf {
     folder.join("snapshot.part")
 }
 
+/// Opens a segment for appending at an offset.
+fn cut(path: &Path, offset: u64) -> io::Result<File> {
+    let file = OpenOptions::new().append(true).open(path)?;
+    file.set_len(offset)?;
+    Ok(file)
+}
+
 /// An open archive.
 pub(crate) struct Archive {
     catalog: Catalog,
@@ -56,12 +64,15 @@ impl Archive {
     /// The snapshot in a member's folder, if it has one.
     pub fn snapshot(folder: &Path) -> Result<Option<snapshot::Reader>, Failure> {
         let path = snapshot_path(folder);
-        if_found(snapshot::Reader::open(&path)).map_err(Failure::of_file(path))
+        if_found(snapshot::Reader::open(&path)).map_err(Failure::of_own_file(path))
     }
 
     /// Opens the archive in a member's folder, and gives `replay` the batches after its snapshot.
+    /// The archive has to reach the position `synced`, because the node cannot repeat the batches
+    /// up to there.
     pub fn open(
         folder: &Path,
+        synced: u64,
         due_bytes: u64,
         mut replay: impl FnMut(&Batch) -> Result<(), Failure>,
     ) -> Result<Self, Failure> {
@@ -79,26 +90,41 @@ impl Archive {
             due_bytes,
             open: None,
         };
-        let mut end = 0;
+        let mut last = None;
         for &first in segments.iter().skip(start) {
-            end = archive.replay(first, segments.last() == Some(&first), &mut replay)?;
+            let reader = archive.replay(first, segments.last() == Some(&first), &mut replay)?;
+            last = Some((segment::path(folder, first), reader));
         }
-        // A crash has interrupted the installation of a fetched snapshot.
-        if end < position {
-            archive.remove_segments(u64::MAX)?;
+        if archive.catalog.position < synced {
+            let lost = damaged(format!(
+                "the batches {} to {synced} are lost, because this file is damaged, cut, older or \
+                 missing, or a later one is missing",
+                archive.catalog.position + 1
+            ));
+            return Err(Failure::of_own_file(last.map_or(path, |(path, _)| path))(lost));
+        }
+        match last {
+            Some((path, reader)) if reader.position > position => {
+                let file = cut(&path, reader.offset).map_err(Failure::of_file(&path))?;
+                archive.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
+            }
+            // A crash has interrupted the installation of a fetched snapshot.
+            Some(_) => archive.remove_segments(u64::MAX)?,
+            None => {}
         }
         Ok(archive)
     }
 
-    /// Replays a segment, and returns its last position. The last segment loses a torn record.
+    /// Replays a segment, and returns its reader behind the last intact record. Only the last
+    /// segment may have others.
     fn replay(
         &mut self,
         first: u64,
         is_last: bool,
         replay: &mut impl FnMut(&Batch) -> Result<(), Failure>,
-    ) -> Result<u64, Failure> {
+    ) -> Result<segment::Reader, Failure> {
         let path = segment::path(&self.catalog.folder, first);
-        let failed = |error| Failure::of_file(&path)(error);
+        let failed = |error| Failure::of_own_file(&path)(error);
         if first > self.catalog.position + 1 {
             return Err(failed(self.gap(first)));
         }
@@ -112,22 +138,16 @@ impl Archive {
                     self.tail_bytes += batch.bytes().len() as u64;
                 }
                 Err(error) if !(is_last && is_damage(&error)) => return Err(failed(error)),
-                Ok(None) | Err(_) => break,
+                Ok(None) | Err(_) => return Ok(reader),
             }
         }
-        if is_last {
-            let file = OpenOptions::new().append(true).open(&path).map_err(failed)?;
-            file.set_len(reader.offset).map_err(failed)?;
-            self.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
-        }
-        Ok(reader.position - 1)
     }
 
     fn gap(&self, next: u64) -> io::Error {
         let missing = self.catalog.position + 1;
         damaged(format!(
-            "the batches {missing} to {} are missing or damaged; remove the member, and let it \
-             join with an empty folder",
+            "the batches {missing} to {} are missing, because `snapshot` or an earlier segment is \
+             cut, older or missing",
             next - 1
         ))
     }
@@ -143,7 +163,7 @@ impl Archive {
     /// Appends the batch with the next position.
     pub fn append(&mut self, position: u64, batch: &Batch) -> Result<(), Failure> {
         if position != self.catalog.position + 1 {
-            return Err(self.failure(self.gap(position)));
+            return Err(Failure::of_own_file(&self.catalog.folder)(self.gap(position)));
         }
         if self.open.as_ref().is_none_or(|(_, length)| *length >= SYNC_BYTES.min(self.due_bytes)) {
             self.sync()?;

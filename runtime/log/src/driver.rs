@@ -71,7 +71,6 @@ pub(crate) struct Driver<M: StateMachine> {
 impl<M: StateMachine> Driver<M> {
     /// Works until the node has stopped, or no caller is left; then calls `stop` first.
     pub async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call<M>>, stop: impl Fn()) {
-        self.replay().await;
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut count = 0_u32;
@@ -107,17 +106,6 @@ impl<M: StateMachine> Driver<M> {
             self.accept(call);
         }
         self.fail(|_| true, &CallError::Stopped);
-    }
-
-    /// Gives the applier the batches that the node has repeated. Its other old outputs are void.
-    async fn replay(&mut self) {
-        while self.node.forgotten() > 0 {
-            match self.node.next().await {
-                Some(turn @ (Turn::Save(_) | Turn::Message(Msg::Applied(..)))) => self.take(turn),
-                Some(Turn::Message(_)) => {}
-                None => return,
-            }
-        }
     }
 
     fn send(&mut self, msg: &Msg) {

@@ -4,7 +4,14 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use evc_net::{ConfigError, DirectoryError, RunError};
+use evc_net::{ConfigError, DataError, DirectoryError, RunError};
+use evc_store::StoreError;
+
+use crate::files::{damaged, is_damage};
+
+/// The remedy for a member whose folder is damaged.
+const REPLACE: &str = "Remove the member from its cluster, and let it join with an empty folder; \
+                       if no majority is left, restore a backup";
 
 /// Why a call has no result. Only after [`Unknown`](Self::Unknown) may it have an effect.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -92,6 +99,35 @@ pub enum Failure {
         .0.display()
     )]
     NoFolder(PathBuf),
+    /// The member was to begin with a backup, but has a folder with other data.
+    #[error(
+        "the backup `{}` is not restored, because `{}` has other data of this member. To begin a \
+         new cluster with the backup, empty the folders of all members; to go on with their data, \
+         start without the backup",
+        .backup.display(),
+        .folder.display()
+    )]
+    NotRestored {
+        /// The folder.
+        folder: PathBuf,
+        /// The backup.
+        backup: PathBuf,
+    },
+    /// The state machine has commands on its own disk that the member's folder lacks.
+    #[error(
+        "the state machine has applied {applied} commands, but `{}` has only {stored}, so the \
+         others may not be those of this cluster. Empty the state machine; the member then fills \
+         it again",
+        .folder.display()
+    )]
+    MachineAhead {
+        /// The folder.
+        folder: PathBuf,
+        /// The index of the last command in the state machine.
+        applied: u64,
+        /// The index of the last command in the folder.
+        stored: u64,
+    },
     /// A file cannot be read or written, or is damaged.
     #[error("cannot use `{}`: {source}", .path.display())]
     File {
@@ -125,6 +161,14 @@ impl Failure {
         move |source| Self::File { path: path.into(), source: Arc::new(source) }
     }
 
+    /// The same for a file in the member's folder: if it is damaged, the error says what to do.
+    pub(crate) fn of_own_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+        move |error| {
+            let with_remedy = |error| damaged(format!("{error}. {REPLACE}"));
+            Self::of_file(path)(if is_damage(&error) { with_remedy(error) } else { error })
+        }
+    }
+
     pub(crate) fn of_machine(error: io::Error) -> Self {
         Self::Machine(Arc::new(error))
     }
@@ -138,6 +182,18 @@ impl From<ConfigError> for Failure {
 
 impl From<RunError> for Failure {
     fn from(error: RunError) -> Self {
-        Self::Node(Arc::new(error))
+        let RunError::Data { source: DataError::Store(source), .. } = &error else {
+            return Self::Node(Arc::new(error));
+        };
+        // The remedy for a plain node does not work for a member.
+        match source {
+            StoreError::Damaged { path, place } => {
+                Self::of_own_file(path)(damaged(format!("it is damaged or cut at byte {place}")))
+            }
+            StoreError::Missing { path } => Self::of_own_file(path)(damaged(
+                "it is missing, or a log before it is missing or cut",
+            )),
+            _ => Self::Node(Arc::new(error)),
+        }
     }
 }

@@ -22,6 +22,15 @@ pub(crate) fn sync_name(path: &Path) -> io::Result<()> {
     if cfg!(unix) { File::open(folder.unwrap_or(Path::new(".")))?.sync_all() } else { Ok(()) }
 }
 
+/// Creates a folder and its parents, so that they all survive a crash.
+pub(crate) fn create_folder(folder: &Path) -> io::Result<()> {
+    let is_new = |path: &&Path| !path.as_os_str().is_empty() && !path.exists();
+    let parents = folder.ancestors().skip(1).take_while(is_new);
+    let unsynced: Vec<&Path> = parents.chain([folder]).collect();
+    fs::create_dir_all(folder)?;
+    unsynced.into_iter().try_for_each(sync_name)
+}
+
 /// Removes a file, if it exists.
 pub(crate) fn remove(path: &Path) -> io::Result<()> {
     if_found(fs::remove_file(path)).map(drop)

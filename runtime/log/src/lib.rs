@@ -48,18 +48,21 @@
 //! machine and the batches after it. A member restores its state machine from there, and one that
 //! has missed too much fetches from the archive of the leader.
 //!
-//! Reading order: `log` and `members` are the interface, and `open` starts a member. The `driver`
-//! is the task beside the node; it sends `proposals` and `reads` there. The `applier` is the thread
-//! that owns the state machine and the `archive`; `snapshot` and `segment` are the formats of its
+//! Reading order: `log` and `members` are the interface. `open` starts a member from its `folder`,
+//! with the `recovery` of its node and the `released` protocols. The `driver` is the task beside the
+//! node; it sends `proposals` and `reads` there. The `applier` is the thread that owns the state
+//! machine and the `archive`; `snapshot`, `segment`, `batch` and `command` are the formats of its
 //! files, and `transfer` copies them between members.
 
 mod applier;
 mod archive;
 mod batch;
 mod calls;
+mod command;
 mod driver;
 mod error;
 mod files;
+mod folder;
 mod identity;
 mod log;
 mod machine;
@@ -70,6 +73,8 @@ mod protocol;
 #[rustfmt::skip]
 mod raft;
 mod reads;
+mod recovery;
+mod released;
 mod segment;
 mod settings;
 mod snapshot;

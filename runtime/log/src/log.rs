@@ -12,12 +12,12 @@ use tokio::task::spawn_blocking;
 
 use crate::applier::Job;
 use crate::calls::{Limits, Reader, Waiter};
+use crate::command::encode;
 use crate::driver::Call;
 use crate::error::{CallError, Failure};
 use crate::machine::StateMachine;
 use crate::proposals::Proposal;
 use crate::protocol::application;
-use crate::settings::COMMAND_BYTES_MAX;
 use crate::snapshot;
 use crate::status::Status;
 use crate::transfer::Alive;
@@ -81,7 +81,7 @@ impl<M: StateMachine> Log<M> {
         command: M::Command,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
         let (reply, result) = oneshot::channel();
-        let sent = encode::<M>(&command).and_then(|command| {
+        let sent = encode(&command).map_err(CallError::Invalid).and_then(|command| {
             let waiter = Waiter { ticket: self.0.limits.admit(command.len())?, reply };
             self.call(Call::Propose(Proposal { command, waiter }))
         });
@@ -122,17 +122,32 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// Writes the state of this member to a file, from which a new cluster can
-    /// [begin](crate::Start::Restore), and returns the index of its last command. This needs no
-    /// majority. After a successful [`read`](Self::read), the file has all earlier commands.
+    /// [begin](crate::Start::Restore), and returns the index of its last command. After a successful
+    /// [`read`](Self::read), the file has all earlier commands.
+    ///
+    /// This needs no majority, unless the member has no command of its cluster: then it may be new
+    /// or have lost its disk, so it first makes sure that there is none.
     ///
     /// # Errors
-    /// If the file cannot be written, or the member has stopped. An earlier file stays then.
+    /// If the file cannot be written, the member has stopped, or it needs a majority and reaches
+    /// none. An earlier file stays then.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
-        let (sender, view) = oneshot::channel();
-        self.0.server.jobs.send(Job::View(sender));
-        let stopped = |_| Failure::of_file(&path)(std::io::Error::other(CallError::Stopped));
-        let (head, state) = view.await.map_err(stopped)?;
+        let failed = |why: String| Failure::of_file(&path)(std::io::Error::other(why));
+        let view = || {
+            let (sender, view) = oneshot::channel();
+            self.0.server.jobs.send(Job::View(sender));
+            view
+        };
+        let stopped = |_| failed(CallError::Stopped.to_string());
+        let (mut head, mut state) = view().await.map_err(stopped)?;
+        let inherited = self.0.server.identity().inherited;
+        if head.position == inherited {
+            let unsure =
+                |error| failed(format!("this member has no command of its cluster: {error}"));
+            self.read(|_| ()).await.map_err(unsure)?;
+            (head, state) = view().await.map_err(stopped)?;
+        }
         let write = move || snapshot::replace(&path, head, state).map(|()| head.index);
         spawn_blocking(write).await.map_err(|_| Failure::Panicked)?
     }
@@ -155,17 +170,4 @@ impl<M: StateMachine> Log<M> {
     pub async fn stopped(&self) -> Result<(), Failure> {
         self.0.end.wait().await.clone()
     }
-}
-
-/// The bytes of a command. A command that cannot be decoded would stop all members.
-fn encode<M: StateMachine>(command: &M::Command) -> Result<Vec<u8>, CallError> {
-    let invalid = |error: &dyn std::error::Error| CallError::Invalid(error.to_string());
-    let bytes = rmp_serde::to_vec_named(command).map_err(|error| invalid(&error))?;
-    if bytes.len() > COMMAND_BYTES_MAX {
-        let length = bytes.len();
-        let problem = format!("expected at most {COMMAND_BYTES_MAX} bytes, found {length}");
-        return Err(CallError::Invalid(problem));
-    }
-    rmp_serde::from_slice::<M::Command>(&bytes).map_err(|error| invalid(&error))?;
-    Ok(bytes)
 }

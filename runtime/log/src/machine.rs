@@ -10,8 +10,9 @@ use serde::de::DeserializeOwned;
 /// An error of any method stops the member: it never skips a command.
 pub trait StateMachine: Send + 'static {
     /// A change of the state. Its encoding has the names of fields and variants, so a later version
-    /// may add variants, and fields with `#[serde(default)]`. Upgrade all members before one
-    /// proposes a new variant.
+    /// may add variants, and fields with `#[serde(default)]`. A member stops at a variant or a field
+    /// that it does not know. So upgrade all members before one proposes it; until then,
+    /// `#[serde(skip_serializing_if = "…")]` leaves a new field out while it has its default.
     type Command: Serialize + DeserializeOwned;
 
     /// The result of a command, for the member that has proposed it. It includes the ways in which
@@ -22,7 +23,8 @@ pub trait StateMachine: Send + 'static {
     type Snapshot: WriteTo + Send + 'static;
 
     /// The index of the last command that this state contains when the log is opened. A machine
-    /// that keeps its state on disk stores the index with it; others start from 0.
+    /// that keeps its state on disk stores the index with it; others start from 0. The log does not
+    /// open if the machine has commands that the member's folder lacks, so empty both together.
     fn applied(&self) -> u64 {
         0
     }

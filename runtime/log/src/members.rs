@@ -47,10 +47,11 @@ impl<M: StateMachine> Log<M> {
         let peer = Directory::check(name, address)?;
         // Only a member knows the number of its cluster.
         self.read(|_| ()).await?;
+        let cluster = self.cluster(deadline).await?;
         let dialer = self.0.dialer.clone();
         let source =
             Source { dialer, peer, address: address.to_owned(), alive: self.0.alive.clone() };
-        let enlisted = source.enlist(self.0.server.cluster()).await;
+        let enlisted = source.enlist(cluster).await;
         let name = enlisted.map_err(|error| ChangeError::Unreachable {
             name: name.to_owned(),
             address: address.to_owned(),
@@ -115,6 +116,18 @@ impl<M: StateMachine> Log<M> {
         }
         self.0.stopper.stop();
         self.stopped().await
+    }
+
+    /// The number of the cluster. A founder has it a moment after it has met all the others.
+    async fn cluster(&self, deadline: Instant) -> Result<u64, ChangeError> {
+        loop {
+            let cluster = self.0.server.identity().cluster;
+            match cluster {
+                0 if Instant::now() >= deadline => return Err(ChangeError::Unknown),
+                0 => sleep(REPEAT_AFTER).await,
+                _ => return Ok(cluster),
+            }
+        }
     }
 
     async fn hand_over(&self, heir: &Member, deadline: Instant) -> Result<(), ChangeError> {

@@ -1,8 +1,6 @@
 //! The generated protocol with the types and the parameters of this crate.
 
-use std::time::Duration;
-
-use evc_runtime::{Bag, Datum, Fixed, Function, Loc};
+use evc_runtime::{Datum, Function, Loc};
 
 use crate::batch::Batch;
 use crate::identity::Identity;
@@ -19,10 +17,10 @@ pub(crate) type Order = raft::Snapshot<()>;
 
 /// The size at which a message of entries is full. A node repeats its events with this parameter,
 /// so it must not change.
-const MESSAGE_BYTES: i64 = 1 << 20;
+pub(crate) const MESSAGE_BYTES: i64 = 1 << 20;
 
 /// The memory of an entry besides the bytes of its batch, roughly.
-const ENTRY_BYTES: i64 = 128;
+pub(crate) const ENTRY_BYTES: i64 = 128;
 
 /// The location of a node's driver.
 pub(crate) fn application() -> Loc {
@@ -39,32 +37,45 @@ pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
     count.try_into().ok().expect("counts have at most 63 bits")
 }
 
-fn function<A: Datum, B: Clone + Send + Sync + 'static>(result: B) -> Function<A, B> {
+/// The function that always has this result.
+pub(crate) fn constant<A: Datum, B: Clone + Send + Sync + 'static>(result: B) -> Function<A, B> {
     Function::new(move |_| Ok(result.clone()))
 }
 
-/// The process of a member. The settings change only when its actions happen, and the node's log
-/// records these, so the node can repeat its events with any settings.
+/// The process of a member in a generated module. The settings change only when its actions happen,
+/// and the node's log records these, so the node can repeat its events with any settings.
+macro_rules! process_of {
+    ($module:ident, $identity:expr, $settings:expr) => {{
+        use evc_runtime::{Bag, Fixed, Function, Loc};
+        use $crate::protocol::{ENTRY_BYTES, MESSAGE_BYTES, application, constant, integer};
+
+        let identity: &Identity = $identity;
+        let settings: &Settings = $settings;
+        let params = $module::Params {
+            same_cmd: Function::equality(),
+            same_value: Function::equality(),
+            initial: (),
+            apply: constant(constant(())),
+            inherited: integer(identity.inherited),
+            founders: identity.founders.iter().map(|name| Loc::new(name)).collect(),
+            clients: Bag::from([application()]),
+            fetcher: constant(application()),
+            period: integer(settings.heartbeat.as_millis()),
+            timeout: integer(settings.election_timeout.as_millis()),
+            polls: true,
+            size: Function::new(|batch: Batch| Ok(ENTRY_BYTES + integer(batch.bytes().len()))),
+            batch: MESSAGE_BYTES,
+            interval: integer(settings.memory_bytes),
+            may_campaign: constant(constant(true)),
+            may_fill: constant(true),
+        };
+        let process = $module::at(&Fixed::new(params), identity.loc());
+        process.expect("no parameter faults").expect("every location has a server")
+    }};
+}
+pub(crate) use process_of;
+
+/// The process of a member.
 pub(crate) fn process(identity: &Identity, settings: &Settings) -> Node {
-    let milliseconds = |time: Duration| integer(time.as_millis());
-    let params = raft::Params {
-        same_cmd: Function::equality(),
-        same_value: Function::equality(),
-        initial: (),
-        apply: function(function(())),
-        inherited: integer(identity.inherited),
-        founders: identity.founders.iter().map(|name| Loc::new(name)).collect(),
-        clients: Bag::from([application()]),
-        fetcher: function(application()),
-        period: milliseconds(settings.heartbeat),
-        timeout: milliseconds(settings.election_timeout),
-        polls: true,
-        size: Function::new(|batch: Batch| Ok(ENTRY_BYTES + integer(batch.bytes().len()))),
-        batch: MESSAGE_BYTES,
-        interval: integer(settings.memory_bytes),
-        may_campaign: function(function(true)),
-        may_fill: function(true),
-    };
-    let process = raft::at(&Fixed::new(params), identity.loc());
-    process.expect("no parameter faults").expect("every location has a server")
+    process_of!(raft, identity, settings)
 }

@@ -91,7 +91,11 @@ impl Reader {
         if self.input.fill_buf()?.is_empty() {
             return Ok(None);
         }
-        let length = read_record(&mut self.input, self.position, &mut self.content)?;
+        let length = read_record(&mut self.input, self.position, &mut self.content);
+        let length = length.map_err(|error| match error.kind() {
+            io::ErrorKind::UnexpectedEof => damaged("it ends within a batch"),
+            _ => error,
+        })?;
         let batch = Batch::read(&self.content)?;
         self.offset += length;
         self.position += 1;

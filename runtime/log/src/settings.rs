@@ -6,7 +6,7 @@ use std::time::Duration;
 /// The greatest length of an encoded command: 4 MiB.
 pub const COMMAND_BYTES_MAX: usize = 4 << 20;
 
-/// What a member does if it has no data folder. With a folder, it always goes on from there.
+/// What a member does if it has no data folder. With a folder, it goes on from there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Start {
     /// It fails.
@@ -15,7 +15,7 @@ pub enum Start {
     /// They refuse a founder that has lost its folder.
     Found,
     /// It founds a cluster that begins with this [backup](crate::Log::backup). All founders need
-    /// the same file.
+    /// the same file. A member whose folder has not begun with that file fails.
     Restore(PathBuf),
     /// It waits until a member [adds](crate::Log::add) it. Its name gets a random ending, as in
     /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same machine.

@@ -60,6 +60,8 @@ struct Entries {
     guests: Vec<String>,
     /// The number of the cluster; 0 while it is unknown.
     cluster: u64,
+    /// The founders with the number that they use among themselves, if this node is one of them.
+    founders: BTreeMap<Loc, u64>,
 }
 
 #[derive(Debug)]
@@ -269,9 +271,21 @@ impl Directory {
         self.lock().cluster = cluster;
     }
 
+    /// Sets a number that the founders use among themselves, in place of that of the cluster. They
+    /// need it to meet before they have [agreed](crate::Cluster::runs) on that. It need not be
+    /// unique, because founders recognise each other by their runs.
+    pub fn found(&self, founders: impl IntoIterator<Item = Loc>, number: u64) {
+        self.lock().founders = founders.into_iter().map(|loc| (loc, number)).collect();
+    }
+
     /// The number of the cluster, if the directory is open.
     pub(crate) fn cluster(&self) -> Option<u64> {
         self.0.is_open.then(|| self.lock().cluster)
+    }
+
+    /// The number that this node uses with a peer, if both are founders.
+    pub(crate) fn founding(&self, peer: Loc) -> Option<u64> {
+        self.lock().founders.get(&peer).copied()
     }
 
     pub(crate) fn is_open(&self) -> bool {

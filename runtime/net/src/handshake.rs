@@ -90,7 +90,7 @@ use crate::versions::{Introduction, Purpose, Versions};
 use error::shown;
 
 pub(crate) use challenge::challenge;
-pub(crate) use error::RETIRED;
+pub(crate) use error::{FOLDER_LOST, RETIRED};
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
 pub(crate) use restart_guard::Peers;
 pub use restart_guard::{MessageId, RestartGuard};
@@ -253,7 +253,9 @@ pub(crate) async fn introduce(
         bytes.push(purpose as u8);
         push_introduction(&mut bytes, versions.introduction());
         if let Some((directory, cluster)) = open {
-            bytes.extend(cluster.to_be_bytes());
+            // A bulk connection does not compare runs, so it needs the number that is unique.
+            let founding = directory.founding(hello.to).filter(|_| purpose != Purpose::Bulk);
+            bytes.extend(founding.unwrap_or(cluster).to_be_bytes());
             // A node that has retired itself has no address.
             push_text(&mut bytes, &directory.address(hello.from).unwrap_or_default());
         }
@@ -449,6 +451,7 @@ async fn check_hello(
     if let Some(((theirs, _), ours)) = opening.as_ref().zip(directory.cluster())
         && ![0, ours].contains(theirs)
         && ours != 0
+        && directory.founding(from) != Some(*theirs)
     {
         return Err(HandshakeError::OtherCluster(from));
     }

@@ -21,8 +21,13 @@ fn batch(number: u64) -> Batch {
 
 /// An archive with the numbers of the batches that it replays.
 fn open(folder: &Path) -> Result<(Archive, Vec<u64>), Failure> {
+    open_synced(folder, 0)
+}
+
+/// The same for an archive that has to reach a position.
+fn open_synced(folder: &Path, synced: u64) -> Result<(Archive, Vec<u64>), Failure> {
     let mut numbers = Vec::new();
-    let archive = Archive::open(folder, DUE_BYTES, |batch| {
+    let archive = Archive::open(folder, synced, DUE_BYTES, |batch| {
         numbers.push(batch.id().number);
         Ok(())
     })?;
@@ -56,6 +61,31 @@ fn a_torn_end_loses_only_its_record() {
         assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=whole), "{length}");
         drop(fill(folder.path(), 8));
         assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=8), "{length}");
+    }
+}
+
+#[test]
+fn damage_before_the_synced_position_is_refused_and_the_file_stays() {
+    let folder = tempfile::tempdir().unwrap();
+    drop(fill(folder.path(), 6));
+    let last = segment::path(folder.path(), 4);
+    let intact = fs::read(&last).unwrap();
+    for place in 0..intact.len() {
+        let mut flipped = intact.clone();
+        flipped[place] ^= 1;
+        for bytes in [&flipped[..], &intact[..place]] {
+            fs::write(&last, bytes).unwrap();
+            let opened = open_synced(folder.path(), 5);
+            if place < 2 * RECORD_BYTES {
+                assert!(
+                    matches!(opened, Err(Failure::File { path, .. }) if path == last),
+                    "{place}"
+                );
+                assert_eq!(fs::read(&last).unwrap(), bytes);
+            } else {
+                assert_eq!(opened.unwrap().1, [1, 2, 3, 4, 5]);
+            }
+        }
     }
 }
 

@@ -108,15 +108,24 @@ fn receive_batches<M: StateMachine>(
     last: u64,
 ) -> io::Result<()> {
     let mut content = Vec::new();
-    let mut unsynced = 0;
-    for position in after + 1..=last {
-        unsynced += read_record(pipe, position, &mut content)?;
-        jobs.send(Job::Apply(position, Batch::read(&content)?));
-        // This also limits the memory for batches that wait.
-        if unsynced >= SYNC_BYTES {
-            jobs.sync()?;
-            unsynced = 0;
-        }
+    let mut next = after + 1;
+    while next <= last {
+        let mut batches = Vec::new();
+        let mut bytes = 0;
+        let mut receive = || {
+            while next <= last && bytes < SYNC_BYTES {
+                bytes += read_record(pipe, next, &mut content)?;
+                batches.push((next, Batch::read(&content)?));
+                next += 1;
+            }
+            io::Result::Ok(())
+        };
+        let received = receive();
+        // After a cut, the next transfer resumes behind these batches.
+        jobs.send(Job::Fetched(batches));
+        received?;
+        // This limits the memory for batches that wait.
+        jobs.sync()?;
     }
     Ok(())
 }

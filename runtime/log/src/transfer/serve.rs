@@ -2,7 +2,7 @@
 
 use std::io::{self, BufReader, BufWriter, Seek, SeekFrom, Write};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_net::Directory;
 use evc_net::bulk::Incoming;
@@ -12,6 +12,7 @@ use tracing::info;
 use super::{Alive, Pipe, Plan, Request};
 use crate::applier::Jobs;
 use crate::archive::{Catalog, snapshot_path};
+use crate::error::Failure;
 use crate::identity::Identity;
 use crate::machine::StateMachine;
 use crate::segment;
@@ -49,9 +50,21 @@ impl<M: StateMachine> Server<M> {
         }
     }
 
-    /// The number of the member's cluster, or 0.
-    pub fn cluster(&self) -> u64 {
-        self.identity.lock().unwrap_or_else(PoisonError::into_inner).cluster
+    /// The identity of the member.
+    pub fn identity(&self) -> MutexGuard<'_, Identity> {
+        self.identity.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Stores the number of the member's cluster, unless it has one. Blocks.
+    pub fn belong_to(&self, cluster: u64) -> Result<(), Failure> {
+        let mut identity = self.identity();
+        if identity.cluster == 0 {
+            let numbered = Identity { cluster, ..identity.clone() };
+            numbered.write(&self.folder)?;
+            *identity = numbered;
+            self.directory.join(cluster);
+        }
+        Ok(())
     }
 
     fn answer(&self, pipe: &mut Pipe) -> io::Result<()> {
@@ -71,13 +84,11 @@ impl<M: StateMachine> Server<M> {
 
     /// Makes the member belong to a cluster, and returns its name.
     fn enlist(&self, cluster: u64) -> io::Result<String> {
-        let mut identity = self.identity.lock().unwrap_or_else(PoisonError::into_inner);
-        if identity.cluster == 0 {
-            let enlisted = Identity { cluster, ..identity.clone() };
-            enlisted.write(&self.folder).map_err(io::Error::other)?;
-            *identity = enlisted;
-            self.directory.join(cluster);
+        let is_founder = self.identity().is_founder();
+        if !is_founder {
+            self.belong_to(cluster).map_err(io::Error::other)?;
         }
+        let identity = self.identity();
         match identity.cluster == cluster {
             true => Ok(identity.name.clone()),
             false => Err(io::Error::other("the peer belongs to another cluster")),

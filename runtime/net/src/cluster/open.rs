@@ -1,14 +1,17 @@
 //! A node with an open directory, and the application that belongs to it.
 
+use std::collections::BTreeMap;
+
 use evc_runtime::{Loc, Process, Schema};
 use tokio::sync::mpsc;
 
-use super::{Cluster, Options, RunError, Setup};
+use super::{Cluster, Options, Prepared, RunError, Setup};
 use crate::bulk::{Dialer, Incoming};
 use crate::companion::{Companion, Outlet};
 use crate::config::Config;
 use crate::directory::Directory;
 use crate::inbox::inbox;
+use crate::journal::Predecessor;
 
 /// How many bulk connections may wait for the application.
 const INCOMING_MAX: usize = 16;
@@ -50,11 +53,64 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         node: OpenNode<P>,
         options: Options,
     ) -> Result<Self, RunError> {
+        Self::bind_open_with(config, schema, node, options, None).await
+    }
+
+    /// Does the same for a node that takes over from other versions, as in [`Cluster::bind_from`].
+    ///
+    /// # Errors
+    /// As for [`Cluster::bind`].
+    ///
+    /// # Panics
+    /// If the options have no data folder.
+    pub async fn bind_open_from(
+        config: &Config,
+        schema: S,
+        node: OpenNode<P>,
+        options: Options,
+        predecessor: Predecessor,
+    ) -> Result<Self, RunError> {
+        Self::bind_open_with(config, schema, node, options, Some(predecessor)).await
+    }
+
+    async fn bind_open_with(
+        config: &Config,
+        schema: S,
+        node: OpenNode<P>,
+        options: Options,
+        predecessor: Option<Predecessor>,
+    ) -> Result<Self, RunError> {
         assert!(options.data.is_some(), "a node with an open directory needs a data folder");
         let OpenNode { at, process, cluster, is_founder } = node;
         let directory = Directory::open(config, cluster);
-        let setup = Setup { directory, is_founder, predecessor: None, liars: &[] };
+        let setup = Setup { directory, is_founder, predecessor, liars: &[] };
         Self::bind_in(config, schema, vec![(at, Some(process))], options, setup).await
+    }
+
+    /// The process of the only node, in the state that its folder has.
+    ///
+    /// # Panics
+    /// If the cluster was not bound by [`Cluster::bind_open`].
+    pub fn restored(&self) -> &P {
+        self.only_node().node.process.as_ref().expect("an open node has a process")
+    }
+
+    /// The runs of the only node and of some peers: the random numbers of their data folders. The
+    /// future is ready when the peers have confirmed the node's folder, and it has recorded theirs.
+    /// So the founders of a cluster all get the same runs, and no other cluster has them.
+    ///
+    /// # Panics
+    /// If the cluster was not bound by [`Cluster::bind_open`].
+    pub fn runs(&self, peers: Vec<Loc>) -> impl Future<Output = BTreeMap<Loc, u64>> + use<P, S> {
+        let prepared = self.only_node();
+        let own = (prepared.node.watch.at, prepared.node.message_id.run);
+        let guard = prepared.listener.policy.restart_guard.clone();
+        async move { guard.runs(&peers).await.into_iter().chain([own]).collect() }
+    }
+
+    fn only_node(&self) -> &Prepared<P, S> {
+        assert!(self.directory.is_open(), "only an open cluster has one node");
+        self.nodes.first().expect("an open cluster has one node")
     }
 
     /// Acts as the external location `at`, as a part of the only node. Unlike a

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use evc_runtime::Loc;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_store::Note;
-use tokio::sync::SetOnce;
+use tokio::sync::{Notify, SetOnce};
 
 use super::error::HandshakeError;
 use crate::notebook::Notebook;
@@ -101,6 +101,8 @@ pub struct RestartGuard {
     may_restart: bool,
     /// The starts in the node's data folder. Changes of a peer's start hold this lock.
     peers: Arc<tokio::sync::Mutex<Peers>>,
+    /// The signal that a start was recorded there.
+    recorded: Arc<Notify>,
     notebook: Option<Notebook>,
     /// The signal that peers have confirmed the node's own folder, if it has one.
     admission: Option<Arc<SetOnce<()>>>,
@@ -245,6 +247,22 @@ impl RestartGuard {
             written.map_err(|error| HandshakeError::Cut(std::io::Error::other(error)))?;
         }
         *peers = after;
+        self.recorded.notify_waiters();
         Ok(())
+    }
+
+    /// Waits until the node is admitted and has recorded some peers, and returns their runs.
+    pub(crate) async fn runs(&self, locs: &[Loc]) -> BTreeMap<Loc, u64> {
+        self.admission().await;
+        loop {
+            let peers = self.peers.lock().await;
+            let run = |loc: &Loc| peers.0.get(loc).map(|(run, _)| (*loc, *run));
+            if let Some(runs) = locs.iter().map(run).collect() {
+                return runs;
+            }
+            let recorded = self.recorded.notified();
+            drop(peers);
+            recorded.await;
+        }
     }
 }

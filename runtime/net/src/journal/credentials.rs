@@ -57,7 +57,8 @@ impl Stored {
             (Some(_), Some(_)) | (_, None) => None,
         };
         let notebook = Notebook::new(notes);
-        let folder = OwnFolder { path: path.to_owned(), notebook, starts, doubt, refusal };
+        let folder =
+            OwnFolder { path: path.to_owned(), notebook, starts, doubt, is_founder, refusal };
         Ok(Credentials { folder, peers })
     }
 }

@@ -22,11 +22,12 @@ use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::renumbering::Renumbering;
 
 /// The code that nodes take over from: the version that `--from` names, their own version with the
-/// parameters in their data folders, or both.
+/// parameters in their data folders, and the versions of earlier releases.
 #[derive(Clone)]
 pub struct Predecessor {
     old: Option<Version>,
     own: Option<Version>,
+    released: Vec<Version>,
 }
 
 /// A version that can be installed with any parameters.
@@ -56,21 +57,31 @@ impl Predecessor {
             Ok(Box::new(Old { schema, process, at, config, signs }) as Box<dyn Installed>)
         };
         let version = Version { name: name.to_owned(), config, install: Arc::new(install) };
-        Self { old: Some(version), own: None }
+        Self { old: Some(version), own: None, released: Vec::new() }
     }
 
     /// Declares that this is the version that the nodes run themselves. A node that was killed can
     /// then start with other parameters: it first repeats its events with the old ones.
     #[must_use]
     pub fn own(self) -> Self {
-        Self { old: None, own: self.own.or(self.old) }
+        Self { old: None, own: self.own.or(self.old), ..self }
     }
 
-    /// Combines the [own](Self::own) version with an old one, if there is one.
+    /// Declares that this is the version of an earlier release of the program. It repeats the events
+    /// of a node that was killed while it ran that version. Unlike a version after `--from`, it does
+    /// not limit the versions of peers, and a program can have any number of them.
+    #[must_use]
+    pub fn released(mut self) -> Self {
+        self.released.extend(self.old.take());
+        self
+    }
+
+    /// Combines the [own](Self::own) version, [released](Self::released) ones and an old one.
     #[must_use]
     pub fn and(self, other: Option<Self>) -> Self {
         let Some(other) = other else { return self };
-        Self { old: self.old.or(other.old), own: self.own.or(other.own) }
+        let released = [self.released, other.released].concat();
+        Self { old: self.old.or(other.old), own: self.own.or(other.own), released }
     }
 
     /// The version of a generated module.
@@ -100,13 +111,24 @@ impl Predecessor {
 
     /// The version for the node `now`. `events` is the head of the events in its folder that it
     /// cannot repeat itself.
-    fn version_for(&self, events: Option<&Head>, now: &Head) -> Option<&Version> {
-        let is_own = events.is_some_and(|stored| {
-            stored.is_version_of(now)
-                && !stored.has_parameters_of(now)
-                && stored.type_conflict(now).is_none()
-        });
-        self.own.as_ref().filter(|_| is_own).or(self.old.as_ref())
+    fn version_for(
+        &self,
+        events: Option<&Head>,
+        now: &Head,
+        config: &Config,
+        at: Loc,
+    ) -> Option<&Version> {
+        let Some(stored) = events else { return self.old.as_ref() };
+        let is_own = stored.is_version_of(now)
+            && !stored.has_parameters_of(now)
+            && stored.type_conflict(now).is_none();
+        // A version that cannot be installed with the stored parameters has not run with them.
+        let has_handled = |version: &&Version| {
+            let head = version.as_in(stored, config, at).ok().and_then(|old| old.head());
+            head.is_some_and(|head| stored.difference(&head).is_none())
+        };
+        let own = self.own.as_ref().filter(|_| is_own);
+        own.or_else(|| self.released.iter().find(has_handled)).or(self.old.as_ref())
     }
 }
 
@@ -401,7 +423,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         let other = folder.events().find(|(stored, _)| stored.difference(&head).is_some());
         let written = other.map(|(stored, _)| stored).or(folder.heads.first());
         let events = other.map(|(stored, _)| stored);
-        let predecessor = predecessor.and_then(|known| known.version_for(events, &head));
+        let predecessor =
+            predecessor.and_then(|known| known.version_for(events, &head, config, at));
         let old = match predecessor.zip(written) {
             Some((named, stored)) if stored.difference(&head).is_some() => {
                 Some(named.as_in(stored, config, at))

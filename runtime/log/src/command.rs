@@ -1,0 +1,119 @@
+//! The encoding of commands: MessagePack with the names of fields and variants.
+//!
+//! Members may run different versions of a program. serde refuses a variant that it does not know,
+//! but skips such a field, so an old member would apply another command than a new one. `decode`
+//! therefore looks for skipped fields itself.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rmpv::Value;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::batch::tag;
+use crate::settings::COMMAND_BYTES_MAX;
+
+/// The bytes of a command, or the reason why it has none. A command that cannot be decoded again
+/// would stop all members.
+pub(crate) fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Vec<u8>, String> {
+    let bytes = rmp_serde::to_vec_named(command).map_err(|error| error.to_string())?;
+    if bytes.len() > COMMAND_BYTES_MAX {
+        return Err(format!("expected at most {COMMAND_BYTES_MAX} bytes, found {}", bytes.len()));
+    }
+    decode::<C>(&bytes)?;
+    Ok(bytes)
+}
+
+/// The command with these bytes, or the reason why this program does not understand all of them.
+pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C, String> {
+    let (command, again) = round_trip::<C>(bytes)?;
+    if again == bytes {
+        return Ok(command);
+    }
+    let parse = |mut bytes| rmpv::decode::read_value(&mut bytes).map_err(|error| error.to_string());
+    let original = parse(bytes)?;
+    let mut lost = LostFields::default();
+    lost.collect(&original, &parse(&again)?);
+    // A known field is lost, too, if it has an alias or is left out at its default. But unlike a
+    // skipped one, it does not accept every value.
+    for Field { name, path } in lost.fields {
+        let poisoned = round_trip::<C>(&with_poison(original.clone(), &path));
+        if poisoned.is_ok_and(|(_, bytes)| bytes.len() == again.len()) {
+            return Err(format!("unknown field {name}"));
+        }
+    }
+    Ok(command)
+}
+
+/// The command that serde finds in some bytes, and its own bytes.
+fn round_trip<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<(C, Vec<u8>), String> {
+    let command = rmp_serde::from_slice(bytes).map_err(|error| error.to_string())?;
+    let mut again = Vec::with_capacity(bytes.len());
+    rmp_serde::encode::write_named(&mut again, &command).map_err(|error| error.to_string())?;
+    Ok((command, again))
+}
+
+fn bytes_of(value: &Value) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    rmpv::encode::write_value(&mut bytes, value).expect("a vector takes all bytes");
+    bytes
+}
+
+/// The bytes of a value in which the part at a path is an extension, which no usual type accepts.
+fn with_poison(mut value: Value, path: &[usize]) -> Vec<u8> {
+    let part = path.iter().try_fold(&mut value, |part, place| match part {
+        Value::Array(items) => items.get_mut(*place),
+        Value::Map(entries) => entries.get_mut(*place).map(|(_, value)| value),
+        _ => None,
+    });
+    *part.expect("the path was found in this value") = Value::Ext(i8::MAX, vec![0]);
+    bytes_of(&value)
+}
+
+/// A field in a command.
+struct Field {
+    name: String,
+    /// Its place in each array and map on the way to it.
+    path: Vec<usize>,
+}
+
+/// The fields of a command that are gone after a round trip.
+#[derive(Default)]
+struct LostFields {
+    fields: Vec<Field>,
+    /// Each of these fields with a tag of the keys beside it. A long list repeats them, and one is
+    /// enough.
+    seen: BTreeSet<(Vec<u8>, u64)>,
+    /// The path of the current part.
+    path: Vec<usize>,
+}
+
+impl LostFields {
+    /// Compares a part of the original with the same part after the round trip.
+    fn collect(&mut self, original: &Value, again: &Value) {
+        if let Value::Array(items) = original {
+            for (place, item) in items.iter().enumerate() {
+                let counterpart = again.as_array().and_then(|items| items.get(place));
+                self.path.push(place);
+                self.collect(item, counterpart.unwrap_or(&Value::Nil));
+                self.path.pop();
+            }
+        }
+        let Value::Map(entries) = original else { return };
+        let kept = again.as_map().into_iter().flatten();
+        let kept: BTreeMap<_, _> = kept.map(|(key, value)| (bytes_of(key), value)).collect();
+        let keys = tag(&entries.iter().flat_map(|(key, _)| bytes_of(key)).collect::<Vec<_>>());
+        for (place, (key, value)) in entries.iter().enumerate() {
+            let counterpart = kept.get(&bytes_of(key)).copied();
+            self.path.push(place);
+            if counterpart.is_none() && self.seen.insert((bytes_of(key), keys)) {
+                self.fields.push(Field { name: key.to_string(), path: self.path.clone() });
+            }
+            self.collect(value, counterpart.unwrap_or(&Value::Nil));
+            self.path.pop();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+//! The folder of a member, which has the name of its machine:
+//!
+//! | file | is |
+//! |---|---|
+//! | `member.json` | its identity |
+//! | `snapshot`, `batches-*` | its archive |
+//! | `node` | the data folder of its node |
+
+use std::fs::File;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use evc_net::Config;
+use evc_net::config::file_name;
+use evc_net::directory::INCARNATION;
+use evc_net::handshake::MessageId;
+use evc_store::Note;
+use tracing::warn;
+
+use crate::archive::snapshot_path;
+use crate::error::Failure;
+use crate::files::{self, damaged};
+use crate::identity::{self, FORMAT, Identity, founding};
+use crate::segment;
+use crate::settings::Start;
+use crate::snapshot::{self, Head};
+
+/// The data folder of a member's node.
+pub(crate) fn node_folder(folder: &Path) -> PathBuf {
+    folder.join("node")
+}
+
+/// The identity in a member's folder. Makes the folder if there is none and `start` allows that.
+pub(crate) fn identify(
+    config: &Config,
+    name: &str,
+    folder: &Path,
+    start: &Start,
+) -> Result<Identity, Failure> {
+    let Some(identity) = Identity::read(folder)? else {
+        return create(config, name, folder, start);
+    };
+    let starts = node_folder(folder).join(file_name(identity.loc())).join(Note::Starts.name());
+    if identity.has_run && !starts.exists() {
+        let lost = damaged("it is missing, so the votes of the member are lost");
+        return Err(Failure::of_own_file(starts)(lost));
+    }
+    if let Start::Restore(backup) = start {
+        check_origin(&identity, folder, backup)?;
+    }
+    Ok(identity)
+}
+
+/// Checks that a folder has begun with a backup. A service may keep its `Start` for all starts, but
+/// an operator who names another backup expects its data.
+fn check_origin(identity: &Identity, folder: &Path, backup: &Path) -> Result<(), Failure> {
+    let is_origin = |head| identity.founding == founding(&identity.founders, head);
+    let has_begun_with_it = match snapshot::Reader::open(backup) {
+        // The file is no longer needed once it is restored.
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            identity.is_founder() && !is_origin(None)
+        }
+        reader => is_origin(Some(reader.map_err(Failure::of_file(backup))?.cursor.head)),
+    };
+    if !has_begun_with_it {
+        return Err(Failure::NotRestored { folder: folder.to_owned(), backup: backup.to_owned() });
+    }
+    if identity.has_run {
+        warn!(
+            "{}: does not restore the backup `{}` again, but goes on from `{}`. To go back to the \
+             backup, stop all members and empty their folders",
+            identity.name,
+            backup.display(),
+            folder.display()
+        );
+    }
+    Ok(())
+}
+
+fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<Identity, Failure> {
+    let segments = files::if_found(segment::list(folder)).map_err(Failure::of_file(folder))?;
+    if node_folder(folder).exists() || segments.is_some_and(|segments| !segments.is_empty()) {
+        let lost = damaged("it is missing, but the folder has other files of a member");
+        return Err(Failure::of_own_file(identity::path(folder))(lost));
+    }
+    if *start == Start::Existing {
+        return Err(Failure::NoFolder(folder.to_owned()));
+    }
+    let make = || {
+        if folder.join(Note::Starts.name()).exists() {
+            return Err(damaged("it has the data of a node, but no `member.json`"));
+        }
+        files::create_folder(folder)?;
+        // An earlier attempt may have left a backup.
+        files::remove(&snapshot_path(folder))
+    };
+    make().map_err(Failure::of_file(folder))?;
+    let mut identity = Identity {
+        format: FORMAT,
+        name: name.to_owned(),
+        founders: Vec::new(),
+        inherited: 0,
+        founding: 0,
+        cluster: 0,
+        has_run: false,
+    };
+    if *start == Start::Join {
+        identity.name = format!("{name}{INCARNATION}{:08x}", MessageId::begin().run as u32);
+    } else {
+        let mut head = None;
+        if let Start::Restore(backup) = start {
+            head = Some(import(backup, &snapshot_path(folder)).map_err(Failure::of_file(backup))?);
+        }
+        identity.founders = config.internal().map(|loc| loc.name().to_owned()).collect();
+        identity.founders.sort();
+        identity.inherited = head.map_or(0, |head| head.position);
+        identity.founding = founding(&identity.founders, head);
+    }
+    identity.write(folder)?;
+    Ok(identity)
+}
+
+/// Checks a backup, and copies it.
+fn import(backup: &Path, to: &Path) -> io::Result<Head> {
+    let mut reader = snapshot::Reader::open(backup)?;
+    reader.check()?;
+    let mut copy = File::create(to)?;
+    io::copy(&mut File::open(backup)?, &mut copy)?;
+    copy.sync_all()?;
+    Ok(reader.cursor.head)
+}

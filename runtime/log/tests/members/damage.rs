@@ -1,0 +1,165 @@
+//! Each file of a member's folder is damaged, cut, missing or older. The member has no peers that
+//! could help it or notice anything, so it has to refuse the folder, or have all its commands.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use evc_log::{Failure, Log, Start};
+
+use crate::site::{List, Site};
+
+/// The files in a member's folder, by their paths in it.
+type Files = BTreeMap<PathBuf, Vec<u8>>;
+
+/// The number of commands that the member has answered.
+const COMMANDS: u32 = 50;
+
+/// The files that a kill would leave now. The member may run, but must not write a snapshot.
+fn files(folder: &Path) -> Files {
+    // The log must not be older than its watermark.
+    let watermark = PathBuf::from("node/s1/watermark");
+    let mut paths = vec![watermark.clone()];
+    for within in ["", "node/s1"] {
+        let entries = fs::read_dir(folder.join(within)).unwrap();
+        let names = entries.map(|entry| Path::new(within).join(entry.unwrap().file_name()));
+        paths.extend(names.filter(|path| folder.join(path).is_file() && *path != watermark));
+    }
+    // The contents of these files mean nothing, and Windows does not let a test read a lock.
+    paths.retain(|path| !path.ends_with("reserve") && !path.ends_with("lock"));
+    paths.into_iter().map(|path| (path.clone(), fs::read(folder.join(path)).unwrap())).collect()
+}
+
+/// Replaces a member's folder.
+fn lay(folder: &Path, files: &Files) {
+    fs::remove_dir_all(folder).unwrap();
+    fs::create_dir_all(folder.join("node/s1")).unwrap();
+    // Otherwise each start would write 16 MiB.
+    fs::write(folder.join("node/s1/reserve"), []).unwrap();
+    files.iter().for_each(|(path, bytes)| fs::write(folder.join(path), bytes).unwrap());
+}
+
+async fn fill(site: &Site, commands: Range<u32>) -> Log<List<u32>> {
+    let log = site.list("s1").await;
+    for command in commands {
+        log.propose(command).await.unwrap();
+    }
+    log
+}
+
+/// Stops a member once it has a snapshot other than `older`.
+async fn stop_with_snapshot(log: Log<List<u32>>, folder: &Path, older: Option<&Files>) {
+    let older = older.and_then(|files| files.get(Path::new("snapshot")));
+    while fs::read(folder.join("snapshot")).ok().as_ref().is_none_or(|now| Some(now) == older) {
+        log.read(|_| ()).await.unwrap();
+    }
+    log.stop().await.unwrap();
+}
+
+/// The ways to damage a file, each with its name and the new content. `None` removes the file.
+fn damages(path: &Path, bytes: &[u8], older: &[Files]) -> Vec<(String, Option<Vec<u8>>)> {
+    let mut all = vec![("missing".to_owned(), None)];
+    let length = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    let places = [0, length / 3, 2 * length / 3, length.saturating_sub(1)];
+    for place in places.into_iter().filter(|place| *place < length) {
+        let (start, rest) = bytes.split_at(place);
+        let mut flipped = bytes.to_vec();
+        *flipped.get_mut(place).unwrap() ^= 1;
+        all.push((format!("flipped at {place}"), Some(flipped)));
+        all.push((format!("cut at {place}"), Some(start.to_vec())));
+        all.push((format!("zeros from {place}"), Some([start, &vec![0; rest.len()]].concat())));
+    }
+    let copies = older.iter().filter_map(|files| files.get(path)).filter(|copy| *copy != bytes);
+    all.extend(copies.map(|copy| ("older".to_owned(), Some(copy.clone()))));
+    all
+}
+
+/// Starts the member with some files. Returns whether it refuses them.
+async fn refuses(site: &Site, files: &Files, case: &str) -> bool {
+    let folder = site.folder.path().join("s1");
+    lay(&folder, files);
+    match site.start("s1", Start::Existing, List::<u32>::default()).await {
+        Ok(log) => {
+            let backup = log.backup(site.folder.path().join("backup")).await.unwrap();
+            assert_eq!(backup, u64::from(COMMANDS), "{case}");
+            assert_eq!(log.propose(COMMANDS).await, Ok(backup + 1), "{case}");
+            let list = log.read(List::all).await.unwrap();
+            assert!(list.into_iter().eq((1..).zip(0..=COMMANDS)), "{case}");
+            log.stop().await.unwrap();
+            false
+        }
+        Err(failure) => {
+            let is_named =
+                matches!(&failure, Failure::File { path, .. } if path.starts_with(&folder));
+            let has_remedy = failure.to_string().contains("let it join with an empty folder");
+            assert!(is_named && has_remedy, "{case}: {failure}");
+            true
+        }
+    }
+}
+
+/// A member that has run three times: its folder after a kill and after a stop, and older copies.
+async fn history() -> (Site, [Files; 2], Vec<Files>) {
+    let mut site = Site::new(1);
+    site.settings.heartbeat = Duration::from_millis(5);
+    site.settings.election_timeout = Duration::from_millis(10);
+    let folder = site.folder.path().join("s1");
+    let mut older = Vec::new();
+    for commands in [0..15, 15..35] {
+        stop_with_snapshot(fill(&site, commands).await, &folder, older.last()).await;
+        older.push(files(&folder));
+    }
+    site.settings.snapshot_bytes = u64::MAX;
+    let log = fill(&site, 35..COMMANDS - 5).await;
+    older.push(files(&folder));
+    for command in COMMANDS - 5..COMMANDS {
+        log.propose(command).await.unwrap();
+    }
+    let killed = files(&folder);
+    log.stop().await.unwrap();
+    (site, [killed, files(&folder)], older)
+}
+
+#[tokio::test]
+async fn no_damage_of_a_file_gives_a_wrong_answer() {
+    let (site, ends, older) = history().await;
+    for intact in ends {
+        assert!(!refuses(&site, &intact, "intact").await);
+        for (path, bytes) in &intact {
+            for (damage, content) in damages(path, bytes, &older) {
+                let mut files = intact.clone();
+                files.remove(path);
+                files.extend(content.map(|content| (path.clone(), content)));
+                refuses(&site, &files, &format!("{} {damage}", path.display())).await;
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_folder_without_its_node_or_its_archive_is_refused() {
+    let (site, ends, _) = history().await;
+    for lost in [&["node"][..], &["snapshot", "batches"], &["node", "member.json"]] {
+        for mut files in ends.clone() {
+            files.retain(|path, _| !lost.iter().any(|it| path.to_str().unwrap().starts_with(it)));
+            assert!(refuses(&site, &files, &format!("{lost:?}")).await, "{lost:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn each_changed_bit_of_the_identity_is_found() {
+    let site = Site::new(1);
+    fill(&site, 0..1).await.stop().await.unwrap();
+    let path = site.folder.path().join("s1/member.json");
+    let intact = fs::read(&path).unwrap();
+    for bit in 0..8 * intact.len() {
+        let mut flipped = intact.clone();
+        *flipped.get_mut(bit / 8).unwrap() ^= 1 << (bit % 8);
+        fs::write(&path, flipped).unwrap();
+        let opened = site.open("s1", List::<u32>::default()).await;
+        assert!(matches!(opened, Err(Failure::File { path: named, .. }) if named == path), "{bit}");
+    }
+}

@@ -1,0 +1,163 @@
+//! Starts with the wrong backup, the wrong state machine, or the wrong cluster.
+
+use std::fs;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use evc_log::{CallError, Config, Failure, Log, Start};
+
+use crate::site::{List, Site};
+
+/// A state machine whose disk has so many commands of another cluster.
+fn foreign(count: u64) -> List<u32> {
+    List(Arc::new(Mutex::new((1..=count).map(|index| (index, 999)).collect())))
+}
+
+/// A stopped member with the commands 0 to 3, and a backup of the first two.
+async fn with_backup() -> (Site, Start) {
+    let site = Site::new(1);
+    let backup = site.folder.path().join("backup");
+    let log = site.list("s1").await;
+    for command in 0..4 {
+        if log.propose(command).await == Ok(2) {
+            log.backup(&backup).await.unwrap();
+        }
+    }
+    log.stop().await.unwrap();
+    (site, Start::Restore(backup))
+}
+
+fn empty(site: &Site, name: &str) {
+    fs::remove_dir_all(site.folder.path().join(name)).unwrap();
+}
+
+#[tokio::test]
+async fn a_state_machine_with_commands_that_the_folder_lacks_is_refused() {
+    let (site, restore) = with_backup().await;
+    let refusal =
+        async |start: &Start, count| match site.start("s1", start.clone(), foreign(count)).await {
+            Err(Failure::MachineAhead { applied, stored, .. }) => (applied, stored),
+            other => panic!("{:?}", other.err()),
+        };
+    assert_eq!(refusal(&Start::Existing, 5).await, (5, 4));
+    for (start, stored) in [(&Start::Found, 0), (&Start::Join, 0), (&restore, 2)] {
+        empty(&site, "s1");
+        // The first attempt leaves a folder.
+        for _ in 0..2 {
+            assert_eq!(refusal(start, stored + 1).await, (stored + 1, stored));
+        }
+    }
+    let log = site.start("s1", restore, foreign(2)).await.unwrap();
+    assert_eq!(log.read(List::all).await.unwrap(), [(1, 0), (2, 1)]);
+}
+
+#[tokio::test]
+async fn a_backup_is_refused_unless_the_folder_is_new_or_has_begun_with_it() {
+    let (site, restore) = with_backup().await;
+    let start = async |start: &Start| site.start("s1", start.clone(), List::<u32>::default()).await;
+    let backup = site.folder.path().join("backup");
+    let absent = Start::Restore(site.folder.path().join("absent"));
+    assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
+    assert!(matches!(start(&absent).await, Err(Failure::NotRestored { .. })));
+
+    empty(&site, "s1");
+    for (again, index) in [(&restore, 3), (&restore, 4), (&absent, 5)] {
+        let log = start(again).await.unwrap();
+        assert_eq!(log.propose(7).await, Ok(index));
+        if again == &absent {
+            log.backup(&backup).await.unwrap();
+        }
+        log.stop().await.unwrap();
+    }
+    assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
+}
+
+#[tokio::test]
+async fn a_member_without_a_command_of_its_cluster_needs_a_majority_for_a_backup() {
+    let (old, restore) = with_backup().await;
+    let file = old.folder.path().join("backup");
+    let before = fs::read(&file).unwrap();
+    for start in [Start::Found, Start::Join, restore] {
+        let mut site = Site::new(2);
+        site.settings.call_timeout = Duration::from_millis(50);
+        let alone = site.start("s1", start, List::<u32>::default()).await.unwrap();
+        let failure = alone.backup(&file).await.unwrap_err().to_string();
+        assert!(failure.contains("has no command of its cluster"), "{failure}");
+        assert_eq!(fs::read(&file).unwrap(), before);
+    }
+    let site = Site::new(1);
+    assert_eq!(site.list("s1").await.backup(&file).await.unwrap(), 0);
+}
+
+/// The configuration of a site without its last location.
+fn without_last(config: &Config) -> Config {
+    let mut config = config.clone();
+    config.places.pop();
+    config
+}
+
+async fn stop(logs: impl IntoIterator<Item = Log<List<u32>>>) {
+    for log in logs {
+        log.stop().await.unwrap();
+    }
+}
+
+#[tokio::test]
+async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
+    let mut site = Site::new(3);
+    let all = site.config.clone();
+    let address = all.named("s3").unwrap().address.clone();
+    site.config = without_last(&all);
+    let founders = [site.list("s1").await, site.list("s2").await];
+    let open_third = async |site: &Site, start| {
+        let machine = List::<u32>::default();
+        Log::open_with(&all, "s3", &site.folder, start, machine, &site.settings).await.unwrap()
+    };
+    let joined = open_third(&site, Start::Join).await;
+    let [first, _] = &founders;
+    let name = first.add("s3", &address).await.unwrap();
+    assert_eq!(first.add("s3", &address).await, Ok(name));
+    joined.propose(1).await.unwrap();
+    stop(founders).await;
+    joined.stop().await.unwrap();
+
+    empty(&site, "s1");
+    empty(&site, "s2");
+    let founders = [site.list("s1").await, site.list("s2").await];
+    let [first, second] = &founders;
+    assert_eq!(first.propose(2).await, Ok(1));
+    let patient = std::mem::replace(&mut site.settings.call_timeout, Duration::from_secs(2));
+    let stranger = open_third(&site, Start::Existing).await;
+    assert_eq!(stranger.read(List::all).await, Err(CallError::NotSent));
+    let refusal = second.add("s3", &address).await.unwrap_err().to_string();
+    assert!(refusal.contains("founded earlier or later"), "{refusal}");
+    stop(founders).await;
+
+    site.settings.call_timeout = patient;
+    for log in [site.list("s1").await, site.list("s2").await].iter() {
+        assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
+    }
+}
+
+#[tokio::test]
+async fn a_founder_of_an_earlier_cluster_does_not_exclude_those_of_the_next() {
+    let mut site = Site::new(3);
+    let found = async |site: &Site, command| {
+        let logs = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
+        for log in &logs {
+            log.propose(command).await.unwrap();
+        }
+        stop(logs).await;
+    };
+    found(&site, 1).await;
+    let earlier = std::mem::replace(&mut site.folder, tempfile::tempdir().unwrap());
+    found(&site, 2).await;
+
+    let machine = List::<u32>::default();
+    let stranger =
+        Log::open_with(&site.config, "s3", &earlier, Start::Existing, machine, &site.settings);
+    let _stranger = stranger.await.unwrap();
+    for log in [site.list("s1").await, site.list("s2").await].iter() {
+        assert_eq!(log.read(List::all).await.unwrap(), [(1, 2), (2, 2), (3, 2)]);
+    }
+}
