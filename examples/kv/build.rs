@@ -1,10 +1,10 @@
 //! Compiles the specifications to the Rust modules that `src/service.rs` and `src/pbft/service.rs`
-//! include.
+//! include, and those of earlier releases in `released`.
 //!
 //! `KV_ANERIS` names another `aneris.evml`, and `KV_FROM` the one that the program takes over from.
 
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::exit;
 
 fn main() {
@@ -12,12 +12,20 @@ fn main() {
     println!("cargo:rustc-check-cfg=cfg(takes_over)");
     evc_build::compile(env::var_os("KV_ANERIS").unwrap_or_else(|| "../aneris/aneris.evml".into()));
     evc_build::compile("../pbft/pbft.evml");
-    if let Some(old) = env::var_os("KV_FROM").map(PathBuf::from) {
-        let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo runs this script"));
-        println!("cargo:rerun-if-changed={}\ncargo:rustc-cfg=takes_over", old.display());
-        if let Err(error) = evc_build::try_compile(&old, out.join("old")) {
-            eprintln!("{error}");
-            exit(1);
-        }
+    compile_into("0.1.0", Path::new("released/0.1.0/aneris.evml"));
+    compile_into("0.1.0", Path::new("released/0.1.0/pbft.evml"));
+    if let Some(old) = env::var_os("KV_FROM") {
+        println!("cargo:rustc-cfg=takes_over");
+        compile_into("old", Path::new(&old));
+    }
+}
+
+/// Compiles another version of a specification into a folder of its own.
+fn compile_into(folder: &str, text: &Path) {
+    let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo runs this script"));
+    println!("cargo:rerun-if-changed={}", text.display());
+    if let Err(error) = evc_build::try_compile(text, out.join(folder)) {
+        eprintln!("{error}");
+        exit(1);
     }
 }

@@ -52,7 +52,7 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     }
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
     let schema = Messages::<Script>::new();
-    let before = own(&config).and(predecessor::of(&config));
+    let before = own(&config).and(Some(predecessor::of(&config)));
     let mut cluster = Cluster::bind_from(&config, schema, nodes, options, before).await?;
 
     let replicas = service.replicas();

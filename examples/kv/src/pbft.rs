@@ -52,8 +52,8 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     let metrics = request.metrics.clone();
     let data = request.data.clone();
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
-    let mut cluster =
-        Cluster::bind_from(&config, Messages::new(), nodes, options, own(&config)).await?;
+    let before = own(&config).and(Some(service::released(&config)));
+    let mut cluster = Cluster::bind_from(&config, Messages::new(), nodes, options, before).await?;
 
     let mut clients = JoinSet::new();
     for proxy in locs.into_iter().filter(|loc| service.has_proxy(*loc)) {

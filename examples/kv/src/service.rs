@@ -40,6 +40,16 @@ impl FromStr for Protocol {
     }
 }
 
+/// A configuration with the parameter `limit`. If it has none, no slot is handed over.
+pub fn with_limit(config: &Config) -> Config {
+    let mut config = config.clone();
+    if config.parameters.iter().all(|parameter| parameter.name != "limit") {
+        let limit = Parameter { name: "limit".to_owned(), text: "0".to_owned(), line: 0 };
+        config.parameters.push(limit);
+    }
+    config
+}
+
 /// The service as one configuration has it.
 pub struct Service(Fixed<spec::Params<Script>>);
 
@@ -49,13 +59,7 @@ impl Service {
     /// # Errors
     /// If one is missing or of a wrong type.
     pub fn new(config: &Config) -> Result<Self, ServiceError> {
-        let mut config = config.clone();
-        // Without a limit, no slot is handed over.
-        if config.parameters.iter().all(|parameter| parameter.name != "limit") {
-            let limit = Parameter { name: "limit".to_owned(), text: "0".to_owned(), line: 0 };
-            config.parameters.push(limit);
-        }
-        let values = config.values(spec::Params::<Script>::NAMES)?;
+        let values = with_limit(config).values(spec::Params::<Script>::NAMES)?;
         let params = spec::Params::from_values(&values)
             .map_err(|problem| ServiceError::Parameters { file: config.file.clone(), problem })?;
         // The same as the configuration's, without a detour through its values.

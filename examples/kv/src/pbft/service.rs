@@ -1,6 +1,6 @@
 //! The compiled specification, with the values of a configuration.
 
-use evc_net::{Config, ConfigError};
+use evc_net::{Config, ConfigError, Predecessor};
 use evc_runtime::{Bag, Fixed, Function, Loc};
 
 use crate::pbft::data::Data;
@@ -45,6 +45,42 @@ evc_runtime::params! {
     window: "Int",
 }
 
+impl Settings {
+    fn read(config: &Config) -> Result<Self, ServiceError> {
+        Self::from_values(&config.values(Self::NAMES)?)
+            .map_err(|problem| ServiceError::Parameters { file: config.file.clone(), problem })
+    }
+}
+
+/// The parameters of a generated module.
+macro_rules! params_of {
+    ($module:ident, $settings:expr) => {{
+        let settings: Settings = $settings;
+        $module::Params::<Orders, Data, Replies> {
+            same_op: Function::equality(),
+            same_result: Function::equality(),
+            same_value: Function::equality(),
+            first_value: Data::default(),
+            // All clients may do everything.
+            perform: Function::new(|_: Loc| {
+                Ok(Function::new(|orders: Orders| {
+                    Ok(Function::new(move |data: Data| Ok(orders.perform(data))))
+                }))
+            }),
+            only_reads: Function::new(|orders: Orders| Ok(orders.only_read())),
+            replicas: settings.replicas,
+            faults: settings.faults,
+            proxies: settings.proxies,
+            client: settings.client,
+            patience: settings.patience,
+            views: settings.views,
+            requests: settings.requests,
+            interval: settings.interval,
+            window: settings.window,
+        }
+    }};
+}
+
 /// The service as one configuration has it.
 pub struct Service(Fixed<spec::Params<Orders, Data, Replies>>);
 
@@ -54,10 +90,7 @@ impl Service {
     /// # Errors
     /// If one is missing or of a wrong type, or a location that signs has no key.
     pub fn new(config: &Config) -> Result<Self, ServiceError> {
-        let values = config.values(Settings::NAMES)?;
-        let settings = Settings::from_values(&values)
-            .map_err(|problem| ServiceError::Parameters { file: config.file.clone(), problem })?;
-        let params = params(settings);
+        let params = params_of!(spec, Settings::read(config)?);
         for loc in params.replicas.iter().chain(params.proxies.iter()) {
             if !config.signers.iter().any(|signer| signer.loc == *loc) {
                 let file = config.file.clone();
@@ -89,29 +122,15 @@ impl Service {
     }
 }
 
-fn params(settings: Settings) -> spec::Params<Orders, Data, Replies> {
-    let Settings { replicas, faults, proxies, client, .. } = settings;
-    let Settings { patience, views, requests, interval, window, .. } = settings;
-    spec::Params {
-        same_op: Function::equality(),
-        same_result: Function::equality(),
-        same_value: Function::equality(),
-        first_value: Data::default(),
-        // All clients may do everything.
-        perform: Function::new(|_: Loc| {
-            Ok(Function::new(|orders: Orders| {
-                Ok(Function::new(move |data: Data| Ok(orders.perform(data))))
-            }))
-        }),
-        only_reads: Function::new(|orders: Orders| Ok(orders.only_read())),
-        replicas,
-        faults,
-        proxies,
-        client,
-        patience,
-        views,
-        requests,
-        interval,
-        window,
+/// The protocol of the release 0.1.0, with which a node that was killed then repeats its events.
+pub fn released(config: &Config) -> Predecessor {
+    mod old {
+        include!(concat!(env!("OUT_DIR"), "/0.1.0/pbft.rs"));
     }
+    let install = |config: &Config, at| {
+        let settings = Settings::read(config).map_err(|error| error.to_string())?;
+        let process = old::at(&Fixed::new(params_of!(old, settings)), at);
+        Ok((old::Messages::new(), process.map_err(|fault| fault.to_string())?))
+    };
+    Predecessor::new("kv 0.1.0", config.clone(), install).released()
 }
