@@ -16,7 +16,7 @@ use tracing::{info, warn};
 
 use crate::applier::{Job, Jobs};
 use crate::calls::Reader;
-use crate::error::CallError;
+use crate::error::{CallError, Failure};
 use crate::machine::StateMachine;
 use crate::proposals::{Proposal, Proposals};
 use crate::protocol::{Messages, Msg, Order, integer, natural};
@@ -70,13 +70,19 @@ pub(crate) struct Driver<M: StateMachine> {
 
 impl<M: StateMachine> Driver<M> {
     /// Works until the node has stopped, or no caller is left; then calls `stop` first.
-    pub async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call<M>>, stop: impl Fn()) {
+    /// It also stops a node whose commits are contradicted, and then fails.
+    pub async fn run(
+        mut self,
+        mut calls: mpsc::UnboundedReceiver<Call<M>>,
+        stop: impl Fn(),
+    ) -> Result<(), Failure> {
         self.replay().await;
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut count = 0_u32;
         let mut taken = Vec::new();
         let mut has_callers = true;
+        let mut outcome = Ok(());
         loop {
             tokio::select! {
                 biased;
@@ -85,6 +91,10 @@ impl<M: StateMachine> Driver<M> {
                     self.tick(count.is_multiple_of(TICKS_PER_REPORT));
                 }
                 turn = self.node.next() => match turn {
+                    Some(Turn::Message(Msg::Contradicted(_))) => {
+                        outcome = Err(Failure::Contradicted);
+                        stop();
+                    }
                     Some(turn) => self.take(turn),
                     None => break,
                 },
@@ -100,13 +110,18 @@ impl<M: StateMachine> Driver<M> {
                     self.fetched(order, reached);
                 }
             }
-            self.send_calls();
+            if outcome.is_ok() {
+                self.send_calls();
+            } else {
+                self.fail(|_| true, &CallError::Stopped);
+            }
         }
         calls.close();
         while let Ok(call) = calls.try_recv() {
             self.accept(call);
         }
         self.fail(|_| true, &CallError::Stopped);
+        outcome
     }
 
     /// Gives the applier the batches that the node has repeated. Its other old outputs are void.

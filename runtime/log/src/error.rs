@@ -117,6 +117,14 @@ pub enum Failure {
     /// The state machine or a read has panicked.
     #[error("the thread of the state machine has panicked")]
     Panicked,
+    /// Another member has a log that contradicts the commands that this one has applied.
+    #[error(
+        "the log of a leader contradicts commands that this member has applied, so the cluster may \
+         have lost answered commands. Keep a copy of this member's folder, and start it once \
+         more. If it stops again, remove it and let it join with an empty folder. To keep its \
+         commands instead of the others', start it alone, and restore a new cluster from its backup"
+    )]
+    Contradicted,
 }
 
 impl Failure {

@@ -162,13 +162,13 @@ impl<M: StateMachine> Log<M> {
         tokio::spawn(async move {
             let serving = tokio::spawn(serving);
             let node = async {
-                let (ended, ()) =
+                let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
                 serving.abort();
                 drop(life);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
                 jobs.send(Job::Stop);
-                ended.map_err(Failure::from)
+                driven.and(ended.map_err(Failure::from))
             };
             let applier = async {
                 let ended = applier_end.await.unwrap_or(Err(Failure::Panicked));
