@@ -190,7 +190,7 @@ impl<M: StateMachine> Log<M> {
                 })
             };
             let node = async {
-                let (ended, ()) =
+                let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
                 founding.abort();
                 // The task keeps the folder locked. If it was still waiting, nothing has failed.
@@ -199,7 +199,7 @@ impl<M: StateMachine> Log<M> {
                 drop(life);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
                 jobs.send(Job::Stop);
-                founded.and(ended.map_err(Failure::from))
+                driven.and(founded).and(ended.map_err(Failure::from))
             };
             let applier = async {
                 let ended = applier_end.await.unwrap_or(Err(Failure::Panicked));
