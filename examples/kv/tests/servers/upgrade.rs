@@ -9,6 +9,7 @@
 //!
 //! `KV_OLD` names the old program for the stored clusters, if it is built already.
 
+mod killed;
 mod programs;
 mod stored;
 

@@ -1,7 +1,8 @@
 //! Clusters that an earlier version has run, with their configurations, keys and data folders.
 //!
-//! In each, `count` is 20 and `greeting` is `hello`. The first server was replaced as the leader,
-//! and a command was under way when the servers stopped.
+//! In each, `count` is 20 and `greeting` is `hello`. In those of 0fb90244, the first server was
+//! replaced as the leader, and a command was under way when the servers stopped. In those of
+//! e2fec022, the second server was stopped and started once, and in the end all were killed.
 
 use std::fs;
 use std::net::TcpStream;
@@ -20,6 +21,8 @@ pub struct Layout {
     protocol: &'static str,
     nodes: &'static [&'static [&'static str]],
 }
+
+pub const RAFT: Layout = Layout { protocol: "raft", nodes: &[&["s1"], &["s2"], &["s3"]] };
 
 pub const ANERIS: Layout = Layout { protocol: "aneris", nodes: &[&["s1", "s4"], &["s2"], &["s3"]] };
 
@@ -40,13 +43,18 @@ pub struct Stored {
 impl Stored {
     /// Starts all servers with a program, and waits until they listen.
     pub fn start(name: &str, layout: Layout, program: &Path) -> Self {
+        Self::start_from(WRITER, name, layout, program)
+    }
+
+    /// Does the same with the files that the version of another commit has written.
+    pub fn start_from(writer: &str, name: &str, layout: Layout, program: &Path) -> Self {
         let folder =
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("kv {name} {}", layout.protocol));
         // An earlier run may have left it.
         drop(fs::remove_dir_all(&folder));
         fs::create_dir_all(&folder).unwrap();
         let archive = format!(
-            "{}/tests/servers/upgrade/clusters-{WRITER}.tar.gz",
+            "{}/tests/servers/upgrade/clusters-{writer}.tar.gz",
             env!("CARGO_MANIFEST_DIR")
         );
         let mut tar = Command::new("tar");
@@ -75,14 +83,19 @@ impl Stored {
         self.servers[number] = self.server(number, program);
     }
 
+    /// Kills a server, and starts a program in its place.
+    pub fn restart(&mut self, number: usize, program: &Path) {
+        self.servers[number].kill().unwrap();
+        self.servers[number] = self.server(number, program);
+    }
+
     /// Edits the configuration, kills a server, and starts it again.
     pub fn reconfigure(&mut self, number: usize, program: &Path, old: &str, new: &str) {
         let config = self.folder.join("cluster.toml");
         let text = fs::read_to_string(&config).unwrap();
         assert!(text.contains(old), "{text}");
         fs::write(config, text.replace(old, new)).unwrap();
-        self.servers[number].kill().unwrap();
-        self.servers[number] = self.server(number, program);
+        self.restart(number, program);
     }
 
     /// What a server has logged since its start.
