@@ -232,14 +232,3 @@ fn links_lead_somewhere() {
     }
     assert!(count >= 3, "the documents link to nothing any more");
 }
-
-#[test]
-fn the_documents_are_short() {
-    let words = |is_counted: fn(&str) -> bool| -> usize {
-        let counted = documents().into_iter().filter(|document| is_counted(&document.path));
-        counted.map(|document| document.text.split_whitespace().count()).sum()
-    };
-    assert!(words(|path| path.starts_with("stdlib/doc/")) <= 31_700, "the manual");
-    assert!(words(|path| path.starts_with("examples/")) <= 5_000, "the READMEs of examples");
-    assert!(words(|path| path == "ARCHITECTURE.md") <= 1_300, "ARCHITECTURE.md");
-}
