@@ -92,6 +92,12 @@ impl Archive {
         };
         let mut last = None;
         for &first in segments.iter().skip(start) {
+            if first > archive.catalog.position + 1 {
+                // The file that should have the next batch, or should have replaced it.
+                let next = segment::path(folder, archive.catalog.position + 1);
+                let lacking = if last.is_some() { next } else { path };
+                return Err(Failure::of_own_file(lacking)(archive.gap(first)));
+            }
             let reader = archive.replay(first, segments.last() == Some(&first), &mut replay)?;
             last = Some((segment::path(folder, first), reader));
         }
@@ -125,9 +131,6 @@ impl Archive {
     ) -> Result<segment::Reader, Failure> {
         let path = segment::path(&self.catalog.folder, first);
         let failed = |error| Failure::of_own_file(&path)(error);
-        if first > self.catalog.position + 1 {
-            return Err(failed(self.gap(first)));
-        }
         let mut reader = segment::Reader::open(&self.catalog.folder, first).map_err(failed)?;
         loop {
             match reader.next() {
@@ -146,8 +149,8 @@ impl Archive {
     fn gap(&self, next: u64) -> io::Error {
         let missing = self.catalog.position + 1;
         damaged(format!(
-            "the batches {missing} to {} are missing, because `snapshot` or an earlier segment is \
-             cut, older or missing",
+            "the batches {missing} to {} are missing, so this file or a segment beside it is \
+             missing, cut or older",
             next - 1
         ))
     }

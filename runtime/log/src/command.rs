@@ -42,7 +42,9 @@ pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C,
     for Field { name, path } in lost.fields {
         let poisoned = round_trip::<C>(&with_poison(original.clone(), &path));
         if poisoned.is_ok_and(|(_, bytes)| bytes.len() == again.len()) {
-            return Err(format!("unknown field {name}"));
+            return Err(format!(
+                "unknown field {name}; if this program has removed it, put it back"
+            ));
         }
     }
     Ok(command)
@@ -66,7 +68,7 @@ fn bytes_of(value: &Value) -> Vec<u8> {
 fn with_poison(mut value: Value, path: &[usize]) -> Vec<u8> {
     let part = path.iter().try_fold(&mut value, |part, place| match part {
         Value::Array(items) => items.get_mut(*place),
-        Value::Map(entries) => entries.get_mut(*place).map(|(_, value)| value),
+        Value::Map(entries) => entries.iter_mut().flat_map(|(key, value)| [key, value]).nth(*place),
         _ => None,
     });
     *part.expect("the path was found in this value") = Value::Ext(i8::MAX, vec![0]);
@@ -76,7 +78,7 @@ fn with_poison(mut value: Value, path: &[usize]) -> Vec<u8> {
 /// A field in a command.
 struct Field {
     name: String,
-    /// Its place in each array and map on the way to it.
+    /// Its place in each array and map on the way to it. In a map, keys and values both count.
     path: Vec<usize>,
 }
 
@@ -108,7 +110,13 @@ impl LostFields {
         let keys = tag(&entries.iter().flat_map(|(key, _)| bytes_of(key)).collect::<Vec<_>>());
         for (place, (key, value)) in entries.iter().enumerate() {
             let counterpart = kept.get(&bytes_of(key)).copied();
-            self.path.push(place);
+            if counterpart.is_none() {
+                // The key may be a struct that has lost a field.
+                self.path.push(2 * place);
+                self.collect(key, &Value::Nil);
+                self.path.pop();
+            }
+            self.path.push(2 * place + 1);
             if counterpart.is_none() && self.seen.insert((bytes_of(key), keys)) {
                 self.fields.push(Field { name: key.to_string(), path: self.path.clone() });
             }

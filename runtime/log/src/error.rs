@@ -199,7 +199,7 @@ impl From<RunError> for Failure {
                 Self::of_own_file(path)(damaged(format!("it is damaged or cut at byte {place}")))
             }
             StoreError::Missing { path } => Self::of_own_file(path)(damaged(
-                "it is missing, or a log before it is missing or cut",
+                "it is missing, or a `log-*` beside it is missing or cut",
             )),
             _ => Self::Node(Arc::new(error)),
         }

@@ -58,7 +58,8 @@ fn check_origin(identity: &Identity, folder: &Path, backup: &Path) -> Result<(),
     let has_begun_with_it = match snapshot::Reader::open(backup) {
         // The file is no longer needed once it is restored.
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            identity.is_founder() && !is_origin(None)
+            let is_same_path = |path: &String| *path == backup.display().to_string();
+            identity.is_founder() && !is_origin(None) && identity.backup.iter().all(is_same_path)
         }
         reader => is_origin(Some(reader.map_err(Failure::of_file(backup))?.cursor.head)),
     };
@@ -100,6 +101,7 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
         name: name.to_owned(),
         founders: Vec::new(),
         inherited: 0,
+        backup: None,
         founding: 0,
         cluster: 0,
         has_run: false,
@@ -110,6 +112,7 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
         let mut head = None;
         if let Start::Restore(backup) = start {
             head = Some(import(backup, &snapshot_path(folder)).map_err(Failure::of_file(backup))?);
+            identity.backup = Some(backup.display().to_string());
         }
         identity.founders = config.internal().map(|loc| loc.name().to_owned()).collect();
         identity.founders.sort();

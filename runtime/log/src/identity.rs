@@ -15,7 +15,7 @@ use crate::snapshot::Head;
 
 /// The version of all files in a member's folder, apart from those of its node.
 ///
-/// In format 1, `member.json` has neither `founding` nor a checksum, and a state machine with a disk
+/// In format 1, `member.json` lacks `backup`, `founding` and the checksum, and a state machine with a disk
 /// of its own may have fetched commands that the archive has lost in a crash.
 pub(crate) const FORMAT: u32 = 2;
 
@@ -29,6 +29,9 @@ pub(crate) struct Identity {
     pub founders: Vec<String>,
     /// The position of the backup with which the founders began, or 0.
     pub inherited: u64,
+    /// The path at which the member has found that backup; format 1 does not have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<String>,
     /// The [number of the founding](founding); 0 for a member that has joined.
     #[serde(default)]
     pub founding: u64,

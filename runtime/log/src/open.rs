@@ -31,10 +31,6 @@ use crate::settings::{Settings, Start};
 use crate::status::Status;
 use crate::transfer::serve::Server;
 
-/// The number of the cluster at a founder that has not met all others yet. No member that has
-/// joined has it, so the founder refuses them all.
-const UNDECIDED: u64 = u64::MAX;
-
 impl<M: StateMachine> Log<M> {
     /// Starts the member `name` of a configuration on the current runtime of tokio, with its data
     /// in a folder of that name in `data`. Returns when `machine` has the state from there; calls
@@ -76,11 +72,11 @@ impl<M: StateMachine> Log<M> {
             blocking(move || identify(&config, &name, &folder, &start)).await?
         };
         let at = identity.loc();
-        let is_undecided = identity.is_founder() && identity.cluster == 0;
+        let is_founding = identity.is_founder() && identity.cluster == 0;
         let node = OpenNode {
             at,
             process: protocol::process(&identity, settings),
-            cluster: if is_undecided { UNDECIDED } else { identity.cluster },
+            cluster: identity.cluster,
             is_founder: identity.is_founder(),
         };
         let options = Options {
@@ -96,7 +92,9 @@ impl<M: StateMachine> Log<M> {
             Cluster::bind_open_from(&config, Messages::new(), node, options, released).await?;
         let directory = cluster.directory();
         let founders: Vec<Loc> = identity.founders.iter().map(|name| Loc::new(name)).collect();
-        directory.found(founders.iter().copied(), identity.founding);
+        if identity.is_founder() {
+            directory.found(identity.founding);
+        }
         let mut recovery = Recovery::of(cluster.restored());
         let Application { mut companion, dialer, incoming } = cluster.application(application());
         recovery.take_batches(&mut companion).await;
@@ -175,7 +173,7 @@ impl<M: StateMachine> Log<M> {
         let serving = Arc::clone(&shared.server).run(incoming, alive);
         // An operator may have taken a founder that never started out of the configuration.
         let peers = config.internal().filter(|loc| *loc != at && founders.contains(loc));
-        let runs = is_undecided.then(|| cluster.runs(peers.collect()));
+        let runs = is_founding.then(|| cluster.runs(peers.collect()));
         let server = Arc::clone(&shared.server);
         let stopper = cluster.stopper();
         let end = Arc::clone(&shared.end);

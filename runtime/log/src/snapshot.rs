@@ -65,7 +65,7 @@ impl Head {
         let mut bytes = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut bytes)?;
         let [MAGIC, position, index, nonce] = *bytes.as_chunks().0 else {
-            return Err(damaged("it is not a snapshot of this version of evc-log"));
+            return Err(damaged("it does not begin like a snapshot of evc-log"));
         };
         let [position, index, nonce] = [position, index, nonce].map(u64::from_be_bytes);
         let head = Self { position, index, nonce };

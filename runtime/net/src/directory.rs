@@ -60,8 +60,8 @@ struct Entries {
     guests: Vec<String>,
     /// The number of the cluster; 0 while it is unknown.
     cluster: u64,
-    /// The founders with the number that they use among themselves, if this node is one of them.
-    founders: BTreeMap<Loc, u64>,
+    /// The number by which founders meet, if the node is one.
+    founding: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -269,23 +269,30 @@ impl Directory {
     /// with 0 it refuses none.
     pub fn join(&self, cluster: u64) {
         self.lock().cluster = cluster;
+        self.0.changes.send_replace(());
     }
 
-    /// Sets a number that the founders use among themselves, in place of that of the cluster. They
-    /// need it to meet before they have [agreed](crate::Cluster::runs) on that. It need not be
-    /// unique, because founders recognise each other by their runs.
-    pub fn found(&self, founders: impl IntoIterator<Item = Loc>, number: u64) {
-        self.lock().founders = founders.into_iter().map(|loc| (loc, number)).collect();
+    /// Declares that the node is a founder. Until it [joins](Self::join) a cluster, whose number may
+    /// depend on the [runs](crate::Cluster::runs) of all founders, it only exchanges inquiries with
+    /// them, under this number. Other connections wait.
+    pub fn found(&self, founding: u64) {
+        self.lock().founding = Some(founding);
+    }
+
+    /// The number by which founders meet, if the node is one.
+    pub(crate) fn founding(&self) -> Option<u64> {
+        self.lock().founding
+    }
+
+    /// Whether the node is a founder that does not know the number of its cluster yet.
+    pub(crate) fn is_founding(&self) -> bool {
+        let entries = self.lock();
+        entries.founding.is_some() && entries.cluster == 0
     }
 
     /// The number of the cluster, if the directory is open.
     pub(crate) fn cluster(&self) -> Option<u64> {
         self.0.is_open.then(|| self.lock().cluster)
-    }
-
-    /// The number that this node uses with a peer, if both are founders.
-    pub(crate) fn founding(&self, peer: Loc) -> Option<u64> {
-        self.lock().founders.get(&peer).copied()
     }
 
     pub(crate) fn is_open(&self) -> bool {

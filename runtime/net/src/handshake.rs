@@ -17,7 +17,7 @@
 //! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry;
 //!                5 for a [bulk connection](crate::bulk); 6 for the outputs of a guest
 //! 41+n+m     33  introduction
-//! 74+n+m      8  in version 6: the number of its cluster, or 0
+//! 74+n+m      8  in version 6: the number of its cluster (`cluster`), or 0
 //! 82+n+m    2+k  in version 6: the length k of its address, and the address
 //! ```
 //!
@@ -67,6 +67,7 @@
 //! without TLS answers a TLS handshake with the alert `handshake_failure`.
 
 mod challenge;
+mod cluster;
 mod error;
 mod restart_guard;
 #[cfg(test)]
@@ -90,7 +91,7 @@ use crate::versions::{Introduction, Purpose, Versions};
 use error::shown;
 
 pub(crate) use challenge::challenge;
-pub(crate) use error::{FOLDER_LOST, RETIRED};
+pub(crate) use error::RETIRED;
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
 pub(crate) use restart_guard::Peers;
 pub use restart_guard::{MessageId, RestartGuard};
@@ -241,7 +242,7 @@ pub(crate) async fn introduce(
     starts: Option<&Starts>,
 ) -> Result<Met, HandshakeError> {
     let is_challenged = starts.is_some();
-    let open = versions.directory.as_ref().and_then(|it| Some((it, it.cluster()?)));
+    let open = versions.directory.as_ref().filter(|directory| directory.is_open());
     let version = match open {
         Some(_) => OPEN,
         None if is_challenged => CHALLENGED,
@@ -252,10 +253,8 @@ pub(crate) async fn introduce(
         let mut bytes = hello_bytes(hello);
         bytes.push(purpose as u8);
         push_introduction(&mut bytes, versions.introduction());
-        if let Some((directory, cluster)) = open {
-            // A bulk connection does not compare runs, so it needs the number that is unique.
-            let founding = directory.founding(hello.to).filter(|_| purpose != Purpose::Bulk);
-            bytes.extend(founding.unwrap_or(cluster).to_be_bytes());
+        if let Some(directory) = open {
+            bytes.extend(cluster::own(directory, purpose).await?.to_be_bytes());
             // A node that has retired itself has no address.
             push_text(&mut bytes, &directory.address(hello.from).unwrap_or_default());
         }
@@ -442,18 +441,18 @@ async fn check_hello(
         return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
     }
     let from = identify(&from, directory, proof)?;
+    // This comes first: a peer that is told that it is retired stays out of its own cluster, too.
+    if let Some((theirs, _)) = &opening {
+        cluster::check(directory, from, met.purpose, *theirs).await?;
+    }
+    if directory.is_retired(from) {
+        return Err(HandshakeError::Retired(from));
+    }
     if met.purpose != Purpose::Messages
         && directory.is_guest(from) != (met.purpose == Purpose::Outputs)
     {
         let why = "guests ask for nothing but their outputs, and other locations have an address";
         return Err(HandshakeError::Incompatible(why.to_owned()));
-    }
-    if let Some(((theirs, _), ours)) = opening.as_ref().zip(directory.cluster())
-        && ![0, ours].contains(theirs)
-        && ours != 0
-        && directory.founding(from) != Some(*theirs)
-    {
-        return Err(HandshakeError::OtherCluster(from));
     }
     if fingerprint != met.table.fingerprint {
         if versions.table.messages.is_empty() {
@@ -489,7 +488,7 @@ async fn check_hello(
     Ok((hello, met))
 }
 
-/// The location that a peer claims to be, if it may connect.
+/// The location that a peer claims to be, if it is known and has its certificate.
 fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, HandshakeError> {
     let is_known = |loc: &Loc| directory.peer(*loc).is_some() || directory.is_retired(*loc);
     let from = match directory.is_open() || directory.admits_guest(name) {
@@ -498,11 +497,10 @@ fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, Han
     };
     let from = from.ok_or_else(|| HandshakeError::UnknownPeer(shown(name)))?;
     match proof {
-        Proof::NotAsked => {}
-        Proof::Of(certifies) if certifies(directory.machine(from)) => {}
-        Proof::Of(_) | Proof::Missing => return Err(HandshakeError::NotCertified(from)),
+        Proof::NotAsked => Ok(from),
+        Proof::Of(certifies) if certifies(directory.machine(from)) => Ok(from),
+        Proof::Of(_) | Proof::Missing => Err(HandshakeError::NotCertified(from)),
     }
-    if directory.is_retired(from) { Err(HandshakeError::Retired(from)) } else { Ok(from) }
 }
 
 /// The table that a plain hello stands for.

@@ -15,7 +15,7 @@ use tracing::{error, warn};
 
 use crate::config::Config;
 use crate::counters::Counters;
-use crate::handshake::{FOLDER_LOST, RETIRED};
+use crate::handshake::RETIRED;
 use crate::notebook::Notebook;
 use crate::observe::{DialError, Watch};
 use crate::readiness::Unready;
@@ -29,8 +29,6 @@ pub(crate) struct OwnFolder {
     pub starts: Starts,
     /// Why all peers have to confirm the folder, and the new content of its note `origin`.
     pub doubt: Option<(Doubt, Vec<u8>)>,
-    /// Whether the node has founded its cluster.
-    pub is_founder: bool,
     /// The reason for which an earlier start was excluded.
     pub refusal: Option<String>,
 }
@@ -149,11 +147,7 @@ impl Standing {
             Err(DialError::Handshake(error)) if !error.is_passing() => Some(error),
             Ok(()) | Err(_) => None,
         };
-        // All founders have recorded the run of a confirmed founder. So a peer that knows another
-        // run of it belongs to another cluster with the same names.
-        let is_foreign =
-            |reason: &String| reason.contains(FOLDER_LOST) && self.is_confirmed_founder();
-        let lost_state = refusal.and_then(|error| error.lost_state()).filter(|it| !is_foreign(it));
+        let lost_state = refusal.and_then(|error| error.lost_state());
         let reason = {
             let mut answers = self.answers();
             match result.is_ok() || refusal.is_some() {
@@ -175,13 +169,6 @@ impl Standing {
             error!("{}: cannot mark its folder as refused: {error}", self.at);
         }
         self.exclude(&reason);
-    }
-
-    /// Whether the node is a founder whose peers have confirmed its folder, now or earlier.
-    fn is_confirmed_founder(&self) -> bool {
-        let is_confirmed =
-            |folder: &OwnFolder| folder.doubt.is_none() || self.admission.initialized();
-        self.folder().is_some_and(|folder| folder.is_founder && is_confirmed(folder))
     }
 
     /// Forgets the answer of a peer that is retired.

@@ -9,8 +9,8 @@
 //! - batches come back whole and in order, and none is missing before another one;
 //! - any other batch comes back only if no earlier batch is missing;
 //! - a damaged, shortened, missing or older log or state is an error, never an omission. Only
-//!   batches that a crash may have interrupted are cut off, and [reported](Notice). After a power
-//!   loss, these include the last written ones, unless the system has stored the `watermark`.
+//!   batches behind the `watermark` are cut off, and [reported](Notice): a crash may have
+//!   interrupted them.
 //!
 //! [`Files`] is what the store needs from a file system. [`Disk`] is the real one; the tests use
 //! one that loses, tears and reorders what was not synced.

@@ -31,7 +31,7 @@ pub enum StoreError {
     },
     /// A file is not there.
     #[error(
-        "`{path}` is missing, or a log before it is missing or cut: restore exactly that file if \
+        "`{path}` is missing, or a `log-*` beside it is missing or cut: restore exactly that file if \
          you can. Without it, remove the folder; the node has then lost its state"
     )]
     Missing {

@@ -74,6 +74,22 @@ fn a_command_of_an_older_version_is_decoded() {
     assert_eq!(decode(&encode(&command).unwrap()), Ok(command));
 }
 
+#[test]
+fn a_new_field_is_found_in_the_key_of_a_map() {
+    #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+    struct Old {
+        row: u32,
+    }
+    #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+    struct New {
+        row: u32,
+        column: u32,
+    }
+    let bytes = encode(&BTreeMap::from([(New { row: 1, column: 2 }, 3)])).unwrap();
+    let refusal = decode::<BTreeMap<Old, u32>>(&bytes).unwrap_err();
+    assert!(refusal.starts_with("unknown field \"column\""), "{refusal}");
+}
+
 fn values() -> impl Strategy<Value = Value> {
     let leaves = prop_oneof![
         Just(Value::Null),
@@ -101,6 +117,6 @@ proptest! {
         let mut newer = older();
         newer.pointer_mut(place).unwrap()["bonus"] = value;
         let decoded = decode::<Command>(&encode(&newer).unwrap());
-        prop_assert_eq!(decoded, Err("unknown field \"bonus\"".to_owned()));
+        prop_assert!(decoded.unwrap_err().starts_with("unknown field \"bonus\""));
     }
 }

@@ -128,6 +128,7 @@ async fn a_field_that_a_member_does_not_know_stops_it() {
     assert_eq!(old.read(|list| list.all().len()).await, Err(CallError::Stopped));
     assert_eq!(
         old.stopped().await.unwrap_err().to_string(),
-        "command 2 cannot be decoded, so this member needs a newer program: unknown field \"bonus\""
+        "command 2 cannot be decoded, so this member needs a newer program: unknown field \
+         \"bonus\"; if this program has removed it, put it back"
     );
 }

@@ -61,15 +61,19 @@ async fn a_backup_is_refused_unless_the_folder_is_new_or_has_begun_with_it() {
     assert!(matches!(start(&absent).await, Err(Failure::NotRestored { .. })));
 
     empty(&site, "s1");
-    for (again, index) in [(&restore, 3), (&restore, 4), (&absent, 5)] {
-        let log = start(again).await.unwrap();
+    let moved = site.folder.path().join("moved");
+    for index in 3..=5 {
+        let log = start(&restore).await.unwrap();
         assert_eq!(log.propose(7).await, Ok(index));
-        if again == &absent {
-            log.backup(&backup).await.unwrap();
+        match index {
+            4 => fs::rename(&backup, &moved).unwrap(),
+            5 => assert_eq!(log.backup(&backup).await.unwrap(), 5),
+            _ => {}
         }
         log.stop().await.unwrap();
     }
     assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
+    assert!(matches!(start(&absent).await, Err(Failure::NotRestored { .. })));
 }
 
 #[tokio::test]
@@ -142,22 +146,29 @@ async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
 #[tokio::test]
 async fn a_founder_of_an_earlier_cluster_does_not_exclude_those_of_the_next() {
     let mut site = Site::new(3);
-    let found = async |site: &Site, command| {
+    let found = async |site: &Site| {
         let logs = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
         for log in &logs {
-            log.propose(command).await.unwrap();
+            log.read(|_| ()).await.unwrap();
         }
-        stop(logs).await;
+        logs
     };
-    found(&site, 1).await;
+    // The stranger knows another run of `s1`, and has retired `s2`.
+    let logs = found(&site).await;
+    let [_, _, third] = &logs;
+    third.remove("s2").await.unwrap();
+    stop(logs).await;
     let earlier = std::mem::replace(&mut site.folder, tempfile::tempdir().unwrap());
-    found(&site, 2).await;
+    let logs = found(&site).await;
+    let [first, ..] = &logs;
+    first.propose(2).await.unwrap();
+    stop(logs).await;
 
     let machine = List::<u32>::default();
     let stranger =
         Log::open_with(&site.config, "s3", &earlier, Start::Existing, machine, &site.settings);
     let _stranger = stranger.await.unwrap();
     for log in [site.list("s1").await, site.list("s2").await].iter() {
-        assert_eq!(log.read(List::all).await.unwrap(), [(1, 2), (2, 2), (3, 2)]);
+        assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
 }

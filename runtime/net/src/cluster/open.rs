@@ -97,7 +97,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
 
     /// The runs of the only node and of some peers: the random numbers of their data folders. The
     /// future is ready when the peers have confirmed the node's folder, and it has recorded theirs.
-    /// So the founders of a cluster all get the same runs, and no other cluster has them.
+    /// No other cluster has these runs. Its founders all get the same ones, unless a founder has
+    /// lost its folder before they had all recorded it.
     ///
     /// # Panics
     /// If the cluster was not bound by [`Cluster::bind_open`].

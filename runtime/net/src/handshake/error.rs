@@ -12,9 +12,6 @@ pub const HANDSHAKE_TIME_MAX: Duration = Duration::from_secs(5);
 /// The words by which a node recognises that a peer refuses it as retired.
 pub(crate) const RETIRED: &str = "is retired for good, and can come back only under a new name";
 
-/// The words by which a node recognises that a peer knows another run of it.
-pub(crate) const FOLDER_LOST: &str = "was started without the data folder that it had";
-
 /// Why a handshake failed. Names and reasons from the peer are escaped.
 #[derive(Debug, thiserror::Error)]
 pub enum HandshakeError {
@@ -89,7 +86,8 @@ pub enum HandshakeError {
     Restarted(Loc),
     /// The peer kept its state on disk, and was started without it.
     #[error(
-        "`{0}` {FOLDER_LOST}, and has forgotten what it did; it can come back only with that folder"
+        "`{0}` was started without the data folder that it had, and has forgotten what it did; it \
+         can come back only with that folder"
     )]
     FolderLost(Loc),
     /// The peer keeps its state on disk, and was started with an old copy of that state.

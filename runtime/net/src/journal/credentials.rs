@@ -57,8 +57,7 @@ impl Stored {
             (Some(_), Some(_)) | (_, None) => None,
         };
         let notebook = Notebook::new(notes);
-        let folder =
-            OwnFolder { path: path.to_owned(), notebook, starts, doubt, is_founder, refusal };
+        let folder = OwnFolder { path: path.to_owned(), notebook, starts, doubt, refusal };
         Ok(Credentials { folder, peers })
     }
 }
