@@ -19,7 +19,7 @@ use evc_sim::Claims;
 
 pub use attack::{Attack, AttackReport, attack};
 pub use evc_runtime::sim::{Delay, Schedule};
-pub use evc_sim::{Counterexample, Settings as RunSettings, Survey};
+pub use evc_sim::{Counterexample, Liars, Lie, LieError, Settings as RunSettings, Survey};
 pub use mixed::{Mixed, MixedReport, mixed_run, mixed_runs};
 pub use play::{Game, Player, play};
 use prepared::Prepared;

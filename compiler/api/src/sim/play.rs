@@ -8,7 +8,7 @@ use evc_reference::ReferenceProcess;
 use evc_runtime::sim::World;
 use evc_runtime::trace::{Posted, Trace, Written};
 use evc_runtime::{Loc, Process, Schema, stack};
-use evc_sim::{Recorded, Run, Simulation};
+use evc_sim::{Liars, Recorded, Run, Simulation};
 
 use super::prepared::Prepared;
 use super::report::{Order, Report};
@@ -27,6 +27,19 @@ pub trait Player: Sync {
         &self,
         game: Game<'_, P, S>,
     ) -> Result<(World<P, S>, Trace)>;
+
+    /// Takes the place of [`Self::play`] if some nodes lie. They send only what the player lets
+    /// them [tell](Liars::tell), which is nothing by default.
+    ///
+    /// # Errors
+    /// Any error ends the simulation.
+    fn play_with_liars<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+        &self,
+        game: Game<'_, P, S>,
+        _liars: &Liars<'_>,
+    ) -> Result<(World<P, S>, Trace)> {
+        self.play(game)
+    }
 }
 
 /// A run before its first step.
@@ -86,17 +99,21 @@ fn run<P: Process, S: Schema<Msg = P::Msg> + Clone>(
     simulation: &Simulation<'_>,
     player: &impl Player,
     schema: S,
-    mut nodes: Vec<(Loc, Option<P>)>,
+    nodes: Vec<(Loc, Option<P>)>,
 ) -> Result<Run> {
-    nodes.retain(|(loc, _)| !simulation.deployment.liars.contains(loc));
     let start = simulation.start(schema, nodes)?;
     let script = simulation.script.map(Recorded::whole).transpose()?;
-    let (ended, trace) = player.play(Game {
+    let game = Game {
         world: start.world.clone(),
         posted: start.posted.clone(),
         script: script.as_ref(),
         has_to_go_on: &|world| simulation.has_to_go_on(world),
         remembered: simulation.deployment.remembered(),
-    })?;
+    };
+    let (ended, trace) = if simulation.deployment.liars.is_empty() {
+        player.play(game)?
+    } else {
+        player.play_with_liars(game, &Liars::new(simulation.deployment, start.world.schema())?)?
+    };
     Ok(simulation.played(start, &ended, trace)?)
 }

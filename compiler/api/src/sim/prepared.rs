@@ -51,10 +51,19 @@ impl<'a> Prepared<'a> {
         settings: &'a Settings,
         host: &'a dyn Host,
     ) -> Result<Self> {
-        Self::with_replay(deployment, settings, host, streamed)
+        let prepared = Self::with_replay(deployment, settings, host, streamed)?;
+        let Self { deployment, system, recorded, .. } = &prepared;
+        // The messages of liars in a trace are part of the trace.
+        let scheme = match system {
+            _ if deployment.liars.is_empty() || recorded.is_some() => None,
+            Some(system) => Some(Scheme::new(&settings.run, deployment, system)?),
+            None => Some(Scheme::new(&settings.run, deployment, &lower(&deployment.analysis)?)?),
+        };
+        Ok(Self { scheme, ..prepared })
     }
 
-    /// Resolves the settings for a run that can go back, and so needs its trace in memory.
+    /// Resolves the settings for a run whose steps the caller chooses, also those of liars. It can
+    /// go back, and so needs its trace in memory.
     pub fn in_memory(
         deployment: &Deployment,
         settings: &'a Settings,
@@ -94,12 +103,6 @@ impl<'a> Prepared<'a> {
         let read = |path: &PathBuf| read_network(&**files, path, &deployment, host);
         let file = settings.network.as_ref().map(read).transpose()?;
         let environment = evc_sim::environment(&settings.run, &deployment, file)?;
-        // The messages of liars in a trace are part of the trace.
-        let scheme = match &system {
-            _ if liars.is_empty() || recorded.is_some() => None,
-            Some(system) => Some(Scheme::new(&settings.run, &deployment, system)?),
-            None => Some(Scheme::new(&settings.run, &deployment, &lower(analysis)?)?),
-        };
         Ok(Self {
             settings,
             host,
@@ -108,7 +111,7 @@ impl<'a> Prepared<'a> {
             system,
             recorded,
             environment,
-            scheme,
+            scheme: None,
         })
     }
 

@@ -6,12 +6,13 @@
 //! [`Resources`].
 //!
 //! Reading order: [`Settings`] describe a run. `environment` combines them with a [`network`] file,
-//! `injection` draws what the configuration allows, and `adversary` plays the liars. `simulation`
-//! steps the processes of any `engine`, while `recording` keeps the steps. `verdicts` judges the
-//! claims on a run, and `survey` does so for many `seeds`.
+//! `injection` draws what the configuration allows, and `adversary` plays the liars, unless the
+//! caller does (`chosen_lies`). `simulation` steps the processes of any `engine`, while `recording`
+//! keeps the steps. `verdicts` judges the claims on a run, and `survey` does so for many `seeds`.
 
 mod adversary;
 pub mod attack;
+mod chosen_lies;
 mod crash;
 mod engine;
 mod environment;
@@ -28,6 +29,7 @@ mod survey;
 mod verdicts;
 
 pub use adversary::Scheme;
+pub use chosen_lies::{Liars, Lie, LieError};
 pub use environment::{check_schedule, environment};
 pub use error::SimError;
 pub use liars::{liars, named_liars};

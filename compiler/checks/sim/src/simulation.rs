@@ -167,6 +167,7 @@ impl Simulation<'_> {
         ended: &World<P, S>,
         trace: Trace,
     ) -> Outcome<Run> {
+        let trace = trace.with_liars(self.deployment.liars.clone());
         let text = trace.to_json_lines();
         let journal = self.retell(world, &Written::read(&text).map_err(invalid)?)?;
         Ok(Run { trace, spool: None, network, journal, notes: crash::in_vain(ended) })

@@ -86,8 +86,8 @@ pub struct Arguments {
     #[arg(long, alias = "crash", value_name = "NODE@STEP[+MS]")]
     pub crash_at: Vec<String>,
     /// Nodes that lie, as in `n3,n4`: instead of running their process, they send arbitrary
-    /// messages to other nodes
-    #[arg(long, value_name = "NODES", conflicts_with = "interactive")]
+    /// messages to other nodes. With `--interactive`, they send what its command `lie` says
+    #[arg(long, value_name = "NODES")]
     pub byzantine: Option<String>,
     /// A node that runs twice, with one name and one key: each copy gets some of its messages;
     /// repeatable

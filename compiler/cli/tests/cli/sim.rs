@@ -2,6 +2,7 @@
 
 mod attacks;
 mod excerpts;
+mod lies;
 mod pages;
 mod runs;
 mod states;

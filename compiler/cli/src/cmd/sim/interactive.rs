@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_api::Error;
-use evc_api::sim::{Game, Player};
+use evc_api::sim::{Game, Liars, Lie, Player};
 use evc_deployment::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
@@ -37,11 +37,15 @@ impl Player for Person {
         &self,
         game: Game<'_, P, S>,
     ) -> evc_api::Result<(World<P, S>, Trace)> {
-        let lines = std::io::stdin();
-        let prompt = if lines.is_terminal() { "> " } else { "" };
-        let table = Table::new(game, &self.inputs);
-        let played = table.play(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
-        played.map_err(Failure::into_error)
+        Table::new(game, None, &self.inputs).play_at_terminal()
+    }
+
+    fn play_with_liars<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+        &self,
+        game: Game<'_, P, S>,
+        liars: &Liars<'_>,
+    ) -> evc_api::Result<(World<P, S>, Trace)> {
+        Table::new(game, Some(liars), &self.inputs).play_at_terminal()
     }
 }
 
@@ -55,6 +59,8 @@ struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     script: Option<&'t Written<'t>>,
     /// The requests of clients, which are in flight from the start.
     posted: Vec<Posted>,
+    /// The nodes that lie, if there are any.
+    liars: Option<&'t Liars<'t>>,
     /// The files that must not be overwritten.
     inputs: &'t Inputs,
     /// Whether a run that ends in a world is not complete.
@@ -75,14 +81,33 @@ struct Moment<P: Process, S: Schema<Msg = P::Msg>> {
 
 impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     /// Starts with a world before its first step.
-    fn new(game: Game<'t, P, S>, inputs: &'t Inputs) -> Self {
+    fn new(game: Game<'t, P, S>, liars: Option<&'t Liars<'t>>, inputs: &'t Inputs) -> Self {
         let Game { world, posted, script, has_to_go_on, remembered } = game;
         let line = script.map(|_| 0);
         let now = Moment { world, events: 0, incidents: 0, line };
         let past = Vec::new();
         let records = Vec::new();
         let incidents = Vec::new();
-        Self { now, past, records, incidents, script, posted, inputs, has_to_go_on, remembered }
+        Self {
+            now,
+            past,
+            records,
+            incidents,
+            script,
+            posted,
+            liars,
+            inputs,
+            has_to_go_on,
+            remembered,
+        }
+    }
+
+    /// Plays with standard input and output.
+    fn play_at_terminal(self) -> evc_api::Result<(World<P, S>, Trace)> {
+        let lines = std::io::stdin();
+        let prompt = if lines.is_terminal() { "> " } else { "" };
+        let played = self.play(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
+        played.map_err(Failure::into_error)
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
@@ -137,6 +162,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         let is_cut = !is_complete && (self.has_to_go_on)(&self.now.world);
         trace
             .with_incidents(self.incidents.clone())
+            .with_liars(self.liars.map_or(Vec::new(), |liars| liars.locations().to_vec()))
             .with_posted(self.posted.clone())
             .with_cut(is_cut)
     }
@@ -151,6 +177,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             Command::Duplicate(message) => self.choose(Choice::Duplicate(*message)),
             Command::Crash(node) => self.at(node, Choice::Crash),
             Command::Recover(node, how) => self.at(node, |loc| Choice::Recover(loc, *how)),
+            Command::Lie(lie) => self.lie(lie),
             Command::Run(steps) => self.run(*steps),
             Command::Undo(times) => self.undo(*times),
             Command::States(node) => self.states(node.as_deref()),
@@ -227,22 +254,37 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     fn choose(&mut self, choice: Choice) -> String {
         let before = self.now.clone();
         match self.now.world.choose(choice) {
-            Ok(step) => {
-                self.past.push(before);
-                let mut text = String::new();
-                if let Some((line, script)) = self.now.line.take().zip(self.script)
-                    && line < script.lines.len()
-                {
-                    text.push_str("the run leaves the trace: from now on the schedule decides\n");
-                }
-                text.push_str(&self.note(step));
-                for step in self.now.world.settle() {
-                    text.push_str(&self.note(step));
-                }
-                text
-            }
+            Ok(step) => self.note_chosen(before, step),
             Err(refusal) => format!("{refusal}\n"),
         }
+    }
+
+    fn lie(&mut self, lie: &Lie) -> String {
+        let Some(liars) = self.liars else {
+            return format!("no node lies: start the run with `--byzantine {}`\n", lie.by);
+        };
+        let before = self.now.clone();
+        match liars.tell(lie, &mut self.now.world, &self.records) {
+            Ok(step) => self.note_chosen(before, step),
+            Err(refusal) => format!("{refusal}\n"),
+        }
+    }
+
+    /// Records a step that the user has chosen at the moment `before`, and the copies that the
+    /// network makes of its messages. Describes them.
+    fn note_chosen(&mut self, before: Moment<P, S>, step: Step) -> String {
+        self.past.push(before);
+        let mut text = String::new();
+        if let Some((line, script)) = self.now.line.take().zip(self.script)
+            && line < script.lines.len()
+        {
+            text.push_str("the run leaves the trace: from now on the schedule decides\n");
+        }
+        text.push_str(&self.note(step));
+        for step in self.now.world.settle() {
+            text.push_str(&self.note(step));
+        }
+        text
     }
 
     fn run(&mut self, steps: u64) -> String {
@@ -340,9 +382,10 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
 
     fn event(&self, record: &Record) -> String {
         let Record { step, loc, message, header, value, .. } = record;
-        let does = match record.action {
-            Some(_) => "acts".to_owned(),
-            None => format!("receives {message}"),
+        let does = match (record.action, record.liar) {
+            (Some(_), _) => "acts".to_owned(),
+            (None, Some(liar)) => format!("receives {message} ({liar} lies)"),
+            (None, None) => format!("receives {message}"),
         };
         let mut text = format!("step {step}: {loc} {does}: {header} {value:#}\n");
         if record.halted {

@@ -1,5 +1,6 @@
 //! Parses the commands of an interactive run, one per line.
 
+use evc_api::sim::Lie;
 use evc_runtime::sim::Recovery;
 use smol_str::SmolStr;
 
@@ -17,6 +18,7 @@ pub enum Command {
     Duplicate(u64),
     Crash(String),
     Recover(String, Recovery),
+    Lie(Lie),
     Run(u64),
     Undo(u64),
     /// The states of a node, or of all nodes.
@@ -35,6 +37,7 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
     ("dup", "", "MESSAGE", "duplicate a message"),
     ("crash", "", "NODE", "crash a node"),
     ("recover", "", "NODE [fresh|kept]", "let a node recover with its initial or its old state"),
+    ("lie", "", "LIAR NODE HEADER: BODY", "let a liar send a message; `lie --sign …` signs it"),
     ("run", "r", "[STEPS]", "take one or more steps chosen by the schedule"),
     ("undo", "u", "[TIMES]", "undo the last command that changed the run"),
     ("states", "s", "[NODE]", "the state variables of one node or of all"),
@@ -86,6 +89,7 @@ pub fn parse(line: &str) -> Result<Option<Command>, String> {
             let place = place.parse().map_err(|_| expected)?;
             Command::Act((*node).to_owned(), place)
         }
+        ("lie", _) => Command::Lie(lie(rest).ok_or(expected)?),
         ("run", []) => Command::Run(1),
         ("undo", []) => Command::Undo(1),
         ("states", []) => Command::States(None),
@@ -102,6 +106,23 @@ pub fn parse(line: &str) -> Result<Option<Command>, String> {
         },
         _ => return Err(expected),
     }))
+}
+
+/// Parses the arguments of `lie`.
+fn lie(arguments: &str) -> Option<Lie> {
+    let (head, body) = arguments.split_once(':')?;
+    let words: Vec<&str> = head.split_whitespace().collect();
+    let after_option = words.strip_prefix(&["--sign"]);
+    let [by, to, header @ ..] = after_option.unwrap_or(&words) else { return None };
+    // The colon of a `:=` in the body does not end the header.
+    let is_complete = !header.is_empty() && !body.trim().is_empty() && !body.starts_with('=');
+    is_complete.then(|| Lie {
+        by: (*by).to_owned(),
+        to: (*to).to_owned(),
+        header: header.join(" "),
+        body: body.trim().to_owned(),
+        is_signed: after_option.is_some(),
+    })
 }
 
 fn unknown(word: &str) -> String {

@@ -4,6 +4,10 @@ use super::*;
 
 #[test]
 fn lines_are_understood() {
+    let lie = |header: &str, body: &str, is_signed| {
+        let [by, to, header, body] = ["n4", "n1", header, body].map(str::to_owned);
+        Some(Command::Lie(Lie { by, to, header, body, is_signed }))
+    };
     for (line, command) in [
         ("", None),
         ("  \t", None),
@@ -18,6 +22,8 @@ fn lines_are_understood() {
         ("recover n1", Some(Command::Recover("n1".to_owned(), Recovery::Fresh))),
         ("recover n1 fresh", Some(Command::Recover("n1".to_owned(), Recovery::Fresh))),
         ("recover  n1  kept", Some(Command::Recover("n1".to_owned(), Recovery::Kept))),
+        ("lie n4 n1 ring  vote: {id := 5}", lie("ring vote", "{id := 5}", false)),
+        ("lie --sign n4 n1 choose:()", lie("choose", "()", true)),
         ("run", Some(Command::Run(1))),
         ("r 20", Some(Command::Run(20))),
         ("u", Some(Command::Undo(1))),
@@ -44,6 +50,10 @@ fn lines_that_are_no_commands_are_explained() {
         "list all",
         "crash",
         "recover n1 half",
+        "lie n4 n1 vote 5",
+        "lie n4 n1 vote {id := 5}",
+        "lie n4 vote: 5",
+        "lie n4 n1 vote:",
         "run fast",
         "undo n1",
         "states n1 n2",
@@ -60,6 +70,10 @@ fn lines_that_are_no_commands_are_explained() {
         list all: expected `list`
         crash: expected `crash NODE`
         recover n1 half: expected `recover NODE [fresh|kept]`
+        lie n4 n1 vote 5: expected `lie LIAR NODE HEADER: BODY`
+        lie n4 n1 vote {id := 5}: expected `lie LIAR NODE HEADER: BODY`
+        lie n4 vote: 5: expected `lie LIAR NODE HEADER: BODY`
+        lie n4 n1 vote:: expected `lie LIAR NODE HEADER: BODY`
         run fast: expected `run [STEPS]`
         undo n1: expected `undo [TIMES]`
         states n1 n2: expected `states [NODE]`

@@ -1,0 +1,162 @@
+//! Lies that the caller writes, in a run whose steps it chooses.
+//!
+//! Liars share their keys and what they have received. They cannot forge a signature: a value that
+//! an honest location has signed must have been part of a message to one of them.
+
+use std::collections::BTreeSet;
+
+use evc_base::{alternatives, listed};
+use evc_deployment::Deployment;
+use evc_hir::Direction;
+use evc_liars::signatures;
+use evc_runtime::schema::SchemaError;
+use evc_runtime::sim::{Step, World};
+use evc_runtime::text::{self, TextError};
+use evc_runtime::trace::Record;
+use evc_runtime::{Header, Loc, Process, Schema, Value};
+
+use crate::error::Outcome;
+
+/// A message of a liar, as a user writes it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lie {
+    /// The name of the liar.
+    pub by: String,
+    /// The name of the node that receives the message.
+    pub to: String,
+    /// The tokens of the header, separated by blanks.
+    pub header: String,
+    /// The body, as an expression in which `signed n1 5` is a value that `n1` has signed.
+    pub body: String,
+    /// Whether the liar signs the whole message, as `m'sign` does.
+    pub is_signed: bool,
+}
+
+/// Why a lie cannot be told. Each `help` is a sentence about the possible names.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the messages show what the fields are")]
+pub enum LieError {
+    /// The sender is not a liar.
+    #[error("`{name}` does not lie: `--byzantine` names only {liars}")]
+    NoLiar { name: String, liars: String },
+    /// The receiver is not an honest node.
+    #[error("there is no honest node `{name}`: {help}")]
+    NoNode { name: String, help: String },
+    /// The specification has no such message.
+    #[error("no message has the header `{header}`: {help}")]
+    NoMessage { header: String, help: String },
+    /// The header is that of an action.
+    #[error("`{0}` is an action, which cannot be sent: `act` lets a node take it")]
+    Action(Header),
+    /// The body is not an expression with a value.
+    #[error("column {} of the body: {}", .0.column, .0.message)]
+    NoValue(TextError),
+    /// The body has another type than the message.
+    #[error(transparent)]
+    Type(SchemaError),
+    /// The body contains this value with the signature of an honest location.
+    #[error(
+        "no liar has received `{0:#}`, and liars cannot forge a signature: first take a step \
+         that sends this value to a liar"
+    )]
+    Forged(Value),
+}
+
+/// The liars of a run whose steps the caller chooses.
+pub struct Liars<'a> {
+    deployment: &'a Deployment,
+    /// The bodies of the messages that the configuration sends to liars.
+    given: Vec<Value>,
+}
+
+impl<'a> Liars<'a> {
+    /// The liars of a deployment.
+    #[doc(hidden)]
+    pub fn new(deployment: &'a Deployment, schema: &impl Schema) -> Outcome<Self> {
+        let inputs = deployment.without_liars().inputs(schema)?;
+        let given = inputs.iter().filter(|(to, _)| deployment.liars.contains(to));
+        Ok(Self { deployment, given: given.map(|(_, msg)| schema.body(msg)).collect() })
+    }
+
+    /// Their locations.
+    pub fn locations(&self) -> &[Loc] {
+        &self.deployment.liars
+    }
+
+    /// Lets a node handle a lie at once. `events` are those that have led to the world.
+    ///
+    /// # Errors
+    /// If the lie is no message, or liars cannot make it; nothing has changed then.
+    pub fn tell<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        lie: &Lie,
+        world: &mut World<P, S>,
+        events: &[Record],
+    ) -> Result<Step, LieError> {
+        let by = self.liar(&lie.by)?;
+        let to = self.node(&lie.to)?;
+        let header = self.header(&lie.header)?;
+        let body = self.value(&lie.body)?;
+        let schema = world.schema();
+        let msg = schema.message(&header, &body).map_err(LieError::Type)?;
+        let known = self.known(events);
+        let needed = signatures(&schema.body(&msg), self.locations(), false);
+        if let Some(forged) = needed.into_iter().find(|value| !known.contains(value)) {
+            return Err(LieError::Forged(forged));
+        }
+        let msg = schema.mark(msg, lie.is_signed);
+        Ok(world.lie(by, to, msg).expect("the world has each honest node"))
+    }
+
+    fn liar(&self, name: &str) -> Result<Loc, LieError> {
+        let liars = self.locations();
+        liars.iter().copied().find(|liar| liar.name() == name).ok_or_else(|| {
+            let names: Vec<_> = liars.iter().map(|liar| liar.name()).collect();
+            LieError::NoLiar { name: name.to_owned(), liars: listed(&names) }
+        })
+    }
+
+    fn node(&self, name: &str) -> Result<Loc, LieError> {
+        let nodes = || self.deployment.config.internal();
+        nodes().find(|node| node.name() == name).ok_or_else(|| {
+            let names: Vec<_> = nodes().map(|node| node.name()).collect();
+            let help = alternatives(name, "honest node", "honest nodes", &names);
+            LieError::NoNode { name: name.to_owned(), help }
+        })
+    }
+
+    fn header(&self, text: &str) -> Result<Header, LieError> {
+        let header = Header::new(text.split_whitespace());
+        let declared = self.deployment.analysis.hir.messages.iter().zip(self.deployment.headers());
+        let (actions, messages): (Vec<_>, Vec<_>) =
+            declared.partition(|(message, _)| message.direction == Direction::Action);
+        if messages.iter().any(|(_, other)| *other == header) {
+            return Ok(header);
+        }
+        if actions.iter().any(|(_, other)| *other == header) {
+            return Err(LieError::Action(header));
+        }
+        let names: Vec<_> = messages.iter().map(|(_, other)| other.to_string()).collect();
+        let help = alternatives(text, "header", "headers", &names);
+        Err(LieError::NoMessage { header: text.to_owned(), help })
+    }
+
+    fn value(&self, expression: &str) -> Result<Value, LieError> {
+        // Any signer is accepted here, because `digest` may hide the signed value.
+        let signed = |name: &str| (name == "signed").then(|| text::signed(|_| true));
+        let meaning = |name: &str| signed(name).or_else(|| self.deployment.config.meaning(name));
+        text::eval(expression, &meaning).map_err(LieError::NoValue)
+    }
+
+    /// The values with an honest signature that liars have received. A replayed trace may show that
+    /// they know further ones, by a lie that contains them.
+    fn known(&self, events: &[Record]) -> BTreeSet<Value> {
+        let liars = self.locations();
+        let sends = events.iter().flat_map(|event| &event.sends);
+        let received = sends.filter(|send| liars.contains(&send.to)).map(|send| &send.value);
+        let told = events.iter().filter(|event| event.liar.is_some()).map(|event| &event.value);
+        let bodies = self.given.iter().chain(received).chain(told);
+        bodies.flat_map(|body| signatures(body, liars, true)).collect()
+    }
+}
