@@ -117,6 +117,12 @@ fn mistaken(name: &str, right: &str, wrong: &str) -> PathBuf {
 
 /// Copies the specifications and configurations of the examples to a folder, with a mistake in one.
 pub fn mistaken_in(copies: &Path, name: &str, right: &str, wrong: &str) {
+    copy_examples(copies);
+    replace_in(&copies.join(name).join(format!("{name}.evml")), right, wrong);
+}
+
+/// Copies the specifications and configurations of all examples into a folder.
+pub fn copy_examples(copies: &Path) {
     for example in fs::read_dir(examples()).expect("the examples are there") {
         let example = example.expect("it can be read");
         let copy = copies.join(example.file_name());
@@ -129,10 +135,13 @@ pub fn mistaken_in(copies: &Path, name: &str, right: &str, wrong: &str) {
             }
         }
     }
-    let spec = copies.join(name).join(format!("{name}.evml"));
-    let text = fs::read_to_string(&spec).expect("it was copied");
-    assert!(text.contains(right), "{name}: `{right}` is not there");
-    fs::write(&spec, text.replace(right, wrong)).expect("the copy can be written");
+}
+
+/// Makes a mistake in the copy of a specification.
+pub fn replace_in(spec: &Path, right: &str, wrong: &str) {
+    let text = fs::read_to_string(spec).expect("it was copied");
+    assert!(text.contains(right), "{}: `{right}` is not there", spec.display());
+    fs::write(spec, text.replace(right, wrong)).expect("the copy can be written");
 }
 
 /// Verifies an example in a copy of the examples, with a configuration and options.

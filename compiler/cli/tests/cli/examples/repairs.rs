@@ -6,7 +6,7 @@ mod script;
 use std::fs;
 use std::process::Command;
 
-use super::failures::{examples, mistaken_in};
+use super::failures::{copy_examples, examples, replace_in};
 use crate::command::{folder, root, run};
 use script::Session;
 
@@ -18,6 +18,10 @@ struct Run {
     /// The example that runs, and its configuration below `examples`.
     example: &'static str,
     config: &'static str,
+    /// The specification that runs, if it does not have the name of the example.
+    spec: Option<&'static str>,
+    /// The nodes that lie, as in `n3,n4`.
+    liars: Option<&'static str>,
     /// Changes of the configuration's text.
     settings: &'static [(&'static str, &'static str)],
     /// Further first messages: the receiver, the header and the body.
@@ -26,6 +30,10 @@ struct Run {
     included: Option<&'static str>,
     right: &'static str,
     wrong: &'static str,
+    /// A second mistake that the run needs: the right text and the wrong one.
+    second: Option<(&'static str, &'static str)>,
+    /// The text before which the script ends, if the run is only its beginning.
+    until: Option<&'static str>,
     /// How many steps without failures follow the script.
     calm: u32,
 }
@@ -55,14 +63,24 @@ impl Run {
         let name = self.script;
         let script = root().join(format!("compiler/cli/tests/cli/examples/repairs/{name}.txt"));
         let script = fs::read_to_string(script).expect("the script is there");
+        let end = self.until.map(|text| script.find(text).expect("the script has this text"));
+        let script = &script[..end.unwrap_or(script.len())];
         let config = folder(&format!("repairs/{name}")).join("run.toml");
         fs::write(&config, self.configuration()).expect("the folder can be written");
         let copies = config.with_file_name("examples");
-        mistaken_in(&copies, self.included.unwrap_or(self.example), self.right, self.wrong);
+        copy_examples(&copies);
+        let spec = format!("{}/{}.evml", self.example, self.spec.unwrap_or(self.example));
+        let changed = self.included.map_or(spec.clone(), |name| format!("{name}/{name}.evml"));
+        for (right, wrong) in [(self.right, self.wrong)].into_iter().chain(self.second) {
+            replace_in(&copies.join(&changed), right, wrong);
+        }
         let [mistaken, shipped] = [copies.as_path(), examples()].map(|folder| {
-            let spec = folder.join(format!("{0}/{0}.evml", self.example)).display().to_string();
-            let mut session = Session::start(&[&spec, "--config", &config.display().to_string()]);
-            let impossible = session.play(&script);
+            let spec = folder.join(&spec).display().to_string();
+            let config = config.display().to_string();
+            let mut arguments = vec![&*spec, "--config", &config];
+            arguments.extend(self.liars.iter().flat_map(|liars| ["--byzantine", liars]));
+            let mut session = Session::start(&arguments);
+            let impossible = session.play(script);
             // With the shipped text, steps that follow from the mistake find no message.
             assert!(folder != copies || impossible.is_empty(), "{impossible:#?}");
             session.ask(&format!("run {}", self.calm));
@@ -161,6 +179,38 @@ fn a_replica_of_aneris_finishes_a_slot_that_was_handed_over_before_it_came_there
     assert_eq!(shipped, ["3"; 3]);
 }
 
+fn aneris() -> Run {
+    Run { example: "aneris", config: "aneris/lossy.toml", calm: 1000, ..Run::default() }
+}
+
+#[test]
+fn a_replica_of_aneris_hands_over_only_the_slot_for_which_it_waits() {
+    let run = Run {
+        script: "aneris-later-slot",
+        right: "hand_over'send slf slot | turn = (`2/3`, slot)",
+        wrong: "hand_over'send slf slot",
+        ..aneris()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("Order.last = ");
+    // s1 has crashed. s2 delivers the three broadcasts and its swaps.
+    assert_eq!(mistaken, ["1", "0"]);
+    assert_eq!(shipped, ["1", "5"]);
+}
+
+#[test]
+fn a_replica_of_aneris_keeps_the_slots_of_paxos_for_more_handovers_than_its_history() {
+    let run = Run {
+        script: "aneris-two-handovers",
+        settings: &[SHORT_HISTORY],
+        right: " & !may_be_handed",
+        wrong: "",
+        ..aneris()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("Order.last = ");
+    assert_eq!(mistaken, ["1"; 2]);
+    assert_eq!(shipped, ["5"; 2]);
+}
+
 fn pbft() -> Run {
     Run { example: "pbft", config: "pbft/pbft-lossy.toml", calm: 600, ..Run::default() }
 }
@@ -190,6 +240,134 @@ fn backups_of_pbft_pass_on_the_beginning_of_a_view() {
     let Outcomes { mistaken, shipped } = run.outcomes("Proxy.open = ");
     assert_eq!(mistaken, ["inl {wish := 5; reads := false}"]);
     assert_eq!(shipped, ["inr ()"]);
+}
+
+const EACH_BATCH: (&str, &str) = ("interval = \"2\"", "interval = \"1\"");
+const SMALL_WINDOW: (&str, &str) = ("window = \"4\"", "window = \"2\"");
+
+/// A replica that lacks the checkpoint of its view takes batches for the numbers up to it.
+fn voting_again() -> Run {
+    Run {
+        right: "(exists changes in s.begun : forall m in changes : number > m.stable)",
+        wrong: "isl s.begun",
+        calm: 0,
+        ..pbft()
+    }
+}
+
+/// A replica counts a checkpoint once for each of its keys.
+const COUNTING_TWICE: (&str, &str) = (
+    "set-size {| q | (_, q) in s.marks, content q = mark |} >= quorum",
+    "length [q | (_, q) in s.marks, content q = mark] >= quorum",
+);
+
+fn one_liar() -> Run {
+    Run {
+        script: "pbft-one-liar",
+        liars: Some("r2"),
+        settings: &[EACH_BATCH, SMALL_WINDOW],
+        messages: &[["proxy", "ask", "11"], ["proxy", "ask", "13"]],
+        ..voting_again()
+    }
+}
+
+#[test]
+fn pbft_counts_each_signer_of_a_checkpoint_once_and_so_bears_one_liar_of_four() {
+    let run = Run { second: Some(COUNTING_TWICE), ..one_liar() };
+    let Outcomes { mistaken, shipped } = run.outcomes("guarantee agreement: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
+
+    let (right, wrong) = COUNTING_TWICE;
+    let run = Run { right, wrong, until: Some("# r1 and r4 perform number 4"), ..one_liar() };
+    let Outcomes { mistaken, shipped } = run.outcomes("Replica.service = {last := ");
+    assert!(mistaken.last().is_some_and(|r4| r4.starts_with("3;")), "{mistaken:?}");
+    assert!(shipped.last().is_some_and(|r4| r4.starts_with("2;")), "{shipped:?}");
+}
+
+#[test]
+fn a_replica_of_pbft_takes_no_batch_up_to_the_checkpoint_of_its_view() {
+    let run = Run {
+        script: "pbft-two-liars",
+        liars: Some("r2,r7"),
+        config: "../compiler/cli/tests/cli/examples/repairs/pbft-two-liars.toml",
+        ..voting_again()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("guarantee agreement: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
+}
+
+#[test]
+fn the_paper_of_pbft_counts_only_replicas() {
+    let run = Run {
+        script: "pbft-paper-proxies",
+        example: "pbft",
+        spec: Some("pbft-paper"),
+        config: "pbft/pbft-paper.toml",
+        liars: Some("p1,p2,p3"),
+        settings: &[
+            ("proxy = ", "p1 = '127.0.0.1:1'\np2 = '127.0.0.1:2'\np3 = '127.0.0.1:3'\nproxy = "),
+            ("{proxy}", "{p1; p2; p3; proxy}"),
+        ],
+        right: "is_so i] >= quorum",
+        wrong: "is_so i] + set-size {| i | i in proxies, is_so i |} >= quorum",
+        second: Some((" or !(exists i in replicas : i = signer m)", "")),
+        ..Run::default()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("guarantee agreement: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
+
+    let Outcomes { mistaken, shipped } = run.outcomes("Replica.commits = ");
+    assert!(mistaken.first().is_some_and(|r1| r1.contains("signed r1")), "{mistaken:?}");
+    assert!(shipped.first().is_some_and(|r1| !r1.contains("signed")), "{shipped:?}");
+
+    let Outcomes { mistaken, shipped } = run.outcomes("Replica.view = ");
+    assert_eq!(mistaken.get(1).map(String::as_str), Some("1"), "r2 has begun view 1");
+    assert!(shipped.iter().all(|view| view == "0"), "{shipped:?}");
+
+    let Outcomes { mistaken, shipped } = run.outcomes("Proxy.out = ");
+    assert_eq!(mistaken, ["inr ()"]);
+    assert_eq!(shipped, ["inl (signed proxy {wish := 5; time := 1})"]);
+}
+
+/// Four requests, and a window of two.
+fn correctness() -> Run {
+    Run {
+        example: "pbft",
+        spec: Some("correctness"),
+        config: "pbft/correctness-change.toml",
+        settings: &[EACH_BATCH, SMALL_WINDOW, ("most = \"1\"", "most = \"4\"")],
+        messages: &[["proxy", "ask", "5"]; 3],
+        ..Run::default()
+    }
+}
+
+#[test]
+fn a_backup_of_pbft_accepts_the_batches_of_a_new_view_only_in_its_window() {
+    let run = Run {
+        script: "pbft-backup-behind",
+        right: ", n <= new.stable + window :",
+        wrong: " :",
+        ..correctness()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("invariant invariant-4-8-2: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
+}
+
+#[test]
+fn a_primary_of_pbft_may_give_a_number_again_that_was_beyond_its_window() {
+    let run = Run {
+        script: "pbft-primary-behind",
+        right: "Informed observes",
+        wrong: "Accepts observes",
+        ..correctness()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("guarantee invariant-4-9: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
 }
 
 fn without_echoes() -> Run {

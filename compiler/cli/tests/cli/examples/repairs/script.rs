@@ -5,6 +5,8 @@
 //! | `deliver PATTERN` | delivers the first message in flight that matches |
 //! | `settle PATTERN` | does so until none matches |
 //! | `drop PATTERN` | loses all that match |
+//! | `take PATTERN` | takes the first action that matches; the pattern begins with its node |
+//! | `let NAME = VALUE` | defines a name for the bodies of later lies |
 //! | `3 LINE` | repeats a line |
 //! | `# TEXT` | nothing |
 //!
@@ -21,6 +23,8 @@ pub struct Session {
     child: Child,
     input: ChildStdin,
     output: BufReader<ChildStdout>,
+    /// The beginning of the body of each lie: `let … in` for each definition so far.
+    definitions: String,
 }
 
 impl Session {
@@ -31,7 +35,7 @@ impl Session {
         let mut child = command.spawn().expect("the command has been built");
         let input = child.stdin.take().expect("standard input is a pipe");
         let output = BufReader::new(child.stdout.take().expect("standard output is a pipe"));
-        Self { child, input, output }
+        Self { child, input, output, definitions: String::new() }
     }
 
     /// The answer to a command, followed by the help, whose last line marks the end.
@@ -45,7 +49,7 @@ impl Session {
         answer
     }
 
-    /// Plays a script. Returns the lines that found no message.
+    /// Plays a script. Returns the lines that found no message or action, and the refused lies.
     pub fn play<'s>(&mut self, script: &'s str) -> Vec<&'s str> {
         let lines = script.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
         lines.filter(|line| !self.step(line)).collect()
@@ -53,7 +57,7 @@ impl Session {
 
     /// Ends the simulation, and returns its verdicts.
     pub fn end(self) -> String {
-        let Self { mut child, input, mut output } = self;
+        let Self { mut child, input, mut output, .. } = self;
         drop(input);
         let mut verdicts = String::new();
         output.read_to_string(&mut verdicts).expect("the simulator writes text");
@@ -89,6 +93,12 @@ impl Session {
                 }
                 !numbers.is_empty()
             }
+            "take" => self.take(rest),
+            "let" => {
+                self.definitions += &format!("{line} in ");
+                true
+            }
+            "lie" => self.lie(rest),
             _ => {
                 self.ask(line);
                 true
@@ -100,6 +110,23 @@ impl Session {
         let Some(number) = self.in_flight(pattern).into_iter().next() else { return false };
         self.ask(&format!("deliver {number}"));
         true
+    }
+
+    fn take(&mut self, pattern: &str) -> bool {
+        let list = self.ask("list");
+        let action = list.lines().find(|line| matches(&format!("act {pattern}"), line));
+        let Some((command, _)) = action.and_then(|line| line.split_once(':')) else { return false };
+        self.ask(command);
+        true
+    }
+
+    /// Tells a lie, unless it needs a signature that no liar has received.
+    fn lie(&mut self, arguments: &str) -> bool {
+        let (head, body) = arguments.split_once(": ").expect("a lie has a body");
+        let answer = self.ask(&format!("lie {head}: {}{body}", self.definitions));
+        let is_told = answer.starts_with("step ");
+        assert!(is_told || answer.starts_with("no liar has received"), "{arguments}: {answer}");
+        is_told
     }
 
     /// The numbers of the messages in flight that match a pattern.
