@@ -127,7 +127,10 @@ struct Model {
 
 impl Model {
     fn receive(&mut self, signers: &[&'static str], number: u64) {
-        self.known.extend((0..signers.len()).map(|at| (signers[at..].to_vec(), number)));
+        if let [_, inner @ ..] = signers {
+            self.known.insert((signers.to_vec(), number));
+            self.receive(inner, number);
+        }
     }
 
     fn can_make(&self, signers: &[&'static str], number: u64) -> bool {
@@ -139,6 +142,10 @@ impl Model {
     }
 }
 
+fn any<T: Copy>(rng: &mut Rng, all: &[T]) -> T {
+    *all.get(rng.below(all.len() as u64) as usize).expect("the number is below the length")
+}
+
 /// Random commands, and for each lie among them whether the model allows it.
 fn drawn(rng: &mut Rng) -> (String, Vec<bool>) {
     let mut now = Model { delivered: BTreeSet::new(), known: BTreeSet::new() };
@@ -146,16 +153,15 @@ fn drawn(rng: &mut Rng) -> (String, Vec<bool>) {
     let mut past = Vec::new();
     let mut lines = String::new();
     let mut allowed = Vec::new();
-    let mut below = |end: usize| rng.below(end as u64) as usize;
+    let asked: Vec<_> = ASKED.into_iter().enumerate().collect();
     for _ in 0..300 {
-        match below(12) {
+        match rng.below(12) {
             0 | 1 => {
                 lines += "undo\n";
                 now = past.pop().unwrap_or(now);
             }
             2 => {
-                let message = below(ASKED.len());
-                let (node, number, to) = ASKED[message];
+                let (message, (node, number, to)) = any(rng, &asked);
                 lines += &format!("deliver {message}\n");
                 if !now.delivered.contains(&message) {
                     past.push(now.clone());
@@ -166,23 +172,23 @@ fn drawn(rng: &mut Rng) -> (String, Vec<bool>) {
                 }
             }
             _ => {
-                let depth = 1 + below(2);
+                let depth = 1 + rng.below(2);
                 let signers: Vec<_> =
-                    (0..depth).map(|_| ["a", "b", "c", "d", "client"][below(5)]).collect();
-                let number = below(3) as u64;
+                    (0..depth).map(|_| any(rng, &["a", "b", "c", "d", "client"])).collect();
+                let number = rng.below(3);
                 let sign = |inner, signer| format!("signed {signer} ({inner})");
                 let body = signers.iter().rev().fold(number.to_string(), sign);
-                let option = ["", "--sign "][below(2)];
-                let liar = ["c", "d"][below(2)];
-                let to = ["a", "b"][below(2)];
+                let option = any(rng, &["", "--sign "]);
+                let liar = any(rng, &["c", "d"]);
+                let to = any(rng, &["a", "b"]);
                 let header = if depth == 1 { "vote" } else { "seen" };
                 lines += &format!("lie {option}{liar} {to} witness {header}: {body}\n");
                 let is_allowed = now.can_make(&signers, number);
                 allowed.push(is_allowed);
                 if is_allowed {
                     past.push(now.clone());
-                    if depth == 1 {
-                        now.receive(&[to, signers[0]], number);
+                    if let [signer] = signers[..] {
+                        now.receive(&[to, signer], number);
                     }
                 }
             }
