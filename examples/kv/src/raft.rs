@@ -13,6 +13,7 @@ use crate::limits::Limits;
 use crate::listener::{self, listen};
 use crate::member::Member;
 use crate::member::machine::Machine;
+use crate::member::time::Time;
 use crate::options::Request;
 use crate::signals::{Signal, Signals};
 use crate::trouble::Trouble;
@@ -60,12 +61,14 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
     let mut logs = Vec::new();
     let mut ends = JoinSet::new();
     for loc in locs {
-        let machine = Machine::new(limits.replies.clone());
+        let time = Time::of_machine();
+        let machine = Machine::new(limits.replies.clone(), time.clone());
         let log = Log::open_with(&config, loc.name(), data, start.clone(), machine, &settings);
         let log = log.await.map_err(Trouble::Member)?;
         let socket = listen(&request.listen, logs.len()).await?;
         let backup = data.join(format!("{}.backup", evc_net::config::file_name(loc)));
-        let member = Member::new(log.clone(), request.quota_bytes, backup);
+        let member = Member::new(log.clone(), time, request.quota_bytes, backup);
+        tokio::spawn(member.clone().answer_questions());
         tokio::spawn(sweep(member.clone()));
         tokio::spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
         logs.push(log.clone());

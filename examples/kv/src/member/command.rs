@@ -163,6 +163,11 @@ impl<'a> Command<'a> {
         !frees && !self.only_reads()
     }
 
+    /// Whether it may give a key a lifetime.
+    pub fn has_lifetime(&self) -> bool {
+        matches!(self, Self::Set(Put { expiry: Expiry::After(_), .. }) | Self::Expire(_, 1..))
+    }
+
     /// Performs the command.
     pub fn perform(self, table: &mut Table) -> Reply<'_> {
         match self {

@@ -8,8 +8,10 @@ use std::io::{self, Read};
 use evc_log::StateMachine;
 use serde::{Deserialize, Serialize};
 
+use super::clock::Inquiry;
 use super::command::Command;
 use super::table::Table;
+use super::time::Time;
 use crate::budget::Budget;
 use crate::order::{REPLIES_BYTES_MAX, Replies};
 use crate::resp::{Reply, Version};
@@ -25,7 +27,7 @@ const OVER_QUOTA: &str = "OOM the data have reached the quota; delete keys, or r
 /// Requests that are performed together. A script has everything that its effect depends on.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Script {
-    /// The time of the proposer, in milliseconds since 1970.
+    /// The time by the [clock](super::clock) of the proposer, in milliseconds.
     pub time: u64,
     /// The size of the data at which they stop growing.
     pub quota: u64,
@@ -36,6 +38,9 @@ pub struct Script {
     /// Requests in the form of [`put_request`](crate::resp::put_request).
     #[serde(with = "serde_bytes")]
     pub requests: Vec<u8>,
+    /// A message for the clocks of the members. Version 0.1.0 ignores it, and has the same table.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inquiry: Option<Inquiry>,
 }
 
 /// A key that must not have changed after the script with the index `since`.
@@ -56,18 +61,26 @@ impl Script {
         self.watches.is_empty()
             && script::requests(&self.requests).all(|(request, _)| reads(&request))
     }
+
+    /// Whether it may give a key a lifetime.
+    pub fn has_lifetime(&self) -> bool {
+        let has =
+            |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.has_lifetime());
+        script::requests(&self.requests).any(|(request, _)| has(&request))
+    }
 }
 
-/// A table, and the memory for replies.
+/// A table, the memory for replies, and the clock that follows the table.
 pub struct Machine {
     table: Table,
     budget: Budget,
+    time: Time,
 }
 
 impl Machine {
     /// A machine without keys.
-    pub fn new(budget: Budget) -> Self {
-        Self { table: Table::default(), budget }
+    pub fn new(budget: Budget, time: Time) -> Self {
+        Self { table: Table::default(), budget, time }
     }
 
     /// The index of the last script.
@@ -83,9 +96,10 @@ impl Machine {
     /// Answers a script that only reads.
     ///
     /// # Errors
-    /// The script, if a key expires at its time. Only the log can decide that for all members.
-    pub fn read(&self, script: Script) -> Result<Option<Replies>, Script> {
-        if self.table.expires_until(script.time) {
+    /// The script, if a key expires at its time, or may do so because the member has not agreed on
+    /// the time. Only the log can decide that for all members.
+    pub fn read(&self, script: Script, is_agreed: bool) -> Result<Option<Replies>, Script> {
+        if self.table.expires_until(if is_agreed { script.time } else { u64::MAX }) {
             return Err(script);
         }
         let replies = perform(&mut self.table.clone(), &script, &self.budget);
@@ -125,11 +139,13 @@ impl StateMachine for Machine {
     type Reply = Option<Replies>;
     type Snapshot = Table;
 
-    fn apply(&mut self, index: u64, script: Script) -> io::Result<Option<Replies>> {
+    fn apply(&mut self, index: u64, mut script: Script) -> io::Result<Option<Replies>> {
         self.table.index = index;
         self.table.time = self.table.time.max(script.time);
         self.table.sweep(if script.requests.is_empty() { SWEPT_KEYS_ALONE } else { SWEPT_KEYS });
-        perform(&mut self.table, &script, &self.budget)
+        let replies = perform(&mut self.table, &script, &self.budget);
+        self.time.note(&self.table, script.inquiry.take());
+        replies
     }
 
     fn snapshot(&mut self) -> io::Result<Table> {
@@ -140,6 +156,7 @@ impl StateMachine for Machine {
         // The old data go first, so that memory never has both.
         self.table = Table::default();
         self.table = Table::read(index, from)?;
+        self.time.note(&self.table, None);
         Ok(())
     }
 }

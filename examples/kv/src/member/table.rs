@@ -147,6 +147,11 @@ impl Table {
         true
     }
 
+    /// Whether a key that is stored has an expiry.
+    pub fn has_expiries(&self) -> bool {
+        !self.expiries.is_empty()
+    }
+
     /// Whether a key that is stored has expired at a time.
     pub fn has_expired_keys(&self, time: u64) -> bool {
         self.expiries.get_min().is_some_and(|(expiry, _)| *expiry <= time)

@@ -6,10 +6,11 @@ use evc_log::{StateMachine, WriteTo};
 
 use super::{Machine, OVER_QUOTA, Script, Watch};
 use crate::budget::Budget;
+use crate::member::time::Time;
 use crate::resp::put_request;
 
 fn machine() -> Machine {
-    Machine::new(Budget::new(1 << 20))
+    Machine::new(Budget::new(1 << 20), Time::of_machine())
 }
 
 /// A script of commands that `;` separates.
@@ -57,8 +58,9 @@ fn keys_expire_by_the_time_of_scripts_which_never_goes_back() {
 fn only_the_log_lets_a_key_expire() {
     let mut machine = machine();
     apply(&mut machine, script(1000, "SET a 1 PX 500"));
-    assert!(machine.read(script(1499, "GET a")).is_ok());
-    assert!(machine.read(script(1500, "GET a")).is_err());
+    assert!(machine.read(script(1499, "GET a"), true).is_ok());
+    assert!(machine.read(script(1499, "GET a"), false).is_err());
+    assert!(machine.read(script(1500, "GET a"), true).is_err());
 }
 
 #[test]

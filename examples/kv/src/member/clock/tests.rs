@@ -1,0 +1,75 @@
+//! The time on which a member agrees, for given answers.
+
+use evc_runtime::rng::Rng;
+
+use super::{Clock, Inquiry, Reading, Round};
+
+const TODAY: u64 = 1_700_000_000_000;
+const YEAR: u64 = 365 * 86_400_000;
+
+/// The index of the question.
+const ASKED: u64 = 7;
+
+/// The time on which the first voter agrees, if the others answer with these wall clocks.
+fn agreed(own: u64, others: &[Option<u64>], is_over: bool) -> Option<u64> {
+    let now = Reading { monotonic: 5, wall: own };
+    let voters: Vec<String> = (0..=others.len()).map(|number| format!("s{number}")).collect();
+    let mut clock = Clock::default();
+    for (member, wall) in voters[1..].iter().cloned().zip(others) {
+        // A voter that is silent has answered an earlier question.
+        let question = if wall.is_some() { ASKED } else { ASKED - 1 };
+        clock.hear(ASKED + 1, Inquiry::Answer { question, member, wall: *wall }, now);
+    }
+    let round = Round { began: now, question: ASKED, member: "s0", voters: &voters, is_over };
+    clock.agree(&round, now).then(|| clock.time(now))
+}
+
+#[test]
+fn a_member_waits_for_a_majority_of_equal_clocks() {
+    assert_eq!(agreed(TODAY, &[], false), Some(TODAY));
+    assert_eq!(agreed(TODAY, &[None, None], false), None);
+    assert_eq!(agreed(TODAY, &[Some(TODAY), None], false), Some(TODAY));
+    assert_eq!(agreed(TODAY, &[Some(TODAY - YEAR), None], false), None);
+    assert_eq!(agreed(TODAY + YEAR, &[Some(TODAY), None], false), None);
+}
+
+#[test]
+fn without_such_a_majority_it_takes_the_earlier_clock_in_the_end() {
+    assert_eq!(agreed(TODAY + YEAR, &[Some(TODAY), None], true), Some(TODAY));
+    assert_eq!(agreed(TODAY, &[None, None], true), Some(TODAY));
+}
+
+#[test]
+fn a_right_clock_makes_up_for_the_delay_of_an_answer() {
+    let voters = ["s0", "s1"].map(String::from);
+    let began = Reading { monotonic: 0, wall: TODAY };
+    let round = Round { began, question: ASKED, member: "s0", voters: &voters, is_over: false };
+    for (wall, expected) in [(TODAY + 90, TODAY + 90), (TODAY + 900, TODAY + 40)] {
+        let now = Reading { monotonic: 90, wall };
+        let mut clock = Clock::default();
+        clock.reach(TODAY + 40, now);
+        let answer = Inquiry::Answer { question: ASKED, member: "s1".to_owned(), wall: None };
+        clock.hear(ASKED + 1, answer, now);
+        assert!(clock.agree(&round, now));
+        assert_eq!(clock.time(now), expected);
+    }
+}
+
+#[test]
+fn a_minority_of_wrong_clocks_does_not_move_the_time() {
+    let mut rng = Rng::new(0);
+    for _ in 0..2000 {
+        let minority = rng.below(4) as usize;
+        let mut walls = vec![TODAY; minority + 1];
+        for _ in 0..minority {
+            let wrong = [0, TODAY - YEAR, TODAY - 900, TODAY + 900, TODAY + YEAR, u64::MAX];
+            walls.insert(rng.below(walls.len() as u64 + 1) as usize, wrong[rng.below(6) as usize]);
+        }
+        for heard in 0..walls.len() {
+            let others = (1..walls.len()).map(|voter| (voter <= heard).then_some(walls[voter]));
+            let time = agreed(walls[0], &others.collect::<Vec<_>>(), false);
+            assert!(time.is_none_or(|time| time.abs_diff(TODAY) <= 1000), "{walls:?}: {time:?}");
+            assert!(heard < 2 * minority || time == Some(TODAY), "{walls:?}: {time:?}");
+        }
+    }
+}
