@@ -10,6 +10,11 @@ use std::process::exit;
 fn main() {
     println!("cargo:rerun-if-env-changed=KV_ANERIS\ncargo:rerun-if-env-changed=KV_FROM");
     println!("cargo:rustc-check-cfg=cfg(takes_over)");
+    // Sources without their own repository may lie in another one, whose commit is not theirs.
+    println!("cargo:rustc-check-cfg=cfg(in_clone)");
+    if PathBuf::from("../../.git").exists() {
+        println!("cargo:rustc-cfg=in_clone");
+    }
     evc_build::compile(env::var_os("KV_ANERIS").unwrap_or_else(|| "../aneris/aneris.evml".into()));
     evc_build::compile("../pbft/pbft.evml");
     if let Some(old) = env::var_os("KV_FROM").map(PathBuf::from) {

@@ -28,7 +28,7 @@ mod variant;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, Parser};
+use clap::{CommandFactory, FromArgMatches};
 use evc_api::{Error, Reason};
 
 pub use call::{Call, Function};
@@ -54,17 +54,20 @@ fn tell_lack_of_room() {
     }));
 }
 
-/// Runs the command of the program's arguments, and returns its exit status.
-pub fn main() -> ExitCode {
+/// Runs the command of the program's arguments, and returns its exit status. `version` is the
+/// text for `--version`.
+pub fn main(version: &'static str) -> ExitCode {
     tell_lack_of_room();
     // Values may be nested deeply.
-    interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(run))
+    interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(|| run(version)))
 }
 
-fn run() -> ExitCode {
+fn run(version: &'static str) -> ExitCode {
     // Help and usage errors are printed before the arguments have been parsed.
     terminal::asked(std::env::args_os()).into_iter().for_each(terminal::choose);
-    let line = Line::parse();
+    let mut command = Line::command().version(version);
+    let line = Line::from_arg_matches(&command.get_matches_mut());
+    let line = line.unwrap_or_else(|error| error.format(&mut command).exit());
     let output = Output::new(&line.output);
     let result = match line.command {
         Command::New(arguments) => cmd::new::run(&arguments),

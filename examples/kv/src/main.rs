@@ -41,18 +41,18 @@ use std::process::ExitCode;
 
 use evc_net::{RunError, block_on};
 
-use crate::options::{Agreement, HELP, Request};
+use crate::options::{Agreement, Request, Task};
 use crate::trouble::Trouble;
 
 fn main() -> ExitCode {
     let result = match Request::parse() {
-        Ok(Some(request)) => {
+        Ok(Task::Run(request)) => {
             request.log.start();
-            block_on(run(request)).map_err(Trouble::from).flatten()
+            block_on(run(*request)).map_err(Trouble::from).flatten()
         }
-        Ok(None) => {
+        Ok(Task::Print(text)) => {
             // Standard output may be closed.
-            drop(std::io::stdout().write_all(HELP.as_bytes()));
+            drop(std::io::stdout().write_all(text.as_bytes()));
             Ok(())
         }
         Err(error) => Err(error.into()),

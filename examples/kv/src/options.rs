@@ -15,7 +15,7 @@ use crate::service::Protocol;
 use crate::trouble::Trouble;
 
 /// The text of `--help`.
-pub const HELP: &str = "\
+const HELP: &str = "\
 Runs nodes of a replicated key-value server.
 
 Usage: kv --demo [--protocol NAME] [--data DIR]
@@ -57,7 +57,19 @@ Options:
       --log-time          start each log line with the time (UTC)
   -q, --quiet             log errors only
   -h, --help              print this
+  -V, --version           print the version, and the commit if it is known
 ";
+
+/// The commit of the sources in brackets, if git knows it.
+#[cfg(in_clone)]
+const COMMIT: &str = git_version::git_version!(
+    args = ["--always", "--abbrev=12", "--exclude=*"],
+    prefix = " (",
+    suffix = ")",
+    fallback = ""
+);
+#[cfg(not(in_clone))]
+const COMMIT: &str = "";
 
 /// The usual quota.
 const QUOTA_BYTES: u64 = 2 << 30;
@@ -92,6 +104,14 @@ pub struct Swap {
     pub number: i64,
     /// The protocol that decides from then on.
     pub protocol: Protocol,
+}
+
+/// What the command line asks for.
+pub enum Task {
+    /// To run servers, or to act on their cluster.
+    Run(Box<Request>),
+    /// To print a text.
+    Print(String),
 }
 
 /// The options of the command line.
@@ -131,11 +151,11 @@ pub struct Request {
 }
 
 impl Request {
-    /// Reads the command line; nothing if it asks for help.
+    /// Reads the command line.
     ///
     /// # Errors
     /// If it is wrong.
-    pub fn parse() -> Result<Option<Self>, lexopt::Error> {
+    pub fn parse() -> Result<Task, lexopt::Error> {
         let mut parser = lexopt::Parser::from_env();
         let mut demo = false;
         let mut request = Self {
@@ -203,7 +223,10 @@ impl Request {
                 Long("metrics") => request.metrics = Some(parser.value()?.string()?),
                 Long("quiet") | Short('q') => request.log.level = LevelFilter::ERROR,
                 Long("log-time") => request.log.time = true,
-                Long("help") | Short('h') => return Ok(None),
+                Long("help") | Short('h') => return Ok(Task::Print(HELP.to_owned())),
+                Long("version") | Short('V') => {
+                    return Ok(Task::Print(format!("kv {}{COMMIT}\n", env!("CARGO_PKG_VERSION"))));
+                }
                 other => return Err(other.unexpected()),
             }
         }
@@ -213,7 +236,7 @@ impl Request {
         if request.access.certificate.is_some() != request.access.key.is_some() {
             return Err("TLS needs both `--tls-certificate` and `--tls-key`".into());
         }
-        Ok(Some(request))
+        Ok(Task::Run(Box::new(request)))
     }
 
     /// How the servers agree. Without `--protocol`, the configurations, folders and options of

@@ -2,6 +2,7 @@
 //! README.
 
 use std::fs;
+use std::process::Command;
 
 use expect_test::expect;
 
@@ -140,4 +141,17 @@ fn the_library_is_documented() {
     let unknown = run(&["doc", "bag-mpa"]);
     assert_eq!((unknown.status, unknown.out.as_str()), (Some(1), ""));
     assert!(unknown.err.contains("did you mean `bag-map`?"), "{}", unknown.err);
+}
+
+#[test]
+fn the_version_names_the_commit_of_a_clone() {
+    let version = run(&["--version"]).out;
+    let mut git = Command::new("git");
+    git.args(["--git-dir=.git", "rev-parse", "--short=12", "HEAD"]).current_dir(root());
+    let head = git.output().ok().filter(|git| git.status.success());
+    let commit = head.map(|head| format!(" ({})", String::from_utf8_lossy(&head.stdout).trim()));
+    assert_eq!(
+        version,
+        format!("evc {}{}\n", env!("CARGO_PKG_VERSION"), commit.unwrap_or_default())
+    );
 }

@@ -16,3 +16,4 @@ mod restarts;
 mod store;
 mod talk;
 mod upgrade;
+mod version;
