@@ -76,7 +76,6 @@ impl<M: StateMachine> Driver<M> {
         mut calls: mpsc::UnboundedReceiver<Call<M>>,
         stop: impl Fn(),
     ) -> Result<(), Failure> {
-        self.replay().await;
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut count = 0_u32;
@@ -122,17 +121,6 @@ impl<M: StateMachine> Driver<M> {
         }
         self.fail(|_| true, &CallError::Stopped);
         outcome
-    }
-
-    /// Gives the applier the batches that the node has repeated. Its other old outputs are void.
-    async fn replay(&mut self) {
-        while self.node.forgotten() > 0 {
-            match self.node.next().await {
-                Some(turn @ (Turn::Save(_) | Turn::Message(Msg::Applied(..)))) => self.take(turn),
-                Some(Turn::Message(_)) => {}
-                None => return,
-            }
-        }
     }
 
     fn send(&mut self, msg: &Msg) {

@@ -1,84 +1,12 @@
-//! Members in one program, with a state machine that lists its commands.
+//! Commands and reads, while leaders change and members are away.
 
-#![allow(clippy::unwrap_used, reason = "a test ends at what it does not expect")]
-
-use std::io::{self, Read};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
-use evc_cluster::Addresses;
-use evc_log::{COMMAND_BYTES_MAX, CallError, Config, Failure, Log, Settings, Start, StateMachine};
-use serde::de::DeserializeOwned;
+use evc_log::{COMMAND_BYTES_MAX, CallError, Failure};
 use serde::{Deserialize, Serialize};
-use tempfile::TempDir;
 
-/// A list of commands with their indices. Clones share it, as if it were on a disk.
-struct List<C>(Arc<Mutex<Vec<(u64, C)>>>);
-
-impl<C> Default for List<C> {
-    fn default() -> Self {
-        Self(Arc::default())
-    }
-}
-
-impl<C: Clone> List<C> {
-    fn all(&self) -> Vec<(u64, C)> {
-        self.0.lock().unwrap().clone()
-    }
-}
-
-impl<C: Serialize + DeserializeOwned + Send + 'static> StateMachine for List<C> {
-    type Command = C;
-    type Reply = u64;
-    type Snapshot = Vec<u8>;
-
-    fn applied(&self) -> u64 {
-        self.0.lock().unwrap().len() as u64
-    }
-
-    fn apply(&mut self, index: u64, command: C) -> io::Result<u64> {
-        self.0.lock().unwrap().push((index, command));
-        Ok(index)
-    }
-
-    fn snapshot(&mut self) -> io::Result<Vec<u8>> {
-        Ok(serde_json::to_vec(&*self.0.lock().unwrap())?)
-    }
-
-    fn restore(&mut self, _: u64, from: &mut dyn Read) -> io::Result<()> {
-        *self.0.lock().unwrap() = serde_json::from_reader(from)?;
-        Ok(())
-    }
-}
-
-/// The configuration and the data of some members.
-struct Site {
-    config: Config,
-    folder: TempDir,
-    settings: Settings,
-}
-
-impl Site {
-    fn new(members: usize) -> Self {
-        let places = (1..=members).map(|number| format!("s{number} = \"127.0.0.1:1\"\n"));
-        let text = Addresses::fresh(&format!("[locations]\n{}", places.collect::<String>()));
-        let mut settings = Settings::default();
-        settings.call_timeout = Duration::from_secs(120);
-        settings.memory_bytes = 1000;
-        settings.snapshot_bytes = 300;
-        let config = Config::parse("site.toml", text.unwrap().text()).unwrap();
-        Self { config, folder: tempfile::tempdir().unwrap(), settings }
-    }
-
-    async fn open<M: StateMachine>(&self, name: &str, machine: M) -> Result<Log<M>, Failure> {
-        Log::open_with(&self.config, name, &self.folder, Start::Found, machine, &self.settings)
-            .await
-    }
-
-    async fn list(&self, name: &str) -> Log<List<u32>> {
-        self.open(name, List::default()).await.unwrap()
-    }
-}
+use crate::site::{List, Site};
 
 #[tokio::test]
 async fn each_command_is_applied_once_while_the_leader_changes() {
@@ -179,10 +107,27 @@ async fn a_command_that_a_program_cannot_decode_stops_it() {
 }
 
 #[tokio::test]
-async fn a_member_without_the_folder_of_its_node_does_not_start() {
-    let site = Site::new(1);
-    site.list("s1").await.stop().await.unwrap();
-    std::fs::remove_dir_all(site.folder.path().join("s1/node")).unwrap();
-    let failure = site.open("s1", List::<u32>::default()).await.err().unwrap();
-    assert!(failure.to_string().contains("the votes of the member are lost"), "{failure}");
+async fn a_field_that_a_member_does_not_know_stops_it() {
+    #[derive(Clone, Serialize, Deserialize)]
+    struct Old {
+        add: u32,
+    }
+    #[derive(Clone, Serialize, Deserialize)]
+    struct New {
+        add: u32,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bonus: Option<u32>,
+    }
+    let site = Site::new(3);
+    let new = site.open("s1", List::<New>::default()).await.unwrap();
+    let _other = site.open("s2", List::<New>::default()).await.unwrap();
+    let old = site.open("s3", List::<Old>::default()).await.unwrap();
+    new.propose(New { add: 1, bonus: None }).await.unwrap();
+    assert_eq!(old.read(|list| list.all().len()).await, Ok(1));
+    new.propose(New { add: 1, bonus: Some(100) }).await.unwrap();
+    assert_eq!(old.read(|list| list.all().len()).await, Err(CallError::Stopped));
+    assert_eq!(
+        old.stopped().await.unwrap_err().to_string(),
+        "command 2 cannot be decoded, so this member needs a newer program: unknown field \"bonus\""
+    );
 }

@@ -1,0 +1,8 @@
+//! Members in one program.
+
+#![allow(clippy::unwrap_used, reason = "a test ends at what it does not expect")]
+
+mod calls;
+mod damage;
+mod site;
+mod starts;
