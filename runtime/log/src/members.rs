@@ -71,7 +71,8 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// Removes a member for good. This takes its whole name, so a repeated call cannot remove its
-    /// successor. The leader waits while half of the remaining voters are silent.
+    /// successor. The leader waits while half of the remaining voters are silent. It notices a
+    /// crash only after up to four election timeouts.
     ///
     /// # Errors
     /// If the member is not removed in time. The call can be repeated.

@@ -4,7 +4,7 @@ use std::fs;
 
 use expect_test::{Expect, expect, expect_file};
 
-use crate::command::{Ended, end_of, evc, folder, root, run};
+use crate::command::{Ended, end_of, evc, file, folder, root, run};
 
 const SPEC: &str = "examples/raft-server/raft-server.evml";
 
@@ -82,6 +82,20 @@ fn the_claims_hold_with_reads() {
     holds("later-reads", 8, &expect!["raft: 95882 states"]);
 }
 
+const ELECTS: &[&str] = &["--check", "elects", "--copies", "1", "--search", "breadth"];
+
+/// With a bound on copies, `caught_up` would need a far larger search that follows causes.
+#[test]
+#[ignore = "slow"]
+fn a_running_majority_elects_a_leader_while_a_server_joins() {
+    let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
+    let text = replaced(&text, ("applied_once caught_up", "applied_once"));
+    let spec = file(&folder("raft elects"), "raft-server.evml", &text);
+    let ended = verify(&spec, &config("joining"), ELECTS);
+    assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("let elects: held"), "{}", ended.out);
+}
+
 /// A mistake, and the part of all runs in which it is looked for: small enough for some seconds.
 #[derive(Default)]
 struct Mistake {
@@ -99,6 +113,8 @@ struct Mistake {
     messages: &'static [[&'static str; 3]],
     /// Changes of the text of the configuration.
     settings: &'static [(&'static str, &'static str)],
+    /// Options of the search.
+    options: &'static [&'static str],
 }
 
 const REQUEST: [&str; 3] = ["s1", "request", "(1, 1)"];
@@ -155,9 +171,9 @@ impl Mistake {
         };
         let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
         let spec = write("raft-server.evml", replaced(&text, (self.right, self.wrong)));
-        let ended = verify(&spec, &write("raft.toml", self.configuration()), &[]);
+        let ended = verify(&spec, &write("raft.toml", self.configuration()), self.options);
         assert_eq!(ended.status, Some(1), "{}{}", ended.out, ended.err);
-        assert!(ended.out.contains(&format!("guarantee {claim}: violated")), "{}", ended.out);
+        assert!(ended.out.contains(&format!(" {claim}: violated")), "{}", ended.out);
     }
 }
 
@@ -422,10 +438,23 @@ fn a_new_leader_reads_before_it_has_committed_in_its_term() {
 #[ignore = "slow"]
 fn a_follower_reads_before_it_has_the_commits_of_its_leader() {
     let mistake = Mistake {
-        right: " & basis.index <= s.machine.index",
+        right: "basis.index <= s.machine.index & ",
         wrong: "",
         config: Some("later-reads"),
         ..Mistake::default()
     };
     mistake.violates("one_machine");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_learner_never_gives_up_its_leader() {
+    let mistake = Mistake {
+        right: " or map-has slf (members_of s).addresses",
+        wrong: "",
+        config: Some("joining"),
+        options: ELECTS,
+        ..Mistake::default()
+    };
+    mistake.violates("elects");
 }

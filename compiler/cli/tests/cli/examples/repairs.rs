@@ -1,6 +1,7 @@
 //! Runs that need a certain line of an example. Each is played twice: without the line, the example
 //! violates a claim or stops serving; as it is shipped, it does not.
 
+mod raft;
 mod script;
 
 use std::fs;

@@ -1,0 +1,134 @@
+//! Runs of Raft: a command that was lost, clusters without a leader, and servers that lose data.
+
+use super::{Outcomes, Run};
+
+fn raft(script: &'static str) -> Run {
+    Run { script, example: "raft-server", config: "raft-server/cluster.toml", ..Run::default() }
+}
+
+const JOIN: [&str; 3] = ["s1", "change", r#"Join (s4, "")"#];
+const NO_OBJECTION: (&str, &str) = ("if append_contradicts m s", "if false");
+
+/// A leader sends `committed` for an entry of an earlier term.
+fn telling_early(script: &'static str) -> Run {
+    Run {
+        right: "is_Leader s.role, entry.term = s.term",
+        wrong: "is_Leader s.role",
+        ..raft(script)
+    }
+}
+
+fn five_founders() -> Run {
+    Run {
+        settings: &[
+            ("[locations]", "[locations]\ns5 = \"127.0.0.1:7705\""),
+            ("s3}", "s3; s4; s5}"),
+            ("polls = \"true\"", "polls = \"false\""),
+        ],
+        messages: &[["s3", "request", "(1, 30)"]],
+        ..telling_early("raft-lost-command")
+    }
+}
+
+fn learner() -> Run {
+    Run { messages: &[JOIN, ["s4", "request", "(1, 40)"]], ..telling_early("raft-learner-command") }
+}
+
+#[test]
+fn a_leader_tells_an_origin_only_of_commits_of_its_own_term() {
+    for (run, claim) in [(five_founders(), "one_machine"), (learner(), "state_machine_safety")] {
+        let run = Run { second: Some(NO_OBJECTION), ..run };
+        let Outcomes { mistaken, shipped } = run.outcomes(&format!("guarantee {claim}: "));
+        assert_eq!(mistaken, ["violated"]);
+        assert_eq!(shipped, ["held"]);
+    }
+}
+
+/// A leader of version 0.1.0 has that mistake.
+#[test]
+fn a_server_that_was_told_too_early_objects_and_keeps_its_entry() {
+    let violated = |verdicts: Vec<String>| -> Vec<String> {
+        verdicts.into_iter().filter(|verdict| verdict.ends_with("violated")).collect()
+    };
+    let Outcomes { mistaken, shipped } = learner().outcomes("guarantee ");
+    assert_eq!(violated(mistaken), ["uncontradicted: violated"]);
+    assert_eq!(violated(shipped), [""; 0]);
+}
+
+fn only_voters_stand(script: &'static str) -> Run {
+    Run { right: " or map-has slf (members_of s).addresses", wrong: "", calm: 300, ..raft(script) }
+}
+
+/// The number of commands that each server has applied in the end.
+fn counts(run: &Run) -> Outcomes {
+    let count = |machine: String| {
+        let (_, rest) = machine.split_once("count := ").expect("a machine has a count");
+        rest.chars().take_while(char::is_ascii_digit).collect()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("Server.machine = ");
+    let [mistaken, shipped] = [mistaken, shipped].map(|all| all.into_iter().map(count).collect());
+    Outcomes { mistaken, shipped }
+}
+
+#[test]
+fn a_learner_that_has_missed_its_promotion_gives_up_its_leader() {
+    let run = Run {
+        settings: &[("s2; s3}", "s2}")],
+        messages: &[["s1", "change", r#"Join (s3, "")"#]],
+        ..only_voters_stand("raft-promoted-learner")
+    };
+    let Outcomes { mistaken, shipped } = counts(&run);
+    assert_eq!(mistaken, ["0", "0", "0", "0"]);
+    assert_eq!(shipped, ["0", "1", "1", "0"]);
+}
+
+#[test]
+fn a_learner_with_the_newest_log_leads_until_a_voter_has_it() {
+    let run = Run { messages: &[JOIN], ..only_voters_stand("raft-newer-learner") };
+    let Outcomes { mistaken, shipped } = counts(&run);
+    assert_eq!(mistaken, ["0", "0", "0", "0"]);
+    assert_eq!(shipped, ["1", "0", "1", "1"]);
+}
+
+#[test]
+fn a_new_leader_removes_no_member_while_the_rest_has_not_answered() {
+    let run = Run {
+        messages: &[["s2", "change", "Leave s3"]],
+        right: "is_confirmed := false; is_quiet := true",
+        wrong: "is_confirmed := false; is_quiet := false",
+        calm: 300,
+        ..raft("raft-failover")
+    };
+    let Outcomes { mistaken, shipped } = counts(&run);
+    assert_eq!(mistaken, ["0", "0", "0", "0"]);
+    assert_eq!(shipped, ["0", "1", "1", "0"]);
+}
+
+fn lost_disk() -> Run {
+    Run { messages: &[["s1", "read", "1"]], ..raft("raft-lost-disk") }
+}
+
+#[test]
+fn a_server_follows_no_leader_that_contradicts_its_commits() {
+    let (right, wrong) = NO_OBJECTION;
+    let entries = Run { right, wrong, ..lost_disk() };
+    let snapshot = Run {
+        settings: &[("interval = \"8\"", "interval = \"1\"")],
+        right: "if snapshot_contradicts m s",
+        wrong: "if false",
+        ..raft("raft-lost-snapshot")
+    };
+    for run in [entries, snapshot] {
+        let Outcomes { mistaken, shipped } = run.outcomes("Server.term = ");
+        assert_eq!(mistaken, ["2", "2", "2", "0"]);
+        assert_eq!(shipped, ["1", "2", "2", "0"]);
+    }
+}
+
+#[test]
+fn a_server_answers_no_read_if_the_commit_of_the_leader_contradicts_its_own() {
+    let run = Run { right: " & !(contradicts basis.index basis.term s)", wrong: "", ..lost_disk() };
+    let Outcomes { mistaken, shipped } = run.outcomes("Reads.is_open = ");
+    assert_eq!(mistaken, ["false"; 4]);
+    assert_eq!(shipped, ["true", "false", "false", "false"]);
+}

@@ -1,0 +1,70 @@
+//! A majority goes on without commands that one member has applied.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use evc_log::{CallError, Failure};
+
+use crate::site::Site;
+
+/// The files below a folder, with their contents.
+fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
+    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let below = |path: PathBuf| {
+        if path.is_dir() { files(&path) } else { vec![(path.clone(), fs::read(path).unwrap())] }
+    };
+    paths.flat_map(below).collect()
+}
+
+/// Puts old contents back as a snapshot of a volume does, so that the member cannot notice it.
+fn roll_back(folder: &Path, old: &[(PathBuf, Vec<u8>)]) {
+    for (path, _) in files(folder) {
+        if old.iter().all(|(kept, _)| *kept != path) {
+            fs::remove_file(path).unwrap();
+        }
+    }
+    old.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
+}
+
+#[tokio::test]
+async fn a_member_whose_commands_a_leader_contradicts_stops() {
+    let mut site = Site::new(3);
+    site.settings.memory_bytes = 1 << 20;
+    site.settings.snapshot_bytes = u64::MAX;
+    let all = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
+    for log in &all {
+        log.propose(0).await.unwrap();
+    }
+    for log in &all {
+        log.stop().await.unwrap();
+    }
+    let folder = site.folder.path().join("s2");
+    let old = files(&folder);
+
+    let first = site.list("s1").await;
+    let second = site.list("s2").await;
+    for command in 1..50 {
+        first.propose(command).await.unwrap();
+    }
+    second.stop().await.unwrap();
+    first.stop().await.unwrap();
+    roll_back(&folder, &old);
+
+    // The other two write entries of a later term in the place of those commands.
+    let second = site.list("s2").await;
+    let third = site.list("s3").await;
+    while third.status().term <= first.status().term + 1 {
+        third.transfer("s2").await.unwrap();
+        third.transfer("s3").await.unwrap();
+    }
+    third.propose(50).await.unwrap();
+    second.stop().await.unwrap();
+
+    // The member stops at each start, and answers no read from its own commands.
+    for _ in 0..2 {
+        let first = site.list("s1").await;
+        assert_eq!(first.read(|_| ()).await, Err(CallError::Stopped));
+        assert!(matches!(first.stopped().await, Err(Failure::Contradicted)));
+    }
+    third.stop().await.unwrap();
+}
