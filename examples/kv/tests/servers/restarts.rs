@@ -11,7 +11,7 @@
 //! `EVC_KILLS` is another number, and `EVC_SEED` chooses other moments. In [`restores`], servers
 //! also get old copies of their folders.
 
-mod load;
+pub mod load;
 mod restores;
 
 use std::sync::Arc;

@@ -1,21 +1,22 @@
 //! Servers open the data folders of earlier versions, and are upgraded under load, one after the
 //! other.
 //!
-//! The tests under load build programs from the history of the repository:
+//! The tests under load are long: they build programs from the history of the repository.
 //!
 //! ```text
 //! cargo test -p kv --test servers upgrade:: -- --ignored --nocapture
 //! ```
 //!
-//! `KV_OLD` names the old program for the stored clusters, if it is built already.
+//! If a program is built already, `KV_RELEASED` names that of the last release, and `KV_OLD` that
+//! of the oldest stored clusters.
 
 mod killed;
 mod programs;
 mod stored;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, LazyLock};
 use std::thread::{sleep, spawn};
 use std::time::Duration;
 
@@ -24,9 +25,14 @@ use redis::cmd;
 
 use crate::certificates::certify;
 use crate::durable::Cluster;
+use crate::machines::until;
+use crate::restarts::load::ask;
 use crate::store::{KEYS, Reader, Work, Worker, judge};
 use programs::{Programs, program_of};
-use stored::{ANERIS, PBFT, Stored, WRITER};
+use stored::{ANERIS, Layout, PBFT, RAFT, Stored, WRITER};
+
+/// The commit of version 0.1.0.
+const LAST_RELEASE: &str = "e2fec022";
 
 /// The number of clients. So many calls can be under way when a server is killed.
 const CLIENTS: usize = 3;
@@ -76,7 +82,7 @@ fn replace_all(cluster: &mut Cluster, program: &Path, round: u64, expected: &str
 /// Servers with TLS go from a released version to one with other parts and messages, back, and
 /// forward again. Each is killed between two versions.
 #[test]
-#[ignore = "builds three programs, and needs the history of the repository"]
+#[ignore = "long"]
 fn servers_are_upgraded_and_rolled_back_under_load() {
     let Programs { folder, released, forward, back } = Programs::build();
     let mut cluster = Cluster::start_with("upgrade", &released, true, &certify(&folder));
@@ -116,34 +122,86 @@ fn servers_go_on_with_the_data_of_an_earlier_version() {
     }
 }
 
+/// Gives each server today's program while clients work, and judges their history. `replace` does
+/// that for one server.
+fn upgrade_under_load(cluster: &mut Stored, replace: impl Fn(&mut Stored, usize)) {
+    let work = Arc::new(Work::new(cluster.ports.clone(), 0));
+    let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
+    let clients = spawn(move || {
+        let mut history = History::begin();
+        history.run(workers);
+        history
+    });
+    work_goes_on(&work);
+    for number in 0..cluster.ports.len() {
+        replace(cluster, number);
+        work_goes_on(&work);
+        // This server takes part again: it knows what the others have done without it.
+        ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
+        let log = cluster.log(number);
+        assert!(log.contains("takes over from"), "{log}");
+    }
+    work.ended.store(true, Ordering::Relaxed);
+    let mut history = clients.join().unwrap();
+    history.run(cluster.ports.iter().map(|port| Reader::new(*port, 0, KEYS)));
+    judge(history.entries());
+    println!("{}", Figures::of(history.entries()));
+    has_the_stored_data(cluster, 21);
+}
+
 #[test]
-#[ignore = "builds a program, and needs the history of the repository"]
+#[ignore = "long"]
 fn stored_clusters_are_upgraded_under_load() {
-    let old = std::env::var_os("KV_OLD").map_or_else(|| program_of(WRITER), PathBuf::from);
+    let old = program_of(WRITER, "KV_OLD");
     for layout in [ANERIS, PBFT] {
         let mut cluster = Stored::start("mixed", layout, &old);
-        let work = Arc::new(Work::new(cluster.ports.clone(), 0));
-        let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
-        let clients = spawn(move || {
-            let mut history = History::begin();
-            history.run(workers);
-            history
-        });
-        work_goes_on(&work);
-        for number in 0..cluster.ports.len() {
+        upgrade_under_load(&mut cluster, |cluster, number| {
             cluster.replace(number, Path::new(PROGRAM));
-            work_goes_on(&work);
-            History::begin().run([Reader::new(cluster.ports[number], 0, KEYS)]);
-            let log = cluster.log(number);
-            // A program of `KV_OLD` may have the same specification.
-            let is_same = std::env::var_os("KV_OLD").is_some() && log.contains("goes on after");
-            assert!(is_same || log.contains("takes over from another version"), "{log}");
-        }
-        work.ended.store(true, Ordering::Relaxed);
-        let mut history = clients.join().unwrap();
-        history.run(cluster.ports.iter().map(|port| Reader::new(*port, 0, KEYS)));
-        judge(history.entries());
-        println!("{}", Figures::of(history.entries()));
-        has_the_stored_data(&cluster, 21);
+        });
     }
+}
+
+/// Stops the servers with even numbers, and kills the others.
+fn stop_or_kill(cluster: &mut Stored, number: usize) {
+    if number.is_multiple_of(2) {
+        cluster.replace(number, Path::new(PROGRAM));
+    } else {
+        cluster.restart(number, Path::new(PROGRAM));
+    }
+}
+
+/// A cluster that runs the program of the last release.
+fn released(layout: Layout) -> Stored {
+    static BUILT: LazyLock<PathBuf> = LazyLock::new(|| program_of(LAST_RELEASE, "KV_RELEASED"));
+    Stored::start_from(LAST_RELEASE, "released", layout, &BUILT)
+}
+
+/// Old members ignore the questions of new ones about the time, and must have the same keys.
+#[test]
+#[ignore = "long"]
+fn a_released_cluster_on_raft_is_upgraded_under_load() {
+    upgrade_under_load(&mut released(RAFT), |cluster, number| {
+        stop_or_kill(cluster, number);
+        for writer in &cluster.ports {
+            ask::<()>(*writer, cmd("SET").arg(&["ticket", "1", "EX", "100000"]));
+            ask::<()>(*writer, cmd("SET").arg(&["lock", "1", "PX", "1"]));
+            for reader in &cluster.ports {
+                let left: i64 = ask(*reader, cmd("TTL").arg("ticket"));
+                assert!((99_000..=100_000).contains(&left), "{left}");
+                until("the lock has expired", || !ask::<bool>(*reader, cmd("EXISTS").arg("lock")));
+            }
+        }
+    });
+}
+
+#[test]
+#[ignore = "long"]
+fn a_released_cluster_on_aneris_is_upgraded_under_load() {
+    upgrade_under_load(&mut released(ANERIS), stop_or_kill);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_released_cluster_on_pbft_is_upgraded_under_load() {
+    upgrade_under_load(&mut released(PBFT), stop_or_kill);
 }

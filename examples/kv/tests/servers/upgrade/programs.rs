@@ -64,8 +64,11 @@ fn check_out(commit: &str, sources: &Path) {
     run(Command::new("tar").arg("-xf").arg(&archive).current_dir(sources));
 }
 
-/// Builds the program of a commit.
-pub fn program_of(commit: &str) -> PathBuf {
+/// Builds the program of a commit, unless a variable of the environment names it.
+pub fn program_of(commit: &str, variable: &str) -> PathBuf {
+    if let Some(ready) = std::env::var_os(variable) {
+        return fs::canonicalize(ready).unwrap();
+    }
     let sources = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("kv {commit}"));
     check_out(commit, &sources);
     let mut cargo = Command::new(env!("CARGO"));
