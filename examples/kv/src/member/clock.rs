@@ -137,12 +137,14 @@ impl Clock {
     }
 
     /// The time of a member that has agreed, or else the latest one that the wall clocks of a
-    /// majority have reached. In doubt it is the earlier one, with which no key expires early.
+    /// majority of the voters have reached. In doubt it is the earlier one, with which no key
+    /// expires early.
     fn offset_from(&self, round: &Round<'_>, now: Reading) -> Option<i128> {
-        let mut walls = vec![now.wall_offset()];
+        let mut walls = Vec::new();
         let mut is_complete = true;
-        for voter in round.voters.iter().filter(|voter| *voter != round.member) {
+        for voter in round.voters {
             match self.answers.get(voter).filter(|answer| answer.question >= round.question) {
+                _ if voter == round.member => walls.push(now.wall_offset()),
                 // The script of this answer has brought the estimate up to date.
                 Some(Answer { wall: None, .. }) => return Some(self.offset),
                 Some(Answer { wall: Some(wall), .. }) => walls.push(*wall),
@@ -153,7 +155,9 @@ impl Clock {
         let majority = round.voters.len() / 2 + 1;
         let has_majority = walls.len() >= majority;
         walls.truncate(majority);
-        let (latest, reached) = walls.first().zip(walls.last()).expect("it has its own clock");
+        let Some((latest, reached)) = walls.first().zip(walls.last()) else {
+            return round.is_over.then(|| now.wall_offset());
+        };
         let is_clear = has_majority && latest - reached <= TOLERANCE;
         (is_clear || is_complete || round.is_over).then_some(*reached)
     }

@@ -73,3 +73,16 @@ fn a_minority_of_wrong_clocks_does_not_move_the_time() {
         }
     }
 }
+
+#[test]
+fn the_clock_of_a_learner_does_not_count() {
+    let now = Reading { monotonic: 0, wall: TODAY + YEAR };
+    let voters = ["s1".to_owned()];
+    let round = Round { began: now, question: ASKED, member: "s0", voters: &[], is_over: false };
+    let mut clock = Clock::default();
+    let answer = Inquiry::Answer { question: ASKED, member: "s1".to_owned(), wall: Some(TODAY) };
+    clock.hear(ASKED + 1, answer, now);
+    assert!(!clock.agree(&round, now));
+    assert!(clock.agree(&Round { voters: &voters, ..round }, now));
+    assert_eq!(clock.time(now), TODAY);
+}
