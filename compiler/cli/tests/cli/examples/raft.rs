@@ -38,48 +38,48 @@ fn the_crate_of_the_log_has_the_rust_of_this_text() {
 
 #[test]
 fn the_claims_hold_in_two_terms() {
-    holds("elections", 7, &expect!["raft: 3864 states"]);
+    holds("elections", 8, &expect!["raft: 3864 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_pre_votes() {
-    holds("pre-votes", 7, &expect!["raft: 97216 states"]);
+    holds("pre-votes", 8, &expect!["raft: 127394 states"]);
 }
 
 #[test]
 fn the_claims_hold_with_snapshots() {
-    holds("snapshots", 8, &expect!["raft: 2729 states"]);
+    holds("snapshots", 9, &expect!["raft: 5245 states"]);
     assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
 #[test]
 fn the_claims_hold_while_the_members_change() {
-    holds("members", 8, &expect!["raft: 9321 states"]);
+    holds("members", 9, &expect!["raft: 11659 states"]);
 }
 
 #[test]
 fn the_claims_hold_while_proposals_are_repeated() {
-    holds("proposals", 7, &expect!["raft: 10673 states"]);
+    holds("proposals", 8, &expect!["raft: 10274 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_the_leader_hands_over() {
-    holds("transfer", 7, &expect!["raft: 38515 states"]);
+    holds("transfer", 8, &expect!["raft: 34758 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_timers() {
-    holds("timers", 7, &expect!["raft: 176195 states"]);
+    holds("timers", 8, &expect!["raft: 80917 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_reads() {
-    holds("reads", 8, &expect!["raft: 94460 states"]);
-    holds("later-reads", 8, &expect!["raft: 95882 states"]);
+    holds("reads", 9, &expect!["raft: 94460 states"]);
+    holds("later-reads", 9, &expect!["raft: 92428 states"]);
 }
 
 const ELECTS: &[&str] = &["--check", "elects", "--copies", "1", "--search", "breadth"];
@@ -324,11 +324,15 @@ fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
         wrong: "",
         candidates: &["s1", "s2", "s1"],
         voters: &["s2 s4", "s3 s4", "s4"],
-        only: &[("append", r"\m. m.term = 2"), ("appended", r"\m. m.peer = s3")],
+        only: &[
+            ("append", r"\m. m.term = 1 & m.prev_index = 0 or m.term = 2"),
+            ("appended", r"\m. m.term = 1 & m.peer = s2 or m.term = 2 & m.peer = s3"),
+        ],
         messages: &[["s1", "change", "Leave s3"], ["s2", "change", "Leave s1"]],
         settings: &[
             ("[locations]", "[locations]\ns4 = \"127.0.0.1:7704\""),
             ("founders = \"{", "founders = \"{s4; "),
+            ("index <= 2", "index <= 3"),
         ],
         ..Mistake::default()
     };
@@ -431,7 +435,8 @@ fn a_new_leader_reads_before_it_has_committed_in_its_term() {
         config: Some("later-reads"),
         ..Mistake::default()
     };
-    mistake.violates("one_machine");
+    // The reader sees that the entry at the leader's commit index is not of the leader's term.
+    mistake.violates("uncontradicted");
 }
 
 #[test]
