@@ -51,7 +51,8 @@ fn a_server_that_was_told_too_early_objects_and_keeps_its_entry() {
         verdicts.into_iter().filter(|verdict| verdict.ends_with("violated")).collect()
     };
     let Outcomes { mistaken, shipped } = learner().outcomes("guarantee ");
-    assert_eq!(violated(mistaken), ["uncontradicted: violated"]);
+    // The leader of term 2 lacks an entry that s4 has applied in term 1, but no log is damaged.
+    assert_eq!(violated(mistaken), ["leader_completeness: violated", "uncontradicted: violated"]);
     assert_eq!(violated(shipped), [""; 0]);
 }
 
