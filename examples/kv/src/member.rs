@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use evc_log::{CallError, Log};
 use tokio::sync::Mutex;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use self::clock::{Inquiry, Round};
 use self::machine::{Machine, Script, Watch};
@@ -28,15 +28,15 @@ use self::time::Time;
 use crate::order::{Failure, Replies};
 use crate::resp::Version;
 
-/// How long a member waits for answers after a question about the time.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// The least time for which a member waits for answers after a question about the time.
+const ANSWER_TIME: Duration = Duration::from_secs(1);
 
 /// A member with the settings of its server. Clones share it.
 #[derive(Clone)]
 pub struct Member {
     log: Log<Machine>,
     time: Time,
-    patience: Duration,
+    answer_time: Duration,
     quota_bytes: u64,
     /// The file for backups, locked while one is written.
     backup: Arc<Mutex<Box<Path>>>,
@@ -58,7 +58,7 @@ impl Member {
     /// The member that `log` runs, with the clock of its machine.
     pub fn new(log: Log<Machine>, time: Time, quota_bytes: u64, backup: PathBuf) -> Self {
         let backup = Arc::new(Mutex::new(backup.into()));
-        Self { log, time, patience: PATIENCE, quota_bytes, backup }
+        Self { log, time, answer_time: ANSWER_TIME, quota_bytes, backup }
     }
 
     /// Performs requests together; nothing if a watched key has changed.
@@ -96,29 +96,36 @@ impl Member {
     }
 
     /// Asks the members for the time. It asks twice before it does without their answers, because
-    /// a change of the leader may have delayed them.
+    /// a change of the leader may have lost them.
     async fn agree_on_time(&self) -> Result<(), CallError> {
-        for is_last in [false, true] {
-            let began = self.time.reading();
-            self.propose_empty(Some(Inquiry::Question)).await.map_err(|error| match error {
-                // Only the question was sent, and not the script that waits for it.
-                CallError::Unknown => CallError::NotSent,
-                error => error,
-            })?;
-            let question = self.time.question();
-            let status = self.log.status();
-            let voters = status.members.into_iter().filter(|member| member.votes);
-            let voters: Vec<String> = voters.map(|member| member.name).collect();
-            let round =
-                Round { began, question, member: &status.name, voters: &voters, is_over: false };
-            if timeout(self.patience, self.time.agree(&round)).await.is_ok() {
-                break;
-            }
-            if is_last {
-                self.time.agree(&Round { is_over: true, ..round }).await;
-            }
+        let began = self.time.reading();
+        let wait = self.ask_for_time().await?;
+        let question = self.time.question();
+        let status = self.log.status();
+        let voters = status.members.into_iter().filter(|member| member.votes);
+        let voters: Vec<String> = voters.map(|member| member.name).collect();
+        let round =
+            Round { began, question, member: &status.name, voters: &voters, is_over: false };
+        if timeout(wait, self.time.agree(&round)).await.is_ok() {
+            return Ok(());
+        }
+        let wait = self.ask_for_time().await?;
+        if timeout(wait, self.time.agree(&round)).await.is_err() {
+            self.time.agree(&Round { is_over: true, ..round }).await;
         }
         Ok(())
+    }
+
+    /// Proposes a question about the time, and returns how long to wait for the answers. They are
+    /// proposals, too, so they take about as long as the question.
+    async fn ask_for_time(&self) -> Result<Duration, CallError> {
+        let asked = Instant::now();
+        match self.propose_empty(Some(Inquiry::Question)).await {
+            Ok(()) => Ok(self.answer_time.max(asked.elapsed())),
+            // Only the question was sent, and not the script that waits for it.
+            Err(CallError::Unknown) => Err(CallError::NotSent),
+            Err(error) => Err(error),
+        }
     }
 
     /// Answers the questions about the time, until the member has stopped.

@@ -158,7 +158,7 @@ pub enum Failure {
         "the log of a leader contradicts commands that this member has applied, so the cluster may \
          have lost answered commands. Keep a copy of this member's folder, and start it once \
          more. If it stops again, remove it and let it join with an empty folder. To keep its \
-         commands instead of the others', start it alone, and restore a new cluster from its backup"
+         commands instead of the others', start it while they are stopped, and restore a new cluster from its backup"
     )]
     Contradicted,
 }

@@ -44,8 +44,9 @@
 //! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
 //! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
-//! An inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for
-//! them. A node tries version 4 if a peer refuses version 5.
+//! An inquiry ends with it; in version 6 with the byte [`TAKEN`], once the accepting side has stored
+//! the peer's run. Lost messages then keep their numbers: [gaps](crate::frame) stand for them. A
+//! node tries version 4 if a peer refuses version 5.
 //!
 //! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
 //! when its node knows the connection, and then frames.
@@ -249,6 +250,7 @@ pub(crate) async fn introduce(
         None => VERSION,
     };
     let hello = Hello { version, ..hello };
+    let needs_record = purpose == Purpose::Inquiry && open.is_some_and(Directory::is_founding);
     in_time(async {
         let mut bytes = hello_bytes(hello);
         bytes.push(purpose as u8);
@@ -274,6 +276,9 @@ pub(crate) async fn introduce(
         if let Some(starts) = starts {
             answer_challenge(stream, hello, starts).await?;
         }
+        if needs_record && stream.read_u8().await? != TAKEN {
+            return Err(HandshakeError::Answer);
+        }
         Ok(Met { introduction, table, is_plain: false, is_challenged, purpose })
     })
     .await
@@ -292,6 +297,12 @@ async fn answer_challenge(
     // The folder is an old copy, whether or not the peer hears of it.
     drop(send(stream, &challenge::start_bytes(None)).await);
     Err(HandshakeError::StaleFolder(hello.from))
+}
+
+/// Tells a peer that has inquired that its run is on disk.
+pub(crate) async fn confirm(stream: &mut (impl AsyncWrite + Unpin)) {
+    // Only a founder waits for this, and asks again without it. Other peers have gone.
+    drop(send(stream, &[TAKEN]).await);
 }
 
 async fn in_time<T>(

@@ -1,9 +1,10 @@
 //! The inquiry: before a node with a data folder handles anything, it asks its peers whether that
 //! folder contains everything that they have seen of the node.
 //!
-//! An inquiry changes nothing at a peer, so the newest folder still works after an old copy was
-//! tried. A node does not wait for peers that are down, unless its folder is known to be a copy,
-//! or is the new folder of a founder: then the missing peer may be the only one that can tell.
+//! An inquiry changes nothing at a peer that knows the node, so the newest folder still works after
+//! an old copy was tried. A node does not wait for peers that are down, unless its folder is known
+//! to be a copy, or is the new folder of a founder: then the missing peer may be the only one that
+//! can tell.
 
 use std::time::Duration;
 
@@ -68,7 +69,7 @@ async fn insist(route: Route, doubt: Doubt, origin: String) {
         if doubt == Doubt::New && pause == pause_max && !std::mem::replace(&mut is_told, true) {
             warn!(
                 "{}: waits for the founder {}: {error}. If that node is gone for good, remove it \
-                 from the configuration and start again",
+                 from the configuration and start again; it can then come back only as a new member",
                 route.hello.from, route.hello.to
             );
         }

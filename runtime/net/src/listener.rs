@@ -364,8 +364,8 @@ impl<S: Schema> Shared<S> {
     }
 
     /// Challenges a node with a data folder, and returns its start. Records the start, unless the
-    /// node only inquires. With an open directory, an inquiry records a new peer: founders rely on
-    /// that.
+    /// node only inquires. With an open directory, an inquiry records a new peer, and then confirms
+    /// that: founders rely on it.
     async fn challenge(
         &self,
         stream: &mut BufReader<Connection>,
@@ -377,8 +377,12 @@ impl<S: Schema> Shared<S> {
         let witnessed = guard.witnessed(from, run);
         let start = handshake::challenge(stream, witnessed).await?;
         let start = start.ok_or(HandshakeError::StaleFolder(from))?;
-        if purpose != Purpose::Inquiry || self.directory.is_open() && witnessed.start.is_none() {
+        let is_open_inquiry = purpose == Purpose::Inquiry && self.directory.is_open();
+        if purpose != Purpose::Inquiry || is_open_inquiry && !guard.has_recorded(from).await {
             guard.adopt(from, run, start, witnessed).await?;
+        }
+        if is_open_inquiry {
+            handshake::confirm(stream).await;
         }
         Ok(start)
     }

@@ -49,15 +49,18 @@ pub enum Inquiry {
         question: u64,
         /// The name of the member.
         member: String,
-        /// Its wall clock, unless it has agreed on the time of this script.
-        wall: Option<u64>,
+        /// Its wall clock.
+        wall: u64,
+        /// Whether it has agreed on the time of this script.
+        is_agreed: bool,
     },
 }
 
 /// The last answer of a member, with the offset of its wall clock.
 struct Answer {
     question: u64,
-    wall: Option<i128>,
+    wall: i128,
+    is_agreed: bool,
 }
 
 /// A member's attempt to agree on the time.
@@ -109,17 +112,17 @@ impl Clock {
     pub fn hear(&mut self, index: u64, inquiry: Inquiry, now: Reading) {
         match inquiry {
             Inquiry::Question => self.question = index,
-            Inquiry::Answer { question, member, wall } => {
-                let wall = wall.map(|wall| now.offset_of(wall));
-                self.answers.insert(member, Answer { question, wall });
+            Inquiry::Answer { question, member, wall, is_agreed } => {
+                let wall = now.offset_of(wall);
+                self.answers.insert(member, Answer { question, wall, is_agreed });
             }
         }
     }
 
     /// The answer of this member to the last question.
     pub fn answer(&self, member: String, now: Reading) -> Inquiry {
-        let wall = (!self.is_agreed(now)).then_some(now.wall);
-        Inquiry::Answer { question: self.question, member, wall }
+        let is_agreed = self.is_agreed(now);
+        Inquiry::Answer { question: self.question, member, wall: now.wall, is_agreed }
     }
 
     /// Agrees on the time if the answers suffice, and returns whether the member has agreed.
@@ -128,37 +131,46 @@ impl Clock {
             return true;
         }
         let Some(offset) = self.offset_from(round, now) else { return false };
-        // The answers are late by at most the time of the round. A wall clock within that is exact.
-        let delay = i128::from(now.monotonic - round.began.monotonic);
+        // The answers are late by at most the time of the round, so a wall clock within that is
+        // better. But a round that has waited for a leader must not excuse a wrong clock.
+        let delay = i128::from(now.monotonic - round.began.monotonic).min(TOLERANCE);
         let is_exact = (offset..=offset + delay).contains(&now.wall_offset());
         self.offset = self.offset.max(if is_exact { now.wall_offset() } else { offset });
         self.agreed = Some(now.wall_offset());
         true
     }
 
-    /// The time of a member that has agreed, or else the latest one that the wall clocks of a
-    /// majority of the voters have reached. In doubt it is the earlier one, with which no key
-    /// expires early.
+    /// The latest time that the wall clocks of a majority of the voters have reached. It is enough
+    /// that one voter has agreed on a time, unless this member's clock says that it is too early.
     fn offset_from(&self, round: &Round<'_>, now: Reading) -> Option<i128> {
         let mut walls = Vec::new();
-        let mut is_complete = true;
+        // The script of such an answer has brought the estimate up to date.
+        let mut has_agreed_voter = false;
         for voter in round.voters {
-            match self.answers.get(voter).filter(|answer| answer.question >= round.question) {
-                _ if voter == round.member => walls.push(now.wall_offset()),
-                // The script of this answer has brought the estimate up to date.
-                Some(Answer { wall: None, .. }) => return Some(self.offset),
-                Some(Answer { wall: Some(wall), .. }) => walls.push(*wall),
-                None => is_complete = false,
+            let answer = self.answers.get(voter).filter(|answer| answer.question >= round.question);
+            if voter == round.member {
+                walls.push(now.wall_offset());
+            } else if let Some(answer) = answer {
+                walls.push(answer.wall);
+                has_agreed_voter |= answer.is_agreed;
             }
         }
+        if has_agreed_voter && now.wall_offset() <= self.offset + TOLERANCE {
+            return Some(self.offset);
+        }
         walls.sort_unstable_by(|one, other| other.cmp(one));
-        let majority = round.voters.len() / 2 + 1;
-        let has_majority = walls.len() >= majority;
-        walls.truncate(majority);
-        let Some((latest, reached)) = walls.first().zip(walls.last()) else {
-            return round.is_over.then(|| now.wall_offset());
-        };
-        let is_clear = has_majority && latest - reached <= TOLERANCE;
-        (is_clear || is_complete || round.is_over).then_some(*reached)
+        if let Some((latest, reached)) = walls.first().zip(walls.get(round.voters.len() / 2)) {
+            let is_clear = latest - reached <= TOLERANCE;
+            let is_complete = walls.len() == round.voters.len();
+            return (is_clear || is_complete || round.is_over).then_some(*reached);
+        }
+        if !round.is_over {
+            return None;
+        }
+        // Without a majority, an estimate from an agreement is better than a few wall clocks.
+        if has_agreed_voter || self.agreed.is_some() {
+            return Some(self.offset);
+        }
+        Some(walls.last().copied().unwrap_or_else(|| now.wall_offset()))
     }
 }

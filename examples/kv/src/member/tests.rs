@@ -77,7 +77,7 @@ impl Site {
         let log = Log::open_with(&self.config, &name, &self.folder, start, machine, &settings);
         let member = Member::new(log.await.unwrap(), time, u64::MAX, self.folder.path().into());
         tokio::spawn(member.clone().answer_questions());
-        Member { patience: LONG, ..member }
+        Member { answer_time: LONG, ..member }
     }
 
     async fn start(&mut self, start: Start) {

@@ -134,7 +134,7 @@ async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
     let stranger = open_third(&site, Start::Existing).await;
     assert_eq!(stranger.read(List::all).await, Err(CallError::NotSent));
     let refusal = second.add("s3", &address).await.unwrap_err().to_string();
-    assert!(refusal.contains("founded earlier or later"), "{refusal}");
+    assert!(refusal.contains("from another founding"), "{refusal}");
     stop(founders).await;
 
     site.settings.call_timeout = patient;
@@ -171,4 +171,18 @@ async fn a_founder_of_an_earlier_cluster_does_not_exclude_those_of_the_next() {
     for log in [site.list("s1").await, site.list("s2").await].iter() {
         assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
+}
+
+#[tokio::test]
+async fn a_founder_asks_again_until_its_peer_has_stored_its_run() {
+    let mut site = Site::new(2);
+    let second = site.list("s2").await;
+    // While this folder exists, `s2` cannot write the note about its peers.
+    let obstacle = site.folder.path().join("s2/node/s2/peers.new");
+    fs::create_dir(&obstacle).unwrap();
+    site.settings.call_timeout = Duration::from_millis(500);
+    let first = site.list("s1").await;
+    assert_eq!(first.propose(1).await, Err(CallError::NotSent));
+    fs::remove_dir(obstacle).unwrap();
+    assert_eq!(second.propose(2).await, Ok(1));
 }

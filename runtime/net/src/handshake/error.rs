@@ -66,8 +66,8 @@ pub enum HandshakeError {
     Retired(Loc),
     /// The peer belongs to another cluster.
     #[error(
-        "`{0}` belongs to a cluster with other founders, or from another backup, or to one that \
-         was founded earlier or later"
+        "`{0}` belongs to a cluster with other founders, or from another backup, or from another \
+         founding. All founders need the same names, backup and release, and empty folders"
     )]
     OtherCluster(Loc),
     /// The peer wants to reach another location.

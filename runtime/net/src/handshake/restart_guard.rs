@@ -251,6 +251,11 @@ impl RestartGuard {
         Ok(())
     }
 
+    /// Whether the node's data folder has a run of a location.
+    pub(crate) async fn has_recorded(&self, loc: Loc) -> bool {
+        self.peers.lock().await.0.contains_key(&loc)
+    }
+
     /// Waits until the node is admitted and has recorded some peers, and returns their runs.
     pub(crate) async fn runs(&self, locs: &[Loc]) -> BTreeMap<Loc, u64> {
         self.admission().await;

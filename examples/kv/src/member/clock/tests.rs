@@ -12,13 +12,24 @@ const ASKED: u64 = 7;
 
 /// The time on which the first voter agrees, if the others answer with these wall clocks.
 fn agreed(own: u64, others: &[Option<u64>], is_over: bool) -> Option<u64> {
-    let now = Reading { monotonic: 5, wall: own };
+    agreed_after(Clock::default(), own, others, false, is_over)
+}
+
+/// The same for a clock with a past. `is_agreed` says whether the others have agreed on its time.
+fn agreed_after(
+    mut clock: Clock,
+    own: u64,
+    others: &[Option<u64>],
+    is_agreed: bool,
+    is_over: bool,
+) -> Option<u64> {
+    let now = Reading { monotonic: 0, wall: own };
     let voters: Vec<String> = (0..=others.len()).map(|number| format!("s{number}")).collect();
-    let mut clock = Clock::default();
     for (member, wall) in voters[1..].iter().cloned().zip(others) {
         // A voter that is silent has answered an earlier question.
         let question = if wall.is_some() { ASKED } else { ASKED - 1 };
-        clock.hear(ASKED + 1, Inquiry::Answer { question, member, wall: *wall }, now);
+        let wall = wall.unwrap_or(TODAY + 2 * YEAR);
+        clock.hear(ASKED + 1, Inquiry::Answer { question, member, wall, is_agreed }, now);
     }
     let round = Round { began: now, question: ASKED, member: "s0", voters: &voters, is_over };
     clock.agree(&round, now).then(|| clock.time(now))
@@ -39,19 +50,40 @@ fn without_such_a_majority_it_takes_the_earlier_clock_in_the_end() {
     assert_eq!(agreed(TODAY, &[None, None], true), Some(TODAY));
 }
 
+/// A clock that has agreed on its wall clock.
+fn agreed_on(wall: u64) -> Clock {
+    Clock { offset: wall.into(), agreed: Some(wall.into()), ..Clock::default() }
+}
+
+#[test]
+fn a_member_whose_clock_jumps_keeps_its_time_if_no_answer_comes() {
+    let time = agreed_after(agreed_on(TODAY), TODAY + YEAR, &[None, None], true, true);
+    assert_eq!(time, Some(TODAY));
+}
+
+#[test]
+fn a_majority_of_clocks_corrects_an_agreed_time_that_is_too_early() {
+    let early = TODAY - YEAR;
+    let corrected = |others: &[_]| agreed_after(agreed_on(early), TODAY, others, true, false);
+    assert_eq!(corrected(&[Some(early), None]), None);
+    assert_eq!(corrected(&[Some(early), Some(early)]), Some(early));
+    assert_eq!(corrected(&[Some(TODAY), None]), Some(TODAY));
+}
+
 #[test]
 fn a_right_clock_makes_up_for_the_delay_of_an_answer() {
     let voters = ["s0", "s1"].map(String::from);
     let began = Reading { monotonic: 0, wall: TODAY };
     let round = Round { began, question: ASKED, member: "s0", voters: &voters, is_over: false };
-    for (wall, expected) in [(TODAY + 90, TODAY + 90), (TODAY + 900, TODAY + 40)] {
-        let now = Reading { monotonic: 90, wall };
+    for (monotonic, ahead, expected) in [(90, 90, 90), (90, 900, 40), (9000, 6000, 40)] {
+        let now = Reading { monotonic, wall: TODAY + ahead };
         let mut clock = Clock::default();
         clock.reach(TODAY + 40, now);
-        let answer = Inquiry::Answer { question: ASKED, member: "s1".to_owned(), wall: None };
+        let member = "s1".to_owned();
+        let answer = Inquiry::Answer { question: ASKED, member, wall: TODAY + 40, is_agreed: true };
         clock.hear(ASKED + 1, answer, now);
         assert!(clock.agree(&round, now));
-        assert_eq!(clock.time(now), expected);
+        assert_eq!(clock.time(now), TODAY + expected);
     }
 }
 
@@ -80,7 +112,8 @@ fn the_clock_of_a_learner_does_not_count() {
     let voters = ["s1".to_owned()];
     let round = Round { began: now, question: ASKED, member: "s0", voters: &[], is_over: false };
     let mut clock = Clock::default();
-    let answer = Inquiry::Answer { question: ASKED, member: "s1".to_owned(), wall: Some(TODAY) };
+    let member = "s1".to_owned();
+    let answer = Inquiry::Answer { question: ASKED, member, wall: TODAY, is_agreed: false };
     clock.hear(ASKED + 1, answer, now);
     assert!(!clock.agree(&round, now));
     assert!(clock.agree(&Round { voters: &voters, ..round }, now));

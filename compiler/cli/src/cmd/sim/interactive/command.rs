@@ -37,7 +37,12 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
     ("dup", "", "MESSAGE", "duplicate a message"),
     ("crash", "", "NODE", "crash a node"),
     ("recover", "", "NODE [fresh|kept]", "let a node recover with its initial or its old state"),
-    ("lie", "", "LIAR NODE HEADER: BODY", "let a liar send a message; `lie --sign …` signs it"),
+    (
+        "lie",
+        "",
+        "LIAR NODE HEADER: BODY",
+        "let a liar send a message; `signed n1 5` is a signed value",
+    ),
     ("run", "r", "[STEPS]", "take one or more steps chosen by the schedule"),
     ("undo", "u", "[TIMES]", "undo the last command that changed the run"),
     ("states", "s", "[NODE]", "the state variables of one node or of all"),
