@@ -31,6 +31,7 @@ pub fn kept(mut system: System) -> System {
     }
     for function in &mut system.functions {
         (function.span, function.doc) = (NOWHERE, None);
+        function.is_recursive = false;
         function.tail_calls.clear();
         visit::each_mut(&mut function.body, &mut unplace);
     }

@@ -17,6 +17,7 @@ use super::parse::Problem;
 use super::tree::{self, File, Name};
 use evc_ir::frames;
 use evc_ir::locals;
+use evc_ir::recursion::Recursion;
 use evc_ir::system::{
     Action, Function, FunctionId, Group, Header, Machine, MachineId, Message, MessageId, Param,
     ParamId, StateVar, System, Trigger, TypeDef, TypeKind,
@@ -78,7 +79,14 @@ pub(super) fn resolve(file: &File, place: Span) -> Result<System, Vec<Problem>> 
         ))
     };
     let whole = Some(()).filter(|()| problems.is_empty()).and_then(all);
-    let Some((messages, functions, machines)) = whole else { return Err(problems) };
+    let Some((messages, mut functions, machines)): Option<(_, Vec<Function>, _)> = whole else {
+        return Err(problems);
+    };
+    // The text does not say which functions count as levels of recursion, so all of a cycle do.
+    let recursion = Recursion::of(&functions);
+    for (id, function) in (0..).map(FunctionId).zip(&mut functions) {
+        function.is_recursive = recursion.recurs(id);
+    }
     let mut system = System {
         carries: Vec::new(),
         firsts: Vec::new(),
@@ -161,7 +169,16 @@ fn function(
     let span = own.name.span;
     let locals = scope.locals;
     let tail_calls = Vec::new();
-    Some(Function { name, params: own.params.len(), locals, body, tail_calls, doc: None, span })
+    Some(Function {
+        name,
+        params: own.params.len(),
+        locals,
+        body,
+        is_recursive: false,
+        tail_calls,
+        doc: None,
+        span,
+    })
 }
 
 fn machine(

@@ -83,6 +83,7 @@ impl<'a> Translation<'a> {
         Err(Refused::at(&self.formulas.reference, self.own_place(span), reason))
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn form(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         match &expr.kind {
             ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
@@ -124,7 +125,49 @@ impl<'a> Translation<'a> {
             ExprKind::Case(value, arms) => self.case(&resolved(value, scope), arms, truth, scope),
             // Any other expression is replaced by what it stands for, has nothing to do with
             // events, or is refused.
-            _ => self.application(expr, truth, scope),
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..)
+            | ExprKind::ClassRec(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Error => self.application(expr, truth, scope),
         }
     }
 

@@ -11,7 +11,7 @@ use evc_runtime::{Loc, Value};
 use crate::refused::Refused;
 
 /// A class that a claim observes.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Observed {
     /// The class, an expression without variables.
     pub class: Arc<Expr>,

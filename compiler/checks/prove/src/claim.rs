@@ -200,6 +200,7 @@ impl NormalForm for Translation {
     const CASES: Cases = Cases::Conjunctive;
 
     /// A formula that implies that a proposition has this truth value.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         self.parts += 1;
         if self.parts > PARTS_MAX {
@@ -244,7 +245,51 @@ impl NormalForm for Translation {
             ExprKind::Case(..) if let Some(condition) = self.condition(&whole) => {
                 Ok(Formula::Literal(Atom::Holds(self.function(&condition)?), truth))
             }
-            _ => self.application(expr, truth, scope),
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::Case(..)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..)
+            | ExprKind::ClassRec(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Error => self.application(expr, truth, scope),
         }
     }
 
@@ -427,14 +472,11 @@ impl Translation {
         }
         self.check_types(expr)?;
         let class = Class { expr: expr.clone(), before, is_needed: false, has_past: false };
+        let is_name = matches!(&expr.kind, ExprKind::Global(_, types) if types.is_empty());
         let is_it = |known: &Class| {
             known.before == before
-                && match (&known.expr.kind, &expr.kind) {
-                    (ExprKind::Global(a, these), ExprKind::Global(b, _)) => {
-                        a == b && these.is_empty()
-                    }
-                    _ => known.base().is_some() && known.base() == class.base(),
-                }
+                && (is_name && known.expr.kind == expr.kind
+                    || known.base().is_some() && known.base() == class.base())
         };
         let index = self.classes.iter().position(is_it).unwrap_or_else(|| {
             self.classes.push(class);

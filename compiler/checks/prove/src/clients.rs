@@ -86,6 +86,7 @@ impl<'h> Comparison<'h> {
     }
 
     /// The facts that follow from those of the parts of a class.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn of_form(&mut self, class: &Expr, scope: &Scope) -> Facts {
         match &class.kind {
             ExprKind::Null => Facts { silent: self.all.clone(), ..Facts::default() },
@@ -144,7 +145,48 @@ impl<'h> Comparison<'h> {
             ExprKind::If(_, yes, no) => {
                 Facts { heard: Messages::new(), ..self.each([&**yes, no], scope) }
             }
-            _ => match reduced(self.hir, class, Vec::new(), scope) {
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Let(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::Case(..)
+            | ExprKind::Form(..)
+            | ExprKind::Simulated(..)
+            | ExprKind::ClassRec(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => match reduced(self.hir, class, Vec::new(), scope) {
                 Some((body, scope)) => self.facts(&body, &scope),
                 None => Facts::default(),
             },

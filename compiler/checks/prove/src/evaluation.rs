@@ -152,6 +152,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
         self.scope.script.constructors(ty).into_iter().find(|known| known.label == label)
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(crate) fn expr(&mut self, expr: &'a Expr) -> Value<'a> {
         let ty = &expr.ty;
         let of = |form| Value { ty: ty.clone(), form };

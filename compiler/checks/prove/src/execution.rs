@@ -99,6 +99,7 @@ impl<'a> Execution<'_, '_, 'a> {
         self.evaluation.scope.bound[self.outer..].to_vec()
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(&mut self, stmt: &'a Stmt, guard: &Term) {
         let evaluation = &mut *self.evaluation;
         match &stmt.kind {
@@ -143,7 +144,7 @@ impl<'a> Execution<'_, '_, 'a> {
                 let value = evaluation.expr(value);
                 self.set(*id, value);
             }
-            StmtKind::Send { to, message, body, .. } => {
+            StmtKind::Send { delay: _, to, message, body, signed: _ } => {
                 let to = evaluation.expr(to);
                 let body = evaluation.expr(body);
                 self.send(guard, *message, &to, &body);
@@ -155,10 +156,14 @@ impl<'a> Execution<'_, '_, 'a> {
                 };
                 match &message.form {
                     Form::Message(id, body) => self.send(guard, *id, to, body),
-                    _ => self.perform(guard, to, message, stmt.span),
+                    Form::Term(_)
+                    | Form::Tuple(_)
+                    | Form::Elements(_)
+                    | Form::Closure(..)
+                    | Form::Partial(..) => self.perform(guard, to, message, stmt.span),
                 }
             }
-            StmtKind::Step { group, into, .. } => {
+            StmtKind::Step { group, message: _, into } => {
                 if self.yields.is_none() {
                     self.effects.sends.open = Some(stmt.span);
                 }
@@ -176,7 +181,7 @@ impl<'a> Execution<'_, '_, 'a> {
                     self.effects.yields.extend(yielded.into_iter().map(reached));
                 }
             }
-            StmtKind::Spawn { machine, args, .. } => self.spawn(guard, *machine, args),
+            StmtKind::Spawn { group: _, machine, at: _, args } => self.spawn(guard, *machine, args),
             StmtKind::Stop => self.effects.halts = self.effects.halts.or(guard),
             StmtKind::Yield(value) => {
                 let element = evaluation.expr(value);

@@ -310,11 +310,15 @@ impl Problem {
     }
 
     /// The differences between clients and processes, if clients receive the messages of some
-    /// directions.
+    /// directions, and the inputs that the program builds with `MSG`.
     fn differences(&self, directions: &[Direction]) -> Differences {
         let Translation { hir, classes, .. } = &self.translation;
         let messages = (0..hir.messages.len() as u32).map(evc_hir::MessageId);
-        let messages = messages.filter(|id| directions.contains(&hir[*id].direction));
+        let built = built_messages(hir);
+        let messages = messages.filter(|id| {
+            let direction = hir[*id].direction;
+            directions.contains(&direction) || direction == Direction::Input && built.contains(id)
+        });
         Comparison::new(hir, messages.collect()).differences(classes)
     }
 
@@ -436,6 +440,20 @@ fn attempt<T>(
     }
     *translation = next;
     Ok(built)
+}
+
+/// The messages that the main class builds with `MSG`.
+fn built_messages(hir: &Hir) -> BTreeSet<evc_hir::MessageId> {
+    let definitions = hir.definitions_in(&hir.main).into_iter().map(|id| &hir[id].body);
+    let mut built = BTreeSet::new();
+    for expr in definitions.chain(&hir.main) {
+        expr.each(&mut |part| {
+            if let ExprKind::Msg(id, _) = part.kind {
+                built.insert(id);
+            }
+        });
+    }
+    built
 }
 
 fn lower(

@@ -15,15 +15,15 @@ use evc_spec::Analysis;
 /// A lowered specification, or why it cannot be lowered.
 type Lowering = Result<Arc<System>, Vec<Diagnostic>>;
 
-/// The results so far, by the debug text of the observations: typed expressions have no equality.
+/// The results so far, by their observations.
 #[derive(Default)]
-pub(crate) struct Lowerings(Mutex<BTreeMap<String, Lowering>>);
+pub(crate) struct Lowerings(Mutex<BTreeMap<Vec<Observed>, Lowering>>);
 
 impl Lowerings {
     /// The specification with observations of some classes. It must be the same in each call.
     pub(crate) fn get(&self, analysis: &Analysis, observed: &[Observed]) -> Lowering {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        known.entry(format!("{observed:?}")).or_insert_with(|| lower(analysis, observed)).clone()
+        known.entry(observed.to_vec()).or_insert_with(|| lower(analysis, observed)).clone()
     }
 }
 

@@ -99,6 +99,7 @@ impl<'a> Compiler<'a> {
         })
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Let(pat, value) => {

@@ -36,6 +36,7 @@ impl Reference {
         }
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn eval_form(&self, expr: &Expr, env: &Env) -> Evaluated {
         match &expr.kind {
             ExprKind::Tuple(parts) => self.each(parts, env).map(Meaning::tuple),
@@ -57,8 +58,7 @@ impl Reference {
                 self.eval(body, &self.bind(pat, value, env.clone())?)
             }
             ExprKind::LetRec(local, function, body) => {
-                let function = self.program.shared(function);
-                self.eval(body, &env.clone().with_recursive(*local, function))
+                self.eval(body, &self.with_function(*local, function, env.clone()))
             }
             ExprKind::If(condition, yes, no) => {
                 self.eval(if self.truth(condition, env)? { yes } else { no }, env)
@@ -86,12 +86,41 @@ impl Reference {
             | ExprKind::Logic(..)
             | ExprKind::Quantified(..)
             | ExprKind::Observes(..) => Ok(self.closure(expr, env)),
-            _ if self.is_class(expr) => self.class_form(expr, env),
-            _ => self.leaf(expr, env),
+            ExprKind::Component(_, Component::Base | Component::Verify)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..) => self.class_form(expr, env),
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Any(_)
+            | ExprKind::Error => self.leaf(expr, env),
         }
     }
 
     /// An expression without subexpressions that are evaluated.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn leaf(&self, expr: &Expr, env: &Env) -> Evaluated {
         let span = expr.span;
         let atom = |value| Ok(Meaning::Atom(value));
@@ -123,7 +152,7 @@ impl Reference {
                 View::Con(Con::Arrow | Con::Deq, [operand, ..]) => {
                     Ok(operator(Operator::Builtin(*builtin, *operand)))
                 }
-                _ => Err(self.ill_typed(span)),
+                View::Var | View::Generic(_) | View::Con(..) => Err(self.ill_typed(span)),
             },
             ExprKind::Component(message, component) => {
                 let sender = Sender { message: *message, component: *component, delay_span: span };
@@ -134,30 +163,48 @@ impl Reference {
                 Ok(operator(Operator::Identity))
             }
             ExprKind::Any(_) => Err(self.fault(FaultKind::Hole, span)),
-            _ => Err(self.ill_typed(span)),
+            ExprKind::Operation(..)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Let(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..)
+            | ExprKind::ClassRec(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => Err(self.ill_typed(span)),
         }
     }
 
-    fn is_class(&self, expr: &Expr) -> bool {
-        matches!(
-            expr.kind,
-            ExprKind::Component(_, Component::Base | Component::Verify)
-                | ExprKind::Compose(..)
-                | ExprKind::ComposeBags(..)
-                | ExprKind::State(..)
-                | ExprKind::Parallel(..)
-                | ExprKind::At(..)
-                | ExprKind::Delegate(..)
-                | ExprKind::Until(..)
-                | ExprKind::Default(..)
-                | ExprKind::Otherwise(..)
-                | ExprKind::Form(..)
-                | ExprKind::Null
-                | ExprKind::Simulated(..)
-        )
-    }
-
     /// A class, whose parts are separate classes.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn class_form(&self, expr: &Expr, env: &Env) -> Evaluated {
         let part = |expr: &Expr| self.eval_class(expr, env);
         let parts = |exprs: &[Expr]| exprs.iter().map(part).collect::<Result<Vec<_>, _>>();
@@ -168,7 +215,7 @@ impl Reference {
             ExprKind::Compose(function, inputs, None) => {
                 Form::Compose(shared(function), parts(inputs)?)
             }
-            ExprKind::Compose(function, inputs, Some(SelfReference { default, .. })) => {
+            ExprKind::Compose(function, inputs, Some(SelfReference { default, span: _ })) => {
                 let init = default.as_deref().map(shared);
                 Form::Feedback(shared(function), parts(inputs)?, init)
             }
@@ -202,7 +249,47 @@ impl Reference {
                 Form::Simulated(there, shared(loc), shared(header))
             }
             ExprKind::Null => Form::Null,
-            _ => return Err(self.ill_typed(expr.span)),
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Let(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::ClassRec(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => return Err(self.ill_typed(expr.span)),
         };
         Ok(self.class(form, env, expr.span))
     }
@@ -217,11 +304,13 @@ impl Reference {
         let cell = self.program.globals.get(id.0 as usize);
         let cell = cell.ok_or_else(|| self.ill_typed(def.body.span))?;
         let evaluate = || match def.kind {
-            DefKind::LetRec => Ok(Meaning::Closure(Arc::new(Closure {
-                code: self.program.shared(&def.body),
-                env: Env::default(),
-                recursive: Some(FunctionName::Global(id)),
-            }))),
+            DefKind::LetRec if FunctionName::Global(id).occurs_in(&def.body) => {
+                Ok(Meaning::Closure(Arc::new(Closure {
+                    code: self.program.shared(&def.body),
+                    env: Env::default(),
+                    recursive: Some(FunctionName::Global(id)),
+                })))
+            }
             _ => self.eval(&def.body, &Env::default()),
         };
         cell.get_or_init(evaluate).clone()

@@ -14,6 +14,7 @@ impl Reference {
 
     /// The environment with the variables of a pattern, if it matches. The last pattern of a tuple
     /// takes all remaining components.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(crate) fn matches(
         &self,
         pat: &Pat,

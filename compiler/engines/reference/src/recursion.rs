@@ -5,7 +5,7 @@
 //! *tail call* is an end of a function's body that applies the function to all its arguments.
 
 use evc_base::Span;
-use evc_hir::{Connective, Expr, ExprKind, FunctionName};
+use evc_hir::{Connective, Expr, ExprKind, FunctionName, LocalId};
 use evc_runtime::depth::TAIL_CALLS_MAX;
 use evc_runtime::{Fault, FaultKind};
 
@@ -21,6 +21,16 @@ enum Turn {
 }
 
 impl Reference {
+    /// An environment with the function of a local `letrec`. Only the applications of a function
+    /// that names itself count as levels of recursion.
+    pub(crate) fn with_function(&self, local: LocalId, function: &Expr, env: Env) -> Env {
+        if FunctionName::Local(local).occurs_in(function) {
+            return env.with_recursive(local, self.program.shared(function));
+        }
+        let closure = self.closure(function, &env);
+        env.with(local, closure)
+    }
+
     /// The value of the body of the function `name`, whose parameters are bound in `env`.
     pub(crate) fn recursive_body(
         &self,
@@ -49,7 +59,7 @@ impl Reference {
                     body
                 }
                 ExprKind::LetRec(local, function, body) => {
-                    env = env.with_recursive(*local, self.program.shared(function));
+                    env = self.with_function(*local, function, env);
                     body
                 }
                 ExprKind::If(condition, yes, no) => {

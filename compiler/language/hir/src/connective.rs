@@ -3,7 +3,7 @@
 use evc_syntax::ast;
 
 /// A binary connective.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Connective {
     /// Conjunction.
     And(Spelling),
@@ -16,7 +16,7 @@ pub enum Connective {
 }
 
 /// The spelling of a conjunction or disjunction. It decides the type, but not the truth value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Spelling {
     /// `&` and `or`, of type `Bool`. The second operand is evaluated only if the first one does not
     /// decide the result.

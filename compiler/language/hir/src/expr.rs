@@ -9,7 +9,7 @@ use crate::ids::{ConstantId, DefId, LocalId, MessageId, ParamId};
 use crate::ty::{TyId, TypeDefId};
 
 /// A pattern with its type and place.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Pat {
     /// Its form.
     pub kind: PatKind,
@@ -20,7 +20,7 @@ pub struct Pat {
 }
 
 /// The forms of pattern.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PatKind {
     /// Matches anything.
     Wild,
@@ -53,7 +53,9 @@ pub enum PatKind {
 }
 
 /// An expression with its type and place.
-#[derive(Clone, Debug)]
+///
+/// Equality and order are those of copies: they also compare places and the ids of types.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Expr {
     /// Its form.
     pub kind: ExprKind,
@@ -203,7 +205,7 @@ pub enum Operation {
 }
 
 /// The forms of expression.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExprKind {
     /// A local variable, with the instances of its generic types.
     Local(LocalId, Vec<TyId>),
@@ -315,7 +317,7 @@ pub enum ExprKind {
 }
 
 /// `Prior(self)` as the last component of a composition.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SelfReference {
     /// The value before the first one: a function from the location to a bag.
     pub default: Option<Box<Expr>>,
@@ -324,7 +326,7 @@ pub struct SelfReference {
 }
 
 /// The name that `letrec` gives a function.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FunctionName {
     /// That of a definition.
     Global(DefId),
@@ -340,5 +342,13 @@ impl FunctionName {
             ExprKind::Local(id, _) => self == Self::Local(id),
             _ => false,
         }
+    }
+
+    /// Whether this name occurs in an expression. A `letrec` is recursive only if its name occurs
+    /// in its function; otherwise it means the same as a `let`.
+    pub fn occurs_in(self, expr: &Expr) -> bool {
+        let mut found = self.is(expr);
+        expr.each_child(&mut |child| found = found || self.occurs_in(child));
+        found
     }
 }

@@ -2,7 +2,7 @@
 
 /// The parts of a value that a claim reads. A search observes only these, so that a change of any
 /// other field is no new observation.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Selection {
     /// No part. An observation has the unit in its place.
     Nothing,

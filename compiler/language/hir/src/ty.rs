@@ -20,6 +20,9 @@ pub use records::{NamedRecord, Record};
 pub struct TyId(u32);
 
 impl TyId {
+    /// The id of no type, for a tree whose types must not affect a comparison.
+    pub const ERASED: Self = Self(u32::MAX);
+
     /// Its place in the arena, which is less than the arena's [size](Types::len).
     pub fn at(self) -> usize {
         self.0 as usize

@@ -1,5 +1,7 @@
 //! Traversals of expressions and patterns.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
@@ -199,7 +201,55 @@ impl Expr {
                 pat.each_mut(visit);
             }
             ExprKind::Case(_, arms) => arms.iter_mut().for_each(|(pat, _)| pat.each_mut(visit)),
-            _ => {}
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::If(..)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => {}
         }
     }
 
@@ -214,7 +264,55 @@ impl Expr {
                 | ExprKind::Global(_, instances)
                 | ExprKind::Constant(_, instances) => instances.iter_mut().for_each(&mut replace),
                 ExprKind::Type(ty) => replace(ty),
-                _ => {}
+                ExprKind::Param(_)
+                | ExprKind::Builtin(_)
+                | ExprKind::Component(..)
+                | ExprKind::Data(..)
+                | ExprKind::Abstract(..)
+                | ExprKind::Operation(..)
+                | ExprKind::Int(_)
+                | ExprKind::Real(_)
+                | ExprKind::Bool(_)
+                | ExprKind::Unit
+                | ExprKind::Str(_)
+                | ExprKind::Tok(_)
+                | ExprKind::Tuple(_)
+                | ExprKind::Record(_)
+                | ExprKind::Update(..)
+                | ExprKind::Access(..)
+                | ExprKind::Elements(_)
+                | ExprKind::Member(..)
+                | ExprKind::List(_)
+                | ExprKind::Bag(_)
+                | ExprKind::ToBag(_)
+                | ExprKind::ToInt(_)
+                | ExprKind::Apply(..)
+                | ExprKind::Lambda(..)
+                | ExprKind::Let(..)
+                | ExprKind::LetRec(..)
+                | ExprKind::If(..)
+                | ExprKind::Case(..)
+                | ExprKind::Compose(..)
+                | ExprKind::ComposeBags(..)
+                | ExprKind::State(..)
+                | ExprKind::Parallel(..)
+                | ExprKind::At(..)
+                | ExprKind::Delegate(..)
+                | ExprKind::Until(..)
+                | ExprKind::Default(..)
+                | ExprKind::Otherwise(..)
+                | ExprKind::Form(..)
+                | ExprKind::Null
+                | ExprKind::Simulated(..)
+                | ExprKind::ClassRec(..)
+                | ExprKind::Msg(..)
+                | ExprKind::Wait(..)
+                | ExprKind::Any(_)
+                | ExprKind::Holds(_)
+                | ExprKind::Logic(..)
+                | ExprKind::Quantified(..)
+                | ExprKind::Observes(..)
+                | ExprKind::Error => {}
             }
         });
     }
@@ -238,7 +336,52 @@ impl Expr {
             }
             ExprKind::LetRec(id, ..) => bind(*id),
             ExprKind::Quantified(_, variables, _) => variables.iter().copied().for_each(&mut bind),
-            _ => {}
+            ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::If(..)
+            | ExprKind::Compose(..)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::State(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Null
+            | ExprKind::Simulated(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => {}
         });
         &used - &bound
     }

@@ -10,7 +10,7 @@ use crate::ty::Ty;
 
 /// An expression with its type and its source location. Faults in the expression report this
 /// location.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Expr {
     /// Its form.
     pub kind: ExprKind,
@@ -24,7 +24,7 @@ pub struct Expr {
 
 /// The relation of a condition to the text at its source location. It remains true if the form of
 /// the condition is replaced by an equivalent one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
     /// The condition holds if and only if the text does.
     Written,
@@ -196,7 +196,7 @@ impl Primitive {
 }
 
 /// Why an expression never has a value.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reason {
     /// The specification raises an error with this text, an expression of type `String`.
     Raised(Box<Expr>),
@@ -223,7 +223,7 @@ pub enum FoldKind {
 }
 
 /// A fold over a list.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fold {
     /// The direction.
     pub kind: FoldKind,
@@ -242,7 +242,7 @@ pub struct Fold {
 }
 
 /// The forms of expression.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExprKind {
     /// `()`
     Unit,
@@ -320,7 +320,7 @@ pub enum ExprKind {
 }
 
 /// An irrefutable pattern.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Pat {
     /// Ignores the value.
     Wild,
@@ -331,7 +331,7 @@ pub enum Pat {
 }
 
 /// A pattern for one alternative of a disjoint union, a list or a data type, one level deep.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shape {
     /// A left value.
     Inl(Pat),

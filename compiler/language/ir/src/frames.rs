@@ -102,6 +102,7 @@ pub fn frames(machine: &Machine) -> Frames {
 
 impl Expr {
     /// Whether evaluating it may fault.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub fn may_fault(&self) -> bool {
         match &self.kind {
             // A function body faults only when the function is applied.
@@ -113,7 +114,37 @@ impl Expr {
             | ExprKind::Fault(_)
             | ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
             ExprKind::Binary(op, ..) if op.may_fault() => true,
-            _ => visit::parts(self).into_iter().any(Self::may_fault),
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::SelfLoc
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::Inl(_)
+            | ExprKind::Inr(_)
+            | ExprKind::Data(..)
+            | ExprKind::Message(..)
+            | ExprKind::Let(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::And(..)
+            | ExprKind::Or(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Primitive(..)
+            | ExprKind::Each(..)
+            | ExprKind::Fold(_) => visit::parts(self).into_iter().any(Self::may_fault),
         }
     }
 }

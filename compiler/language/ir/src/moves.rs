@@ -203,6 +203,7 @@ impl Moves {
         }
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn expr(&mut self, expr: &Expr, live: &mut Live) {
         match &expr.kind {
             _ if let Some(place) = Place::of(expr) => {
@@ -253,7 +254,30 @@ impl Moves {
             | ExprKind::Primitive(Primitive::MapPut, _) => {
                 visit::parts(expr).into_iter().rev().for_each(|part| self.expr(part, live));
             }
-            _ => self.apart(&visit::parts(expr), live),
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::SelfLoc
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Lazy(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_)
+            | ExprKind::Inl(_)
+            | ExprKind::Inr(_)
+            | ExprKind::And(..)
+            | ExprKind::Or(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Primitive(..)
+            | ExprKind::Call(..)
+            | ExprKind::Fault(_) => self.apart(&visit::parts(expr), live),
         }
     }
 

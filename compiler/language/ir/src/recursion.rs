@@ -1,10 +1,8 @@
-//! Finds recursive functions, and which of their applications count as a level of recursion.
+//! Finds the functions that may apply themselves, and their tail calls.
 //!
-//! Engines limit the nesting of recursive applications. All engines must stop at the same
-//! application, so each round through a cycle of functions counts once, not once for every function
-//! in it: if `f` applies `g` and `g` applies `f`, only `f` counts. The function that counts is the
-//! first of the cycle to be applied, provided that each function is declared before the functions
-//! that only it applies. [Tail calls](TailCalls) do not count.
+//! Engines limit the nesting of recursive applications, and all must stop at the same one. So the
+//! text decides which applications count: those of a function that
+//! [names itself](Function::is_recursive), except its [tail calls](TailCalls).
 
 use crate::expr::{Expr, ExprKind};
 use crate::system::{Function, FunctionId};
@@ -13,45 +11,31 @@ use crate::visit;
 /// The recursion in a system's functions.
 #[derive(Clone, Debug, Default)]
 pub struct Recursion {
-    functions: Vec<Known>,
-}
-
-/// Properties of a function.
-#[derive(Clone, Copy, Debug, Default)]
-struct Known {
-    recurs: bool,
-    counts: bool,
+    recurs: Vec<bool>,
+    counts: Vec<bool>,
 }
 
 impl Recursion {
     /// Analyses the functions of a system.
     pub fn of(functions: &[Function]) -> Self {
         let applied: Vec<Vec<usize>> = functions.iter().map(applied).collect();
-        let mut known = vec![Known::default(); functions.len()];
-        let mut circle_of = vec![usize::MAX; functions.len()];
-        let (circles, repeated) = circles(&applied);
-        for (number, circle) in circles.into_iter().enumerate() {
-            circle.iter().for_each(|index| set(&mut circle_of, *index, number));
+        let mut recurs = vec![false; functions.len()];
+        for circle in circles(&applied) {
             for index in &circle {
-                for other in at(&applied, *index) {
-                    if at(&circle_of, other) == number {
-                        let counts = at(&repeated, other);
-                        set(&mut known, other, Known { recurs: true, counts });
-                    }
-                }
+                set(&mut recurs, *index, circle.len() > 1 || at(&applied, *index).contains(index));
             }
         }
-        Self { functions: known }
+        Self { recurs, counts: functions.iter().map(|function| function.is_recursive).collect() }
     }
 
     /// Whether a function may apply itself, directly or indirectly.
     pub fn recurs(&self, id: FunctionId) -> bool {
-        at(&self.functions, id.index()).recurs
+        at(&self.recurs, id.index())
     }
 
     /// Whether an application of a function counts as a level of recursion.
     pub fn counts(&self, id: FunctionId) -> bool {
-        at(&self.functions, id.index()).counts
+        at(&self.counts, id.index())
     }
 }
 
@@ -109,15 +93,12 @@ fn set<T>(all: &mut [T], index: usize, value: T) {
 }
 
 /// The strongly connected components of the functions, each after those that it applies: Tarjan's
-/// algorithm (Depth-first search and linear graph algorithms, 1972) without recursion. Also, for
-/// each function, whether the search reached it from within itself.
-fn circles(applied: &[Vec<usize>]) -> (Vec<Vec<usize>>, Vec<bool>) {
+/// algorithm (Depth-first search and linear graph algorithms, 1972) without recursion.
+fn circles(applied: &[Vec<usize>]) -> Vec<Vec<usize>> {
     const NEW: usize = usize::MAX;
     let mut order = vec![NEW; applied.len()];
     let mut lowest = vec![NEW; applied.len()];
     let mut open = vec![false; applied.len()];
-    let mut inside = open.clone();
-    let mut repeated = open.clone();
     let mut next = 0;
     let mut pending = Vec::new();
     let mut found = Vec::new();
@@ -131,7 +112,6 @@ fn circles(applied: &[Vec<usize>]) -> (Vec<Vec<usize>>, Vec<bool>) {
                 set(&mut order, index, next);
                 set(&mut lowest, index, next);
                 set(&mut open, index, true);
-                set(&mut inside, index, true);
                 pending.push(index);
                 next += 1;
             }
@@ -146,12 +126,9 @@ fn circles(applied: &[Vec<usize>]) -> (Vec<Vec<usize>>, Vec<bool>) {
                 path.push((index, edge + 1));
                 if at(&order, *other) == NEW {
                     path.push((*other, 0));
-                } else if at(&inside, *other) {
-                    set(&mut repeated, *other, true);
                 }
                 continue;
             }
-            set(&mut inside, index, false);
             if at(&lowest, index) == at(&order, index) {
                 let begin = pending.iter().rposition(|other| *other == index).unwrap_or_default();
                 let circle = pending.split_off(begin);
@@ -160,5 +137,5 @@ fn circles(applied: &[Vec<usize>]) -> (Vec<Vec<usize>>, Vec<bool>) {
             }
         }
     }
-    (found, repeated)
+    found
 }

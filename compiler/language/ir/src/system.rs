@@ -184,6 +184,9 @@ pub struct Function {
     pub locals: Vec<Local>,
     /// Its body, which has neither state nor location.
     pub body: Expr,
+    /// Whether its text names itself. Engines limit the nested applications of such functions,
+    /// also if a pass has removed the recursive call.
+    pub is_recursive: bool,
     /// The places of its tail calls. The text decides which calls these are, because inlining and
     /// passes can move further calls to the end of the body.
     pub tail_calls: Vec<Span>,

@@ -364,6 +364,7 @@ impl<'a> Printer<'a> {
     }
 
     /// A statement that takes one line.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn simple(&self, stmt: &Stmt) -> String {
         let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
         let group_name =

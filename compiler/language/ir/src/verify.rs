@@ -11,7 +11,7 @@
 //!    Functions and headers read neither state nor location.
 //! 5. No path through an action sets a variable twice, or sets it after reading its value *after*
 //!    the event. Arguments are never set.
-//! 6. Only internal and output messages are sent, and by [`Trigger::Offer`] only actions.
+//! 6. Actions are sent only by [`Trigger::Offer`], which sends nothing else.
 //! 7. No loop sets a variable, steps a group or halts the machine.
 //! 8. A match has an arm for each shape of its value's type, in order.
 //! 9. A machine that yields values sends nothing itself, and the groups that it steps without

@@ -1,5 +1,7 @@
 //! Traversals of expressions and statements, for the analyses of this crate and of engines.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 use crate::expr::{Expr, ExprKind, Pat, Reason};
 use crate::system::{Action, LocalId, Stmt, StmtKind};
 
@@ -77,7 +79,35 @@ pub fn certain(expr: &Expr) -> Vec<&Expr> {
         | ExprKind::Each(_, first, _) => vec![first],
         ExprKind::Fold(fold) => vec![&fold.list, &fold.start],
         ExprKind::Lambda(..) => Vec::new(),
-        _ => parts(expr),
+        ExprKind::Unit
+        | ExprKind::Bool(_)
+        | ExprKind::Int(_)
+        | ExprKind::Real(_)
+        | ExprKind::Str(_)
+        | ExprKind::Tok(_)
+        | ExprKind::SelfLoc
+        | ExprKind::First
+        | ExprKind::Authentic
+        | ExprKind::Childless(_)
+        | ExprKind::Local(_)
+        | ExprKind::Lazy(_)
+        | ExprKind::Param(_)
+        | ExprKind::When(_)
+        | ExprKind::After(_)
+        | ExprKind::Tuple(_)
+        | ExprKind::List(_)
+        | ExprKind::Bag(_)
+        | ExprKind::Inl(_)
+        | ExprKind::Inr(_)
+        | ExprKind::Data(..)
+        | ExprKind::Message(..)
+        | ExprKind::Let(..)
+        | ExprKind::Unary(..)
+        | ExprKind::Binary(..)
+        | ExprKind::Primitive(..)
+        | ExprKind::Invoke(..)
+        | ExprKind::Call(..)
+        | ExprKind::Fault(_) => parts(expr),
     }
 }
 
@@ -187,9 +217,11 @@ pub fn exprs(stmt: &Stmt) -> Vec<&Expr> {
         | StmtKind::For(_, value, _)
         | StmtKind::Perform(value)
         | StmtKind::Yield(value) => vec![value],
-        StmtKind::Send { delay, to, body, .. } => delay.iter().chain([to, body]).collect(),
-        StmtKind::Spawn { at, args, .. } => at.iter().chain(args).collect(),
-        StmtKind::Step { message, .. } => message.iter().collect(),
+        StmtKind::Send { delay, to, message: _, body, signed: _ } => {
+            delay.iter().chain([to, body]).collect()
+        }
+        StmtKind::Spawn { group: _, machine: _, at, args } => at.iter().chain(args).collect(),
+        StmtKind::Step { group: _, message, into: _ } => message.iter().collect(),
         StmtKind::Stop => Vec::new(),
     }
 }
@@ -204,9 +236,11 @@ pub fn exprs_mut(stmt: &mut Stmt) -> Vec<&mut Expr> {
         | StmtKind::For(_, value, _)
         | StmtKind::Perform(value)
         | StmtKind::Yield(value) => vec![value],
-        StmtKind::Send { delay, to, body, .. } => delay.iter_mut().chain([to, body]).collect(),
-        StmtKind::Spawn { at, args, .. } => at.iter_mut().chain(args).collect(),
-        StmtKind::Step { message, .. } => message.iter_mut().collect(),
+        StmtKind::Send { delay, to, message: _, body, signed: _ } => {
+            delay.iter_mut().chain([to, body]).collect()
+        }
+        StmtKind::Spawn { group: _, machine: _, at, args } => at.iter_mut().chain(args).collect(),
+        StmtKind::Step { group: _, message, into: _ } => message.iter_mut().collect(),
         StmtKind::Stop => Vec::new(),
     }
 }
@@ -217,7 +251,14 @@ pub fn blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
         StmtKind::If(_, yes, no) => vec![yes, no],
         StmtKind::Case(_, arms) => arms.iter().map(|(_, block)| block.as_slice()).collect(),
         StmtKind::For(_, _, block) => vec![block],
-        _ => Vec::new(),
+        StmtKind::Let(..)
+        | StmtKind::Set(..)
+        | StmtKind::Send { .. }
+        | StmtKind::Perform(_)
+        | StmtKind::Yield(_)
+        | StmtKind::Spawn { .. }
+        | StmtKind::Step { .. }
+        | StmtKind::Stop => Vec::new(),
     }
 }
 
@@ -227,7 +268,14 @@ pub fn blocks_mut(stmt: &mut Stmt) -> Vec<&mut Vec<Stmt>> {
         StmtKind::If(_, yes, no) => vec![yes, no],
         StmtKind::Case(_, arms) => arms.iter_mut().map(|(_, block)| block).collect(),
         StmtKind::For(_, _, block) => vec![block],
-        _ => Vec::new(),
+        StmtKind::Let(..)
+        | StmtKind::Set(..)
+        | StmtKind::Send { .. }
+        | StmtKind::Perform(_)
+        | StmtKind::Yield(_)
+        | StmtKind::Spawn { .. }
+        | StmtKind::Step { .. }
+        | StmtKind::Stop => Vec::new(),
     }
 }
 
@@ -269,7 +317,37 @@ pub fn patterns(expr: &Expr) -> Vec<&Pat> {
         ExprKind::Let(pat, ..) | ExprKind::Each(pat, ..) | ExprKind::Lambda(pat, _) => vec![pat],
         ExprKind::Case(_, arms) => arms.iter().flat_map(|(shape, _)| shape.pats()).collect(),
         ExprKind::Fold(fold) => vec![&fold.state, &fold.element, &fold.tail],
-        _ => Vec::new(),
+        ExprKind::Unit
+        | ExprKind::Bool(_)
+        | ExprKind::Int(_)
+        | ExprKind::Real(_)
+        | ExprKind::Str(_)
+        | ExprKind::Tok(_)
+        | ExprKind::SelfLoc
+        | ExprKind::First
+        | ExprKind::Authentic
+        | ExprKind::Childless(_)
+        | ExprKind::Local(_)
+        | ExprKind::Lazy(_)
+        | ExprKind::Param(_)
+        | ExprKind::When(_)
+        | ExprKind::After(_)
+        | ExprKind::Tuple(_)
+        | ExprKind::List(_)
+        | ExprKind::Bag(_)
+        | ExprKind::Inl(_)
+        | ExprKind::Inr(_)
+        | ExprKind::Data(..)
+        | ExprKind::Message(..)
+        | ExprKind::If(..)
+        | ExprKind::And(..)
+        | ExprKind::Or(..)
+        | ExprKind::Unary(..)
+        | ExprKind::Binary(..)
+        | ExprKind::Primitive(..)
+        | ExprKind::Invoke(..)
+        | ExprKind::Call(..)
+        | ExprKind::Fault(_) => Vec::new(),
     }
 }
 
@@ -281,7 +359,37 @@ pub fn patterns_mut(expr: &mut Expr) -> Vec<&mut Pat> {
             arms.iter_mut().flat_map(|(shape, _)| shape.pats_mut()).collect()
         }
         ExprKind::Fold(fold) => vec![&mut fold.state, &mut fold.element, &mut fold.tail],
-        _ => Vec::new(),
+        ExprKind::Unit
+        | ExprKind::Bool(_)
+        | ExprKind::Int(_)
+        | ExprKind::Real(_)
+        | ExprKind::Str(_)
+        | ExprKind::Tok(_)
+        | ExprKind::SelfLoc
+        | ExprKind::First
+        | ExprKind::Authentic
+        | ExprKind::Childless(_)
+        | ExprKind::Local(_)
+        | ExprKind::Lazy(_)
+        | ExprKind::Param(_)
+        | ExprKind::When(_)
+        | ExprKind::After(_)
+        | ExprKind::Tuple(_)
+        | ExprKind::List(_)
+        | ExprKind::Bag(_)
+        | ExprKind::Inl(_)
+        | ExprKind::Inr(_)
+        | ExprKind::Data(..)
+        | ExprKind::Message(..)
+        | ExprKind::If(..)
+        | ExprKind::And(..)
+        | ExprKind::Or(..)
+        | ExprKind::Unary(..)
+        | ExprKind::Binary(..)
+        | ExprKind::Primitive(..)
+        | ExprKind::Invoke(..)
+        | ExprKind::Call(..)
+        | ExprKind::Fault(_) => Vec::new(),
     }
 }
 
@@ -291,7 +399,14 @@ pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
     match &stmt.kind {
         StmtKind::Let(pat, _) | StmtKind::For(pat, ..) => vec![pat],
         StmtKind::Case(_, arms) => arms.iter().flat_map(|(shape, _)| shape.pats()).collect(),
-        _ => Vec::new(),
+        StmtKind::If(..)
+        | StmtKind::Set(..)
+        | StmtKind::Send { .. }
+        | StmtKind::Perform(_)
+        | StmtKind::Yield(_)
+        | StmtKind::Spawn { .. }
+        | StmtKind::Step { .. }
+        | StmtKind::Stop => Vec::new(),
     }
 }
 
@@ -302,7 +417,14 @@ pub fn stmt_patterns_mut(stmt: &mut Stmt) -> Vec<&mut Pat> {
         StmtKind::Case(_, arms) => {
             arms.iter_mut().flat_map(|(shape, _)| shape.pats_mut()).collect()
         }
-        _ => Vec::new(),
+        StmtKind::If(..)
+        | StmtKind::Set(..)
+        | StmtKind::Send { .. }
+        | StmtKind::Perform(_)
+        | StmtKind::Yield(_)
+        | StmtKind::Spawn { .. }
+        | StmtKind::Step { .. }
+        | StmtKind::Stop => Vec::new(),
     }
 }
 

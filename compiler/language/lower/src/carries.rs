@@ -66,6 +66,7 @@ impl<'a> Lowering<'a> {
             params: 2,
             locals,
             body: body?,
+            is_recursive: false,
             tail_calls: Vec::new(),
             doc,
             span,

@@ -54,6 +54,7 @@ use names::Names;
 use observe::{Function, Observation};
 use program::builder::ActionBuilder;
 use program::functions::Functions;
+use program::key::MachineKey;
 use program::place::Place;
 use program::signing;
 use program::types::Types;
@@ -64,6 +65,8 @@ use program::types::Types;
 pub struct Passes {
     /// Equivalent classes share one node.
     pub share: bool,
+    /// Equivalent classes, functions and spawned machines are shared between definitions, too.
+    pub merge: bool,
     /// In an action, the base classes of other messages are empty.
     pub specialise: bool,
     /// States have a single value, unless several transitions may fire together.
@@ -83,6 +86,7 @@ impl Passes {
     /// All passes.
     pub const ALL: Self = Self {
         share: true,
+        merge: true,
         specialise: true,
         cardinality: true,
         inline: true,
@@ -94,9 +98,14 @@ impl Passes {
     /// The passes for users: all, but with the verifier only at the end.
     const USUAL: Self = Self { verify: false, ..Self::ALL };
 
+    /// The passes for proofs. A mistake in the keys for sharing must not turn a claim into the code
+    /// that it speaks of, or affect both sides of a comparison.
+    const FOR_PROOFS: Self = Self { merge: false, ..Self::USUAL };
+
     /// No passes.
     pub const NONE: Self = Self {
         share: false,
+        merge: false,
         specialise: false,
         cardinality: false,
         inline: false,
@@ -239,8 +248,8 @@ struct Lowering<'a> {
     /// The machines with their names; `None` while a machine is under construction.
     machines: Vec<(SmolStr, Option<ir::Machine>)>,
     machine_names: Names,
-    /// The spawned machines by the texts of their classes.
-    spawned: BTreeMap<String, MachineId>,
+    /// The spawned machines by their keys.
+    spawned: BTreeMap<MachineKey, MachineId>,
     /// The classes that act at the first event of a location.
     firsts: Vec<(SmolStr, Span)>,
     /// The machines under construction, each spawned by the one before.
@@ -423,6 +432,7 @@ impl<'a> Lowering<'a> {
                     params: 0,
                     locals,
                     body,
+                    is_recursive: false,
                     tail_calls: Vec::new(),
                     doc: None,
                     span,

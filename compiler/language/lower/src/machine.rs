@@ -14,7 +14,8 @@ use crate::classes::scope::{Scope, Slot};
 use crate::classes::{Form, Node, NodeId};
 use crate::conditions::{both, distinct, implies, is, not, truth};
 use crate::names::Names;
-use crate::program::capture::{Capture, Target, expr_text};
+use crate::program::capture::{Capture, Target};
+use crate::program::key::{MachineKey, RunTime};
 use crate::program::value::{ClassValue, Env};
 use crate::{ANONYMOUS, Lowered, Lowering};
 
@@ -71,23 +72,29 @@ impl<'a> Lowering<'a> {
         let inside = self.capture_class(class, &mut capture);
         let signs = self.class_signs(class);
         let own = self.captured_own(signs, &mut capture);
-        let yields = self.scope().yielded.get(&spawner.group).cloned().flatten();
-        let skips = spawner.skips;
+        let key = MachineKey {
+            class: self.node_key(&inside),
+            yields: self.scope().yielded.get(&spawner.group).cloned().flatten(),
+            skips: spawner.skips,
+            own: own.as_ref().map(RunTime::of),
+        };
+        // The machine is built from the key, so that the key cannot lack one of these.
+        let yields = key.yields.clone();
+        let skips = key.skips;
+        let own = self.own_inside(key.own.as_ref());
         let (code, env) = class.code();
-        let mut text = format!("{}{yields:?}{skips}", self.class_text(&inside));
-        own.iter().for_each(|own| expr_text(own, &mut text));
         let slots = capture.args.iter().zip(capture.part_names());
         let slots = slots.map(|((name, arg), part)| {
             Slot::argument(name.clone(), part, arg.ty.clone(), code.span)
         });
         let scope = Scope::new(slots.collect(), yields);
         let args = capture.args.into_iter().map(|(_, arg)| arg).collect();
-        if let Some(known) = self.spawned.get(&text) {
+        if let Some(known) = self.spawned.get(&key) {
             return Ok((*known, args));
         }
         let name = self.owner_name(env, ANONYMOUS);
         let id = self.reserve(name);
-        self.spawned.insert(text, id);
+        self.spawned.insert(key, id);
         self.with_own(own, |this| {
             this.machine(id, this.class_name(env), scope, code.span, |this| {
                 let root = this.node(&inside, code.span)?;

@@ -49,7 +49,7 @@ pub fn lower_observed(
     file: &str,
     observed: &[Observation<'_>],
 ) -> Result<System, Vec<Diagnostic>> {
-    lower_with_functions(hir, file, observed, &[]).map(|(system, _)| system)
+    lower_all(hir, file, &Passes::USUAL, observed, &[]).map(|(system, _)| system)
 }
 
 /// An expression that becomes a function of the system, such as a part of a claim.
@@ -63,7 +63,8 @@ pub struct Function {
     pub own: Option<hir::LocalId>,
 }
 
-/// Like [`lower_observed`], with further functions. Also returns their ids.
+/// Like [`lower_observed`], for proofs: with further functions, whose ids it also returns.
+/// Different definitions share no class and no function.
 ///
 /// # Errors
 /// As [`lower_observed`].
@@ -73,7 +74,7 @@ pub fn lower_with_functions(
     observed: &[Observation<'_>],
     functions: &[Function],
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::USUAL, observed, functions)
+    lower_all(hir, file, &Passes::FOR_PROOFS, observed, functions)
 }
 
 impl<'a> Lowering<'a> {
@@ -118,6 +119,7 @@ impl<'a> Lowering<'a> {
             params,
             locals,
             body: body?,
+            is_recursive: false,
             tail_calls: Vec::new(),
             doc: None,
             span,

@@ -2,7 +2,8 @@
 //!
 //! `eval` reduces an expression to a `value`, `apply` applies functions to values, `matching`
 //! compiles `case`, and `library` implements the primitives. The rest becomes statements of the
-//! current action (`builder`, `bindings`) or a function of the system (`functions`).
+//! current action (`builder`, `bindings`) or a function of the system (`functions`). `key` says
+//! which classes and functions are lowered only once.
 
 mod apply;
 mod bindings;
@@ -15,6 +16,7 @@ mod equality;
 mod eval;
 pub(crate) mod functions;
 mod generators;
+pub(crate) mod key;
 mod library;
 pub(crate) mod matching;
 pub(crate) mod place;

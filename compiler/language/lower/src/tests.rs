@@ -11,6 +11,7 @@ mod kit;
 mod loops;
 mod offers;
 mod refused;
+mod sharing;
 mod states;
 mod unfolding;
 mod values;

@@ -1,4 +1,4 @@
-//! Which functions are recursive, and which of their applications count.
+//! Which functions may apply themselves.
 
 use expect_test::expect;
 
@@ -8,7 +8,7 @@ use evc_ir::recursion::Recursion;
 use evc_ir::system::FunctionId;
 
 #[test]
-fn each_way_around_a_circle_counts_once() {
+fn the_functions_of_a_circle_recur() {
     let applies = |(name, applied): &(&str, &str)| {
         let applied: Vec<_> =
             applied.split_whitespace().map(|other| format!("{other}(n)")).collect();
@@ -34,18 +34,17 @@ fn each_way_around_a_circle_counts_once() {
     let words = |index: usize| {
         let id = FunctionId(index as u32);
         let recurs = if recursion.recurs(id) { " recurs" } else { "" };
-        let counts = if recursion.counts(id) { " counts" } else { "" };
-        format!("{}:{recurs}{counts}\n", system.functions[index].name)
+        format!("{}:{recurs}\n", system.functions[index].name)
     };
     expect![[r#"
         plain:
-        own: recurs counts
-        one: recurs counts
-        two: recurs counts
+        own: recurs
+        one: recurs
+        two: recurs
         three: recurs
-        around: recurs counts
+        around: recurs
         user:
-        start: recurs counts
+        start: recurs
         helper: recurs
         other:
     "#]]

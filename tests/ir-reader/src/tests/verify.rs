@@ -257,8 +257,8 @@ fn variables_are_set_once_and_not_after_they_are_read_after() {
 }
 
 #[test]
-fn inputs_are_not_sent_and_headers_of_them_are_fine() {
-    assert_eq!(of_body("send ask (a, b) to self"), "an input is sent");
+fn actions_are_not_sent_but_inputs_may_be() {
+    assert_eq!(verify(&actions("on ask (a, b)\n  send ask (a, b) to self")), Ok(()));
     assert_eq!(of_body("send tick a to self"), "an action is sent");
 }
 

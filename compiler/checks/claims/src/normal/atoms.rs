@@ -86,8 +86,9 @@ impl Translation<'_> {
 
     /// The number of a class among the observed ones.
     fn number(&mut self, class: &Expr, before: bool) -> Built<u32> {
-        let is_it =
-            |observed: &Observed| observed.before == before && is_same(&observed.class, class);
+        let is_it = |observed: &Observed| {
+            observed.before == before && is_same(self.hir, &observed.class, class)
+        };
         if let Some(known) = self.observed.iter().position(is_it) {
             return Ok(known as u32);
         }
@@ -270,17 +271,20 @@ fn is_of_variables(expr: &Expr) -> bool {
 }
 
 /// Whether two classes are the same names with the same arguments.
-fn is_same(one: &Expr, other: &Expr) -> bool {
-    match (&one.kind, &other.kind) {
-        (ExprKind::Global(a, these), ExprKind::Global(b, those)) => {
-            a == b && (these.is_empty() && those.is_empty() || one.span == other.span)
-        }
-        (ExprKind::Param(a), ExprKind::Param(b)) => a == b,
-        (ExprKind::Component(a, this), ExprKind::Component(b, that)) => (a, this) == (b, that),
-        (ExprKind::Int(a), ExprKind::Int(b)) => a == b,
-        (ExprKind::Bool(a), ExprKind::Bool(b)) => a == b,
-        (ExprKind::Apply(f, a), ExprKind::Apply(g, b)) => is_same(f, g) && is_same(a, b),
-        // Any other class is the same only as a copy of itself.
-        (a, b) => one.span == other.span && format!("{a:?}") == format!("{b:?}"),
+fn is_same(hir: &Hir, one: &Expr, other: &Expr) -> bool {
+    if let (ExprKind::Apply(f, a), ExprKind::Apply(g, b)) = (&one.kind, &other.kind) {
+        return is_same(hir, f, g) && is_same(hir, a, b);
     }
+    if let (ExprKind::Global(a, these), ExprKind::Global(b, those)) = (&one.kind, &other.kind) {
+        let mut instances = these.iter().zip(those);
+        return a == b
+            && (these.is_empty() && those.is_empty() || one.span == other.span)
+            && instances.all(|(this, that)| hir.types.is_same(*this, *that));
+    }
+    let is_atom = matches!(
+        one.kind,
+        ExprKind::Param(_) | ExprKind::Component(..) | ExprKind::Int(_) | ExprKind::Bool(_)
+    );
+    // Any other class is the same only as a copy of itself.
+    one.kind == other.kind && (is_atom || one.span == other.span)
 }

@@ -56,6 +56,7 @@ impl<'a> Execution<'a> {
     }
 
     /// Executes a statement, and returns its instructions.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(&mut self, encoder: &mut Encoder<'a>, stmt: &'a Stmt) -> Built<Value<'a>> {
         Ok(match &stmt.kind {
             StmtKind::Let(pat, value) => {

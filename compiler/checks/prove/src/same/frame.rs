@@ -135,6 +135,7 @@ impl<'a> Frame<'a> {
         exprs.iter().map(|expr| self.expr(encoder, expr)).collect()
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(super) fn expr(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Built<Value<'a>> {
         encoder.span = expr.span;
         encoder.visit()?;

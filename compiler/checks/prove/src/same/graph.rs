@@ -228,6 +228,7 @@ impl Builder {
         Ok(node)
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn combinator(&mut self, expr: &Expr, env: &Environment) -> Built<NodeId> {
         let mut inputs: Vec<&Expr> = Vec::new();
         let form = match &expr.kind {
@@ -292,7 +293,49 @@ impl Builder {
             ExprKind::Delegate(..) | ExprKind::ClassRec(..) | ExprKind::Simulated(..) => {
                 return refuse(expr.span, "it spawns machines");
             }
-            _ => return refuse(expr.span, "a class is the result of a computation"),
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Let(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::Form(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => {
+                return refuse(expr.span, "a class is the result of a computation");
+            }
         };
         let inputs = inputs.into_iter().map(|input| self.class(input, env, Vec::new()));
         let inputs = inputs.collect::<Built<_>>()?;
@@ -301,7 +344,18 @@ impl Builder {
             Form::State { .. } | Form::Feedback { .. } | Form::Prior => {
                 Some(Memory::Bag(self.identity(expr)))
             }
-            _ => None,
+            Form::Null
+            | Form::Base(_)
+            | Form::Verify(_)
+            | Form::Compose(_)
+            | Form::ComposeBags(_)
+            | Form::Parallel
+            | Form::At(_)
+            | Form::Branch { .. }
+            | Form::Skip
+            | Form::Default(_)
+            | Form::Otherwise
+            | Form::Output(_) => None,
         };
         self.add(form, inputs, memory, expr)
     }

@@ -282,6 +282,7 @@ impl MachineContext<'_> {
         quote! { #(#stmts)* }
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(self, scope: &Scope<'_>, parts: &Parts, stmt: &Stmt) -> TokenStream {
         match &stmt.kind {
             StmtKind::Let(Pat::Tuple(pats), value)

@@ -227,6 +227,7 @@ impl<'a> Scope<'a> {
         tokens
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn form(&self, expr: &Expr) -> (TokenStream, Level) {
         match &expr.kind {
             _ if let Some(slice) = self.slice(expr) => tight(quote!(#slice.to_vec())),

@@ -52,6 +52,7 @@ fn literal(kind: &ExprKind) -> Option<Value> {
 
 impl Compiler<'_> {
     /// An expression of any type.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub fn expr(&self, expr: &Expr) -> Code<Value> {
         if expr.ty == Ty::Int && is_arithmetic(&expr.kind) {
             let number = self.int(expr);
@@ -106,8 +107,24 @@ impl Compiler<'_> {
             ExprKind::Lambda(pat, body) => self.lambda(expr, pat, body),
             ExprKind::Call(function, argument) => self.call(expr, function, argument),
             ExprKind::Fault(reason) => self.faulting(expr, reason),
-            // All other expressions are of type `Bool`.
-            _ => {
+            // The arms above leave only those of these forms that have the type `Bool`.
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_)
+            | ExprKind::And(..)
+            | ExprKind::Or(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..) => {
                 let test = self.test(expr);
                 Box::new(move |frame| Ok(Value::Bool(test(frame)?)))
             }

@@ -125,7 +125,7 @@ impl Compiler<'_> {
 /// A function of the system, as it is applied somewhere.
 struct Invoked {
     id: FunctionId,
-    /// Whether it may call itself, so that the depth of calls counts.
+    /// Whether it names itself, so that the depth of calls counts.
     counts: bool,
     too_deep: Fault,
 }

@@ -30,6 +30,7 @@ impl<'a> Residue<'a> {
     }
 
     /// The value of an expression, as far as it is known.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub fn eval(&mut self, expr: &'a Expr, env: &mut Env<'a>) -> Part<'a> {
         if self.is_over {
             return Part::Open(0);
@@ -54,7 +55,12 @@ impl<'a> Residue<'a> {
             ExprKind::If(condition, yes, no) => match self.condition(condition, env) {
                 Part::Known(Value::Bool(true)) => self.eval(yes, env),
                 Part::Known(Value::Bool(false)) => self.eval(no, env),
-                open => {
+                open @ (Part::Known(_)
+                | Part::Open(_)
+                | Part::Tuple(_)
+                | Part::Inl(_)
+                | Part::Inr(_)
+                | Part::Function(_)) => {
                     self.note(expr_at(expr, 0), std::slice::from_ref(&open));
                     let yes = self.branch(&open, true, yes, env);
                     let yes = self.note(expr_at(expr, 1), &[yes]);
@@ -84,10 +90,39 @@ impl<'a> Residue<'a> {
                     Part::Function(closure) => {
                         self.apply(closure.pat, closure.body, closure.env.clone(), argument)
                     }
-                    open => self.attempt(expr, &[open, argument]),
+                    open @ (Part::Known(_)
+                    | Part::Open(_)
+                    | Part::Tuple(_)
+                    | Part::Inl(_)
+                    | Part::Inr(_)) => self.attempt(expr, &[open, argument]),
                 }
             }
-            _ => self.operate(expr, env),
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::SelfLoc
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Lazy(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::Data(..)
+            | ExprKind::Message(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Primitive(..)
+            | ExprKind::Each(..)
+            | ExprKind::Fold(_)
+            | ExprKind::Invoke(..)
+            | ExprKind::Fault(_) => self.operate(expr, env),
         }
     }
 

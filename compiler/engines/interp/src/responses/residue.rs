@@ -198,6 +198,7 @@ impl<'a> Residue<'a> {
         }
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(&mut self, stmt: &'a Stmt, env: &mut Env<'a>) {
         match &stmt.kind {
             StmtKind::Let(pat, value) => {
@@ -207,7 +208,12 @@ impl<'a> Residue<'a> {
             StmtKind::If(condition, yes, no) => match self.eval(condition, env) {
                 Part::Known(Value::Bool(true)) => self.block(yes, &mut env.clone()),
                 Part::Known(Value::Bool(false)) => self.block(no, &mut env.clone()),
-                open => {
+                open @ (Part::Known(_)
+                | Part::Open(_)
+                | Part::Tuple(_)
+                | Part::Inl(_)
+                | Part::Inr(_)
+                | Part::Function(_)) => {
                     self.note(stmt_at(stmt, 0), &[open]);
                     self.block(yes, &mut env.clone());
                     self.note(stmt_at(stmt, 1), &[]);
@@ -238,7 +244,12 @@ impl<'a> Residue<'a> {
                         self.block(block, &mut env);
                     }
                 }
-                open => {
+                open @ (Part::Known(_)
+                | Part::Open(_)
+                | Part::Tuple(_)
+                | Part::Inl(_)
+                | Part::Inr(_)
+                | Part::Function(_)) => {
                     let element = self.note(stmt_at(stmt, 0), &[open]);
                     let mut env = env.clone();
                     self.bind(pat, element, &mut env);

@@ -38,11 +38,8 @@ impl Semantics<'_> {
 }
 
 /// The name that identifies the class of a property.
-fn head(class: &Expr) -> Option<String> {
-    match &class.spine().0.kind {
-        ExprKind::Error => None,
-        other => Some(format!("{other:?}")),
-    }
+fn head(class: &Expr) -> Option<&ExprKind> {
+    Some(&class.spine().0.kind).filter(|kind| **kind != ExprKind::Error)
 }
 
 /// The tag of a lemma.

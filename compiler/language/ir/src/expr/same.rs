@@ -1,8 +1,80 @@
-//! Equality of expressions.
+//! Equality of expressions, apart from places and the numbers of bound locals.
+//!
+//! The passes compare too often to make copies without these. So two expressions are equal if their
+//! labels, patterns, parts and types are.
 
-use super::{Expr, ExprKind, Pat, Shape};
-use crate::ids::LocalId;
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use std::mem::{Discriminant, discriminant};
+
+use smol_str::SmolStr;
+
+use super::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Reason, Shape, Unary};
+use crate::ids::{FunctionId, LocalId, MessageId};
 use crate::visit;
+
+/// The fields of a form that are neither patterns nor parts.
+#[derive(PartialEq)]
+enum Label<'e> {
+    /// It has no such fields.
+    None,
+    /// It has only such fields.
+    Leaf(&'e ExprKind),
+    Variable(LocalId),
+    Data(&'e SmolStr),
+    Message(MessageId, bool),
+    Case(Vec<(Discriminant<Shape>, Option<&'e SmolStr>)>),
+    Unary(Unary),
+    Binary(Binary),
+    Primitive(Primitive),
+    Fold(FoldKind),
+    Invoke(FunctionId),
+}
+
+impl ExprKind {
+    /// Its label. The arms for forms with parts name each field, so a new field needs a decision.
+    fn label(&self) -> Label<'_> {
+        match self {
+            Self::Unit
+            | Self::Bool(_)
+            | Self::Int(_)
+            | Self::Real(_)
+            | Self::Str(_)
+            | Self::Tok(_)
+            | Self::SelfLoc
+            | Self::First
+            | Self::Authentic
+            | Self::Childless(_)
+            | Self::Param(_)
+            | Self::When(_)
+            | Self::After(_)
+            | Self::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {
+                Label::Leaf(self)
+            }
+            Self::Local(id) | Self::Lazy(id) => Label::Variable(*id),
+            Self::Tuple(_parts) | Self::List(_parts) | Self::Bag(_parts) => Label::None,
+            Self::Inl(_part) | Self::Inr(_part) | Self::Fault(Reason::Raised(_part)) => Label::None,
+            Self::And(_a, _b) | Self::Or(_a, _b) | Self::Call(_a, _b) => Label::None,
+            Self::Let(_pat, _value, _body) | Self::Each(_pat, _value, _body) => Label::None,
+            Self::If(_condition, _yes, _no) => Label::None,
+            Self::Lambda(_pat, _body) => Label::None,
+            Self::Data(name, _argument) => Label::Data(name),
+            Self::Message(id, _body, signed) => Label::Message(*id, *signed),
+            Self::Case(_value, arms) => {
+                Label::Case(arms.iter().map(|(shape, _arm)| shape.alternative()).collect())
+            }
+            Self::Unary(operator, _a) => Label::Unary(*operator),
+            Self::Binary(operator, _a, _b) => Label::Binary(*operator),
+            Self::Primitive(primitive, _args) => Label::Primitive(*primitive),
+            Self::Invoke(id, _args) => Label::Invoke(*id),
+            Self::Fold(fold) => {
+                let Fold { kind, list: _, start: _, state: _, element: _, tail: _, step: _ } =
+                    &**fold;
+                Label::Fold(*kind)
+            }
+        }
+    }
+}
 
 impl Expr {
     /// Whether it equals another expression, ignoring source locations and the numbers of locals
@@ -13,7 +85,18 @@ impl Expr {
 
     /// Compares two expressions; `pairs` relates the locals bound around them.
     fn is_same_with(&self, other: &Self, pairs: &mut Vec<(LocalId, LocalId)>) -> bool {
-        if std::mem::discriminant(&self.kind) != std::mem::discriminant(&other.kind) {
+        let Self { kind, ty, span: _, origin: _ } = self;
+        if discriminant(kind) != discriminant(&other.kind) {
+            return false;
+        }
+        let has_same_label = match (kind.label(), other.kind.label()) {
+            (Label::Variable(a), Label::Variable(b)) => {
+                let pair = pairs.iter().rev().find(|(mine, theirs)| *mine == a || *theirs == b);
+                pair.map_or(a == b, |pair| *pair == (a, b))
+            }
+            (mine, theirs) => mine == theirs,
+        };
+        if !has_same_label {
             return false;
         }
         let mine = visit::patterns(self);
@@ -24,30 +107,9 @@ impl Expr {
         let mine = visit::parts(self);
         let theirs = visit::parts(other);
         mine.len() == theirs.len()
-            && match (&self.kind, &other.kind) {
-                (ExprKind::Local(a), ExprKind::Local(b))
-                | (ExprKind::Lazy(a), ExprKind::Lazy(b)) => {
-                    let pair = pairs.iter().rev().find(|(mine, theirs)| mine == a || theirs == b);
-                    pair.map_or(a == b, |pair| *pair == (*a, *b))
-                }
-                (ExprKind::Unary(a, _), ExprKind::Unary(b, _)) => a == b,
-                (ExprKind::Binary(a, ..), ExprKind::Binary(b, ..)) => a == b,
-                (ExprKind::Primitive(a, _), ExprKind::Primitive(b, _)) => a == b,
-                (ExprKind::Invoke(a, _), ExprKind::Invoke(b, _)) => a == b,
-                (ExprKind::Data(a, _), ExprKind::Data(b, _)) => a == b,
-                (ExprKind::Message(a, _, x), ExprKind::Message(b, _, y)) => a == b && x == y,
-                (ExprKind::Fold(a), ExprKind::Fold(b)) => a.kind == b.kind,
-                (ExprKind::Case(_, a), ExprKind::Case(_, b)) => {
-                    a.iter().zip(b).all(|((a, _), (b, _))| a.is_like(b))
-                }
-                (ExprKind::Fault(a), ExprKind::Fault(b)) if !mine.is_empty() => {
-                    std::mem::discriminant(a) == std::mem::discriminant(b)
-                }
-                (a, b) => !mine.is_empty() || a == b,
-            }
             && mine.iter().zip(theirs).all(|(a, b)| a.is_same_with(b, pairs))
             // Types can be large, and are nearly always equal here.
-            && self.ty == other.ty
+            && *ty == other.ty
     }
 }
 
@@ -63,17 +125,20 @@ impl Pat {
             (Self::Tuple(a), Self::Tuple(b)) => {
                 a.len() == b.len() && a.iter().zip(b).all(|(a, b)| a.pairs(b, pairs))
             }
-            _ => false,
+            (Self::Wild | Self::Local(_) | Self::Tuple(_), _) => false,
         }
     }
 }
 
 impl Shape {
-    /// Whether it matches the same alternative as another.
-    fn is_like(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Data(a, _), Self::Data(b, _)) => a == b,
-            _ => std::mem::discriminant(self) == std::mem::discriminant(other),
-        }
+    /// The alternative that it matches.
+    fn alternative(&self) -> (Discriminant<Self>, Option<&SmolStr>) {
+        let constructor = match self {
+            Self::Data(name, _pat) => Some(name),
+            Self::Inl(_pat) | Self::Inr(_pat) => None,
+            Self::Cons(_head, _tail) => None,
+            Self::Nil => None,
+        };
+        (discriminant(self), constructor)
     }
 }

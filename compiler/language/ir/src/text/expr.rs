@@ -49,6 +49,7 @@ impl Printer<'_> {
         parts.join(separator)
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn text(&self, expr: &Expr) -> (String, Level) {
         let atom = |text: String| (text, Level::Atom);
         let applied =
@@ -122,11 +123,26 @@ impl Printer<'_> {
             | ExprKind::Each(..)
             | ExprKind::Fold(_)
             | ExprKind::Lambda(..) => (self.open(expr), Level::Open),
-            _ => self.leaf(expr),
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::SelfLoc
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Lazy(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_) => self.leaf(expr),
         }
     }
 
     /// An expression without parts.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn leaf(&self, expr: &Expr) -> (String, Level) {
         let atom = |text: String| (text, Level::Atom);
         let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
@@ -149,7 +165,28 @@ impl Printer<'_> {
             ExprKind::Param(id) => self.param(*id),
             ExprKind::When(id) => atom(var(*id)),
             ExprKind::After(id) => (format!("after {}", var(*id)), Level::Apply),
-            _ => atom("()".to_owned()),
+            ExprKind::Unit => atom("()".to_owned()),
+            ExprKind::Tuple(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::Inl(_)
+            | ExprKind::Inr(_)
+            | ExprKind::Data(..)
+            | ExprKind::Message(..)
+            | ExprKind::Let(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::And(..)
+            | ExprKind::Or(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Primitive(..)
+            | ExprKind::Each(..)
+            | ExprKind::Fold(_)
+            | ExprKind::Invoke(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Call(..)
+            | ExprKind::Fault(_) => panic!("an expression with parts is no leaf"),
         }
     }
 

@@ -15,6 +15,7 @@ impl<'a> Checker<'a> {
         block.iter().try_for_each(|stmt| self.stmt(stmt, path))
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn stmt(&self, stmt: &Stmt, path: &mut Path) -> Result<(), String> {
         if self.reads == Reads::Offer {
             self.offer(stmt)?;
@@ -38,7 +39,7 @@ impl<'a> Checker<'a> {
             }
             StmtKind::For(pat, bag, block) => self.each(pat, bag, block, path),
             StmtKind::Set(id, value) => self.set(*id, value, path),
-            StmtKind::Send { delay, to, message, body, .. } => {
+            StmtKind::Send { delay, to, message, body, signed: _ } => {
                 require(self.own()?.yields.is_none(), "a machine that yields sends a message")?;
                 if let Some(delay) = delay {
                     self.expr(delay, &Ty::Int, path)?;
@@ -46,7 +47,6 @@ impl<'a> Checker<'a> {
                 self.expr(to, &Ty::Loc, path)?;
                 let declared = self.system.messages.get(message.index());
                 let declared = declared.ok_or_else(|| format!("{message:?} names no message"))?;
-                require(declared.direction != Direction::Input, "an input is sent")?;
                 let is_action = declared.direction == Direction::Action;
                 require(!is_action || self.reads == Reads::Offer, "an action is sent")?;
                 self.expr(body, &declared.ty, path)

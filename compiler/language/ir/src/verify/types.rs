@@ -9,13 +9,14 @@ type Checked = Result<(), String>;
 
 impl Checker<'_> {
     /// Checks that an expression has a type.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(super) fn expr(&self, expr: &Expr, ty: &Ty, path: &mut Path) -> Checked {
         if expr.ty != *ty {
             return Err(format!("an expression of type {} where {ty} is needed", expr.ty));
         }
         match &expr.kind {
-            ExprKind::Tuple(parts) => match ty {
-                Ty::Tuple(types) | Ty::Record(_, types) if types.len() == parts.len() => parts
+            ExprKind::Tuple(parts) => match ty.components() {
+                Some(types) if types.len() == parts.len() => parts
                     .iter()
                     .zip(types.iter())
                     .try_for_each(|(part, ty)| self.expr(part, ty, path)),
@@ -58,14 +59,14 @@ impl Checker<'_> {
             ExprKind::Binary(op, a, b) => self.binary(*op, a, b, ty, path),
             ExprKind::Primitive(primitive, args) => self.primitive(*primitive, args, ty, path),
             ExprKind::Invoke(id, args) => self.invoke(*id, args, ty, path),
-            ExprKind::Call(function, argument) => match &function.ty {
-                Ty::Function(from, to) => {
-                    is(ty, to)?;
-                    self.expr(function, &function.ty, path)?;
-                    self.expr(argument, from, path)
-                }
-                _ => Err("an application of something that is no function".to_owned()),
-            },
+            ExprKind::Call(function, argument) => {
+                let Ty::Function(from, to) = &function.ty else {
+                    return Err("an application of something that is no function".to_owned());
+                };
+                is(ty, to)?;
+                self.expr(function, &function.ty, path)?;
+                self.expr(argument, from, path)
+            }
             ExprKind::Fault(reason) => match reason {
                 Reason::Raised(text) => self.expr(text, &Ty::Str, path),
                 Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_) => Ok(()),
@@ -75,7 +76,21 @@ impl Checker<'_> {
             | ExprKind::Each(..)
             | ExprKind::Fold(_)
             | ExprKind::Lambda(..) => self.binding(expr, path),
-            _ => self.leaf(expr, path),
+            ExprKind::Unit
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::SelfLoc
+            | ExprKind::First
+            | ExprKind::Authentic
+            | ExprKind::Childless(_)
+            | ExprKind::Local(_)
+            | ExprKind::Lazy(_)
+            | ExprKind::Param(_)
+            | ExprKind::When(_)
+            | ExprKind::After(_) => self.leaf(expr, path),
         }
     }
 
@@ -143,6 +158,7 @@ impl Checker<'_> {
         })
     }
 
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn leaf(&self, expr: &Expr, path: &mut Path) -> Checked {
         let found = match &expr.kind {
             ExprKind::Unit => Ty::Unit,
@@ -173,7 +189,27 @@ impl Checker<'_> {
                 path.uses.read_after.insert(*id);
                 self.var(*id)?
             }
-            _ => return Err("an expression that is no leaf".to_owned()),
+            ExprKind::Tuple(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::Inl(_)
+            | ExprKind::Inr(_)
+            | ExprKind::Data(..)
+            | ExprKind::Message(..)
+            | ExprKind::Let(..)
+            | ExprKind::If(..)
+            | ExprKind::Case(..)
+            | ExprKind::And(..)
+            | ExprKind::Or(..)
+            | ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Primitive(..)
+            | ExprKind::Each(..)
+            | ExprKind::Fold(_)
+            | ExprKind::Invoke(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Call(..)
+            | ExprKind::Fault(_) => return Err("an expression that is no leaf".to_owned()),
         };
         is(&expr.ty, &found)
     }

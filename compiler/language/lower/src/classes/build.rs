@@ -7,6 +7,7 @@ use evc_ir::{Binary, Expr, ExprKind, Ty, Unary, VarId, locals};
 
 use crate::classes::scope::Slot;
 use crate::classes::{Form, Node, NodeId};
+use crate::program::key::NodeKey;
 use crate::program::matching::Decision;
 use crate::program::value::{ClassValue, Closure, Deferred, Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
@@ -49,7 +50,7 @@ impl<'a> Lowering<'a> {
     /// The node of a class.
     pub(crate) fn node(&mut self, class: &ClassValue<'a>, span: Span) -> Lowered<NodeId> {
         self.enter(span)?;
-        let text = if self.passes.share { self.class_text(class) } else { String::new() };
+        let key = self.passes.share.then(|| self.node_key(class));
         let make = |this: &mut Self| match class {
             ClassValue::Form(expr, env) => {
                 let node = this.form(expr, env)?;
@@ -64,28 +65,28 @@ impl<'a> Lowering<'a> {
                 Ok(this.scope().push(Node { form, ty, span }))
             }
         };
-        let id = self.shared(text, |this| this.inside(class.place(), make))?;
+        let id = self.shared(key, |this| this.inside(class.place(), make))?;
         self.label_parts(class, id);
         self.leave();
         Ok(id)
     }
 
     /// The node of an equivalent class that is valid here, or a new one. Equivalent classes have
-    /// the same `text`.
+    /// the same key; a class without a key is not shared.
     fn shared(
         &mut self,
-        text: String,
+        key: Option<NodeKey>,
         make: impl FnOnce(&mut Self) -> Lowered<NodeId>,
     ) -> Lowered<NodeId> {
         let scope = self.scope();
-        if let Some(known) = scope.reuse(&text) {
+        if let Some(known) = key.as_ref().and_then(|key| scope.reuse(key)) {
             return Ok(known);
         }
         let conditional = scope.conditional;
         let demanded = scope.demands.len();
         let id = make(self)?;
-        if self.passes.share {
-            self.scope().share(text, id, conditional, demanded);
+        if let Some(key) = key {
+            self.scope().share(key, id, conditional, demanded);
         }
         Ok(id)
     }
@@ -160,6 +161,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// A class form as a node.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn form(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Node<'a>> {
         let ty = self.element_ty(expr.ty, env);
         let span = self.at(expr.span);
@@ -173,7 +175,7 @@ impl<'a> Lowering<'a> {
                 let inputs = self.classes(inputs, env)?;
                 match prior {
                     None => Form::Compose(deferred(function), inputs),
-                    Some(SelfReference { default, .. }) => {
+                    Some(SelfReference { default, span: _ }) => {
                         let last = self.remembered("last", ty.clone(), span);
                         let default = default.as_deref().map(deferred);
                         Form::Feedback(deferred(function), inputs, default, last)
@@ -186,9 +188,8 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::State(StateKind::State, ..) => self.state_form(expr, &ty, env)?,
             hir::ExprKind::State(StateKind::Memory, ..) => {
                 // `State` and `Memory` of the same state share one variable.
-                let share = self.passes.share;
-                let text = if share { self.state_text(expr, env) } else { String::new() };
-                Form::Before(self.shared(text, |this| {
+                let key = self.passes.share.then(|| self.state_key(expr, env));
+                Form::Before(self.shared(key, |this| {
                     let form = this.state_form(expr, &ty, env)?;
                     Ok(this.scope().push(Node { form, ty: ty.clone(), span }))
                 })?)
@@ -202,9 +203,10 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::Delegate(class, function) => {
                 // The main class has no name, so a group in it is named after the spawned
                 // definition.
-                let spawned = match function.kind {
-                    hir::ExprKind::Global(id, _) => &self.hir[id].name,
-                    _ => "children",
+                let spawned = if let hir::ExprKind::Global(id, _) = function.kind {
+                    &self.hir[id].name
+                } else {
+                    "children"
                 };
                 let name = self.owner_name(env, spawned);
                 let class = self.class(class, env)?;
@@ -229,7 +231,46 @@ impl<'a> Lowering<'a> {
                 let opened = self.scope().add(Slot::flag("opened", span));
                 Form::Simulated(deferred(class), loc, header, (self.scope().group(&name), opened))
             }
-            _ => return Err(self.mistaken(span, "this class")),
+            hir::ExprKind::Local(..)
+            | hir::ExprKind::Global(..)
+            | hir::ExprKind::Param(_)
+            | hir::ExprKind::Constant(..)
+            | hir::ExprKind::Builtin(_)
+            | hir::ExprKind::Data(..)
+            | hir::ExprKind::Abstract(..)
+            | hir::ExprKind::Operation(..)
+            | hir::ExprKind::Int(_)
+            | hir::ExprKind::Real(_)
+            | hir::ExprKind::Bool(_)
+            | hir::ExprKind::Unit
+            | hir::ExprKind::Str(_)
+            | hir::ExprKind::Tok(_)
+            | hir::ExprKind::Type(_)
+            | hir::ExprKind::Tuple(_)
+            | hir::ExprKind::Record(_)
+            | hir::ExprKind::Update(..)
+            | hir::ExprKind::Access(..)
+            | hir::ExprKind::Elements(_)
+            | hir::ExprKind::Member(..)
+            | hir::ExprKind::List(_)
+            | hir::ExprKind::Bag(_)
+            | hir::ExprKind::ToBag(_)
+            | hir::ExprKind::ToInt(_)
+            | hir::ExprKind::Apply(..)
+            | hir::ExprKind::Lambda(..)
+            | hir::ExprKind::Let(..)
+            | hir::ExprKind::LetRec(..)
+            | hir::ExprKind::If(..)
+            | hir::ExprKind::Case(..)
+            | hir::ExprKind::ClassRec(..)
+            | hir::ExprKind::Msg(..)
+            | hir::ExprKind::Wait(..)
+            | hir::ExprKind::Any(_)
+            | hir::ExprKind::Holds(_)
+            | hir::ExprKind::Logic(..)
+            | hir::ExprKind::Quantified(..)
+            | hir::ExprKind::Observes(..)
+            | hir::ExprKind::Error => return Err(self.mistaken(span, "this class")),
         };
         Ok(Node { form, ty, span })
     }

@@ -9,6 +9,7 @@ use evc_ir::{self as ir, Expr, ExprKind, Ty, VarId};
 use crate::classes::NodeId;
 use crate::classes::scope::{Computed, Demand, Known, Scope, Slot};
 use crate::conditions::{both, either, is};
+use crate::program::key::NodeKey;
 
 impl Scope<'_> {
     /// Adds a variable that never changes. If its value may fault, it is computed only if the class
@@ -45,8 +46,8 @@ impl Scope<'_> {
     }
 
     /// The node of an equivalent class, if there is one that is valid under the current conditions.
-    pub fn reuse(&mut self, text: &str) -> Option<NodeId> {
-        let known = self.known.get(text).filter(|known| are_among(&known.needed, &self.given))?;
+    pub fn reuse(&mut self, key: &NodeKey) -> Option<NodeId> {
+        let known = self.known.get(key).filter(|known| are_among(&known.needed, &self.given))?;
         let node = known.node;
         for Demand { value, given } in known.demands.clone() {
             self.demand(value, [self.given.clone(), given].concat());
@@ -56,7 +57,7 @@ impl Scope<'_> {
 
     /// Remembers the node of a class. Before its construction, there were `conditional` conditional
     /// values and `demanded` demands.
-    pub fn share(&mut self, text: String, node: NodeId, conditional: usize, demanded: usize) {
+    pub fn share(&mut self, key: NodeKey, node: NodeId, conditional: usize, demanded: usize) {
         let needed = if self.conditional > conditional { self.given.clone() } else { Vec::new() };
         let mut demands: Vec<Demand> = Vec::new();
         for Demand { value, given } in self.demands.iter().skip(demanded) {
@@ -65,7 +66,7 @@ impl Scope<'_> {
                 demands.push(Demand { value: *value, given });
             }
         }
-        self.known.insert(text, Known { node, needed, demands });
+        self.known.insert(key, Known { node, needed, demands });
     }
 }
 

@@ -11,6 +11,7 @@ use crate::classes::halting::Time;
 use crate::classes::{Node, NodeId};
 use crate::conditions::truth;
 use crate::names::Names;
+use crate::program::key::NodeKey;
 
 /// A variable of the machine.
 #[derive(Clone, Debug)]
@@ -93,8 +94,8 @@ pub(crate) struct Known {
 #[derive(Debug, Default)]
 pub(crate) struct Scope<'a> {
     nodes: Vec<Rc<Node<'a>>>,
-    /// The nodes by the texts of their classes.
-    pub known: BTreeMap<String, Known>,
+    /// The nodes by their keys.
+    pub known: BTreeMap<NodeKey, Known>,
     /// The conditions under which the class under construction is selected.
     pub given: Vec<Expr>,
     /// The number of values that have been computed only under these conditions.

@@ -46,6 +46,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// Each case is a separate function, so that nested expressions need little stack.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn eval_form(
         &mut self,
         expr: &'a hir::Expr,
@@ -87,8 +88,11 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::ToInt(inner) | hir::ExprKind::Wait(_, inner) => {
                 self.eval(inner, env, out)
             }
-            hir::ExprKind::Logic(connective, a, b) if connective.is_boolean() => {
-                self.connective(expr, a, b, env, out)
+            hir::ExprKind::Logic(hir::Connective::BOOLEAN_AND, a, b) => {
+                self.connective(expr, ExprKind::And, a, b, env, out)
+            }
+            hir::ExprKind::Logic(hir::Connective::BOOLEAN_OR, a, b) => {
+                self.connective(expr, ExprKind::Or, a, b, env, out)
             }
             hir::ExprKind::Operation(implementation, operation) => {
                 self.operation(implementation, *operation, env, self.at(expr.span), out)
@@ -107,10 +111,41 @@ impl<'a> Lowering<'a> {
                     Value::Dynamic(Expr::new(ExprKind::SelfLoc, Ty::Loc, self.at(expr.span)));
                 self.apply(function, here, self.at(expr.span), out)
             }
-            kind if is_class_form(kind) => {
+            hir::ExprKind::Component(_, Component::Base | Component::Verify)
+            | hir::ExprKind::Compose(..)
+            | hir::ExprKind::ComposeBags(..)
+            | hir::ExprKind::State(..)
+            | hir::ExprKind::Parallel(..)
+            | hir::ExprKind::At(..)
+            | hir::ExprKind::Delegate(..)
+            | hir::ExprKind::Until(..)
+            | hir::ExprKind::Default(..)
+            | hir::ExprKind::Otherwise(..)
+            | hir::ExprKind::Form(..)
+            | hir::ExprKind::Null
+            | hir::ExprKind::Simulated(..) => {
                 Ok(Value::Class(ClassValue::Form(expr, self.of_class(env)).into()))
             }
-            _ => self.atom(expr, env),
+            hir::ExprKind::Param(_)
+            | hir::ExprKind::Constant(..)
+            | hir::ExprKind::Builtin(_)
+            | hir::ExprKind::Component(..)
+            | hir::ExprKind::Data(..)
+            | hir::ExprKind::Abstract(..)
+            | hir::ExprKind::Int(_)
+            | hir::ExprKind::Real(_)
+            | hir::ExprKind::Bool(_)
+            | hir::ExprKind::Unit
+            | hir::ExprKind::Str(_)
+            | hir::ExprKind::Tok(_)
+            | hir::ExprKind::Type(_)
+            | hir::ExprKind::Any(_)
+            | hir::ExprKind::Error
+            | hir::ExprKind::Member(..)
+            | hir::ExprKind::Holds(_)
+            | hir::ExprKind::Logic(..)
+            | hir::ExprKind::Quantified(..)
+            | hir::ExprKind::Observes(..) => self.atom(expr, env),
         }
     }
 
@@ -195,6 +230,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// An expression without parts to evaluate.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn atom(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Value<'a>> {
         let operator = |kind| {
             let ty = expr.ty;
@@ -236,7 +272,47 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::Abstract(..) => return operator(OperatorKind::Represent),
             hir::ExprKind::Any(_) => ExprKind::Fault(Reason::Hole),
             // Types and propositions have no run-time meaning.
-            _ => ExprKind::Unit,
+            hir::ExprKind::Unit
+            | hir::ExprKind::Type(_)
+            | hir::ExprKind::Member(..)
+            | hir::ExprKind::Holds(_)
+            | hir::ExprKind::Logic(..)
+            | hir::ExprKind::Quantified(..)
+            | hir::ExprKind::Observes(..)
+            | hir::ExprKind::Error => ExprKind::Unit,
+            hir::ExprKind::Local(..)
+            | hir::ExprKind::Global(..)
+            | hir::ExprKind::Operation(..)
+            | hir::ExprKind::Tuple(_)
+            | hir::ExprKind::Record(_)
+            | hir::ExprKind::Update(..)
+            | hir::ExprKind::Access(..)
+            | hir::ExprKind::Elements(_)
+            | hir::ExprKind::List(_)
+            | hir::ExprKind::Bag(_)
+            | hir::ExprKind::ToBag(_)
+            | hir::ExprKind::ToInt(_)
+            | hir::ExprKind::Apply(..)
+            | hir::ExprKind::Lambda(..)
+            | hir::ExprKind::Let(..)
+            | hir::ExprKind::LetRec(..)
+            | hir::ExprKind::If(..)
+            | hir::ExprKind::Case(..)
+            | hir::ExprKind::Compose(..)
+            | hir::ExprKind::ComposeBags(..)
+            | hir::ExprKind::State(..)
+            | hir::ExprKind::Parallel(..)
+            | hir::ExprKind::At(..)
+            | hir::ExprKind::Delegate(..)
+            | hir::ExprKind::Until(..)
+            | hir::ExprKind::Default(..)
+            | hir::ExprKind::Otherwise(..)
+            | hir::ExprKind::Form(..)
+            | hir::ExprKind::Null
+            | hir::ExprKind::Simulated(..)
+            | hir::ExprKind::ClassRec(..)
+            | hir::ExprKind::Msg(..)
+            | hir::ExprKind::Wait(..) => panic!("`eval_form` evaluates this form"),
         };
         let ty = if kind == ExprKind::Unit { Ty::Unit } else { self.ty(expr.ty, env) };
         Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
@@ -316,6 +392,7 @@ impl<'a> Lowering<'a> {
     fn connective(
         &mut self,
         expr: &'a hir::Expr,
+        connect: fn(Box<Expr>, Box<Expr>) -> ExprKind,
         a: &'a hir::Expr,
         b: &'a hir::Expr,
         env: &Env<'a>,
@@ -323,10 +400,7 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let a = self.eval_expr(a, env, out)?;
         let b = self.closed_expr(b, env)?;
-        let kind = match &expr.kind {
-            hir::ExprKind::Logic(hir::Connective::And(_), ..) => ExprKind::And(a.into(), b.into()),
-            _ => ExprKind::Or(a.into(), b.into()),
-        };
+        let kind = connect(a.into(), b.into());
         Ok(Value::Dynamic(Expr::new(kind, Ty::Bool, self.at(expr.span))))
     }
 
@@ -436,8 +510,8 @@ impl<'a> Lowering<'a> {
                 let mut env = self.instantiated(&defined, generics, args, env);
                 env.bind(id, Bound::Recursive(function, defined));
                 let local = &self.hir[id];
-                let itself = Some(hir::FunctionName::Local(id));
-                let named = Named { name: &local.name, doc: None, itself };
+                let named =
+                    Named { name: &local.name, doc: None, id: hir::FunctionName::Local(id) };
                 self.recursive(function, env, named, local.span)
             }
             None => Err(self.mistaken(span, "this use of a variable")),
@@ -471,9 +545,9 @@ impl<'a> Lowering<'a> {
         if is_library {
             inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
         }
-        let itself = (def.kind == DefKind::LetRec).then_some(hir::FunctionName::Global(id));
-        let named = Named { name: &def.name, doc: def.doc.as_ref(), itself };
-        if itself.is_some() {
+        let named =
+            Named { name: &def.name, doc: def.doc.as_ref(), id: hir::FunctionName::Global(id) };
+        if def.kind == DefKind::LetRec {
             return self.recursive(&def.body, inside, named, def.span);
         }
         if self.is_computed(id, &inside)
@@ -556,6 +630,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// Binds the variables of a pattern.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(crate) fn bind(
         &mut self,
         pat: &hir::Pat,
@@ -578,7 +653,13 @@ impl<'a> Lowering<'a> {
                 let mut parts = match value {
                     Value::Tuple(parts) => parts,
                     Value::Dynamic(expr) => self.split(expr, pats, out),
-                    _ => return Err(self.mistaken(pat.span, "this match on a value")),
+                    Value::Record(..)
+                    | Value::List(_)
+                    | Value::Closure(_)
+                    | Value::Operator(..)
+                    | Value::Class(_) => {
+                        return Err(self.mistaken(pat.span, "this match on a value"));
+                    }
                 };
                 // The last pattern matches all remaining components.
                 let rest = parts.split_off((pats.len() - 1).min(parts.len()));
@@ -595,7 +676,15 @@ impl<'a> Lowering<'a> {
                     self.bind(inner, part, env, out)?;
                 }
             }
-            _ => return Err(self.mistaken(pat.span, "this pattern")),
+            hir::PatKind::Int(_)
+            | hir::PatKind::Bool(_)
+            | hir::PatKind::Str(_)
+            | hir::PatKind::Tok(_)
+            | hir::PatKind::Inl(_)
+            | hir::PatKind::Inr(_)
+            | hir::PatKind::Constructor(..)
+            | hir::PatKind::Nil
+            | hir::PatKind::Cons(..) => return Err(self.mistaken(pat.span, "this pattern")),
         }
         Ok(())
     }
@@ -604,24 +693,4 @@ impl<'a> Lowering<'a> {
 /// Whether an expression selects one of several at run time.
 fn is_branching(expr: &hir::Expr) -> bool {
     matches!(expr.kind, hir::ExprKind::If(..) | hir::ExprKind::Case(..))
-}
-
-/// Whether an expression is an event class without evaluation.
-fn is_class_form(kind: &hir::ExprKind) -> bool {
-    matches!(
-        kind,
-        hir::ExprKind::Component(_, Component::Base | Component::Verify)
-            | hir::ExprKind::Compose(..)
-            | hir::ExprKind::ComposeBags(..)
-            | hir::ExprKind::State(..)
-            | hir::ExprKind::Parallel(..)
-            | hir::ExprKind::At(..)
-            | hir::ExprKind::Delegate(..)
-            | hir::ExprKind::Until(..)
-            | hir::ExprKind::Default(..)
-            | hir::ExprKind::Otherwise(..)
-            | hir::ExprKind::Form(..)
-            | hir::ExprKind::Null
-            | hir::ExprKind::Simulated(..)
-    )
 }

@@ -13,7 +13,8 @@ use evc_ir::{self as ir, Expr, FunctionId, Ty};
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::program::builder::ActionBuilder;
-use crate::program::capture::{Capture, Target, expr_text};
+use crate::program::capture::{Capture, Target};
+use crate::program::key::{FunctionKey, RunTime};
 use crate::program::types::holds_class;
 use crate::program::value::{Bound, Closure, Env, Operator, OperatorKind, Value};
 use crate::{Block, Lowered, Lowering};
@@ -41,8 +42,7 @@ const STEP_MAX: u32 = 200;
 pub(crate) struct Named<'a> {
     pub(crate) name: &'a SmolStr,
     pub(crate) doc: Option<&'a String>,
-    /// The variable by which the function can call itself, if it is recursive.
-    pub(crate) itself: Option<hir::FunctionName>,
+    pub(crate) id: hir::FunctionName,
 }
 
 /// The minimum size of a constant that is computed in only one place.
@@ -62,7 +62,7 @@ struct Known {
 #[derive(Debug, Default)]
 pub(crate) struct Functions {
     all: Vec<Known>,
-    by_text: BTreeMap<String, FunctionId>,
+    by_key: BTreeMap<FunctionKey, FunctionId>,
     weights: BTreeMap<DefId, u32>,
     step_weights: BTreeMap<DefId, u32>,
     /// The number of references to each definition; empty until it is needed.
@@ -348,17 +348,19 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut capture = Capture::new(Target::Function);
         let inside = self.capture(code, env, &mut capture);
-        // The text alone does not tell the type of a parameter that the function ignores.
-        let mut text = self.ty(code.ty, env).to_string();
-        self.text(code, &inside, &mut text);
         let signs = self.signs(code, env);
-        let own = self.captured_own(signs, &mut capture);
-        own.iter().for_each(|own| expr_text(own, &mut text));
+        let key = FunctionKey {
+            definition: (!self.passes.merge).then_some(named.id),
+            itself: named.id.occurs_in(code).then_some(named.id),
+            ty: self.ty(code.ty, env),
+            code: self.code_key(code, &inside),
+            own: self.captured_own(signs, &mut capture).as_ref().map(RunTime::of),
+        };
         let around: Vec<Expr> = capture.args.iter().map(|(_, arg)| arg.clone()).collect();
-        let id = match self.functions.by_text.get(&text) {
+        let id = match self.functions.by_key.get(&key) {
             Some(id) => *id,
-            None => self.with_own(own, |this| {
-                this.new_function(text, code, &inside, named, &capture.args, span)
+            None => self.with_own(self.own_inside(key.own.as_ref()), |this| {
+                this.new_function(key, code, &inside, named, &capture.args, span)
             })?,
         };
         let kind = OperatorKind::Function(id, around);
@@ -368,10 +370,10 @@ impl<'a> Lowering<'a> {
 
     fn new_function(
         &mut self,
-        text: String,
+        key: FunctionKey,
         code: &'a hir::Expr,
         env: &Env<'a>,
-        Named { name, doc, itself }: Named<'a>,
+        Named { name, doc, .. }: Named<'a>,
         around: &[(SmolStr, Expr)],
         span: Span,
     ) -> Lowered<FunctionId> {
@@ -387,7 +389,8 @@ impl<'a> Lowering<'a> {
         let result = self.ty(body.ty, env);
         let types = params.iter().map(|(_, ty)| ty.clone()).collect();
         self.functions.all.push(Known { params: types, result, span, function: None });
-        self.functions.by_text.insert(text, id);
+        let itself = key.itself;
+        self.functions.by_key.insert(key, id);
         let name = self.function_name(name.clone());
         let count = params.len();
         let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&params));
@@ -400,6 +403,7 @@ impl<'a> Lowering<'a> {
             params: count,
             locals: draft.locals,
             body: expr?,
+            is_recursive: itself.is_some(),
             tail_calls: itself.map_or_else(Vec::new, |itself| tail_calls(itself, code)),
             doc: doc.cloned(),
             span,

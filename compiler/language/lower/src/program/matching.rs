@@ -297,7 +297,7 @@ impl<'a> Lowering<'a> {
                 *pat = None;
             }
             match kind {
-                Some(kind) if is_same(kind, literal) => yes.push(matched),
+                Some(kind) if kind == literal => yes.push(matched),
                 Some(PatKind::Bool(_)) => no.push(matched),
                 Some(PatKind::Int(_) | PatKind::Str(_) | PatKind::Tok(_)) => no.push(row.clone()),
                 _ => {
@@ -489,16 +489,6 @@ fn rebuilds(ty: &Ty, (shape, arm): &(Shape, Expr)) -> bool {
 fn replaced<T: Clone>(items: &[T], at: usize, by: Vec<T>) -> Vec<T> {
     let (before, rest) = items.split_at(at.min(items.len()));
     before.iter().cloned().chain(by).chain(rest.iter().skip(1).cloned()).collect()
-}
-
-/// Whether two patterns are the same literal.
-fn is_same(a: &PatKind, b: &PatKind) -> bool {
-    match (a, b) {
-        (PatKind::Int(a), PatKind::Int(b)) => a == b,
-        (PatKind::Bool(a), PatKind::Bool(b)) => a == b,
-        (PatKind::Str(a), PatKind::Str(b)) | (PatKind::Tok(a), PatKind::Tok(b)) => a == b,
-        _ => false,
-    }
 }
 
 /// The value that a literal pattern matches.

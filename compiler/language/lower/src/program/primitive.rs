@@ -3,7 +3,7 @@
 use evc_ir::Primitive;
 
 /// A primitive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Library {
     Fault,
     ListAccum,

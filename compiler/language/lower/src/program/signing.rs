@@ -10,6 +10,7 @@ use evc_hir::{self as hir, DefId};
 use evc_ir::{Binary, Expr, ExprKind, Primitive, Reason, Ty};
 
 use crate::program::capture::Capture;
+use crate::program::key::RunTime;
 use crate::program::primitive::Library;
 use crate::program::value::{Bound, ClassValue, Env, OperatorKind, Value};
 use crate::{Block, Lowered, Lowering};
@@ -55,6 +56,11 @@ impl<'a> Lowering<'a> {
     /// function signs anything.
     pub(crate) fn captured_own(&self, signs: bool, captures: &mut Capture) -> Option<Expr> {
         signs.then(|| captures.expr("own", self.own.clone()))
+    }
+
+    /// The captured location of a key, as an expression inside the machine or function.
+    pub(crate) fn own_inside(&self, own: Option<&RunTime>) -> Option<Expr> {
+        own.map(|own| own.at(self.own.span))
     }
 
     /// Builds a separate machine or function in which `own` is the process's own location.

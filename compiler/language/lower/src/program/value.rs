@@ -48,7 +48,7 @@ pub(crate) struct Operator<'a> {
 }
 
 /// The kind of such a function.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OperatorKind {
     /// A built-in function.
     Builtin(Builtin),

@@ -21,7 +21,7 @@ output ou : Int
 ";
 
 /// A specification without errors, after some declarations.
-fn analysed(text: &str) -> Hir {
+pub fn analysed(text: &str) -> Hir {
     let text = format!("{HEAD}{text}");
     let mut sources = SourceMap::new();
     let file = sources.add("test.evml", &*text);

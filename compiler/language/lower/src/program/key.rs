@@ -1,0 +1,339 @@
+//! Keys for sharing: two classes, functions or spawned machines with equal keys are lowered once.
+//!
+//! A key is a copy of the tree, and its equality is derived. The copy loses only what this file
+//! erases: places, the numbers of variables, and types that the rest determines. So a new form or
+//! field of the tree is a part of each key at once.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use std::collections::BTreeMap;
+
+use evc_base::{FileId, Span};
+use evc_hir::ty::{Con, TyId, View};
+use evc_hir::{self as hir, ExprKind, FunctionName, LocalId, PatKind, SelfReference, StateKind};
+use evc_ir::{self as ir, Ty, visit};
+use smol_str::SmolStr;
+
+use crate::Lowering;
+use crate::program::value::{Bound, ClassValue, Closure, Env, Operator, OperatorKind, Value};
+
+/// The place of everything in a key.
+const NOWHERE: Span = Span { file: FileId(0), start: 0, end: 0 };
+
+/// The number of each free variable in a key.
+const FREE: LocalId = LocalId(u32::MAX);
+
+/// The key of a function of the system.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct FunctionKey {
+    /// Its name, if only this definition may use it.
+    pub definition: Option<FunctionName>,
+    /// Its name, if it calls itself. The same text under another name has no tail calls.
+    pub itself: Option<FunctionName>,
+    /// Its type. The code does not tell the type of a parameter that the function ignores.
+    pub ty: Ty,
+    pub code: Code,
+    /// The location for which it signs.
+    pub own: Option<RunTime>,
+}
+
+/// The key of a spawned machine.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct MachineKey {
+    pub class: NodeKey,
+    /// The type of the values that it yields, unless it sends them.
+    pub yields: Option<Ty>,
+    /// Whether it produces nothing at its first event.
+    pub skips: bool,
+    /// The location for which it signs.
+    pub own: Option<RunTime>,
+}
+
+/// The key of a node in the graph of classes.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct NodeKey {
+    /// The declaration that contains the class, if only this declaration may use the node.
+    declaration: Option<Declaration>,
+    class: Class,
+}
+
+/// A declaration, by its include and its name. The three classes of a process have one.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Declaration(Option<hir::IncludeId>, SmolStr);
+
+/// An expression with the values of its free variables.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Code {
+    /// The declaration whose value it is, if declarations share nothing. An argument that is
+    /// written in place has none, so that `Count (a'base)` in a claim is the class of the program.
+    declaration: Option<Declaration>,
+    tree: hir::Expr,
+    /// The types that the tree does not determine, in the order of the tree.
+    types: Vec<Ty>,
+    /// The value of each occurrence of a free variable, in the order of the tree.
+    free: Vec<Binding>,
+}
+
+/// The value of a free variable.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Binding {
+    Value(Static),
+    General(Code),
+    Recursive(Code),
+    /// A local recursive function, inside itself.
+    Itself(LocalId),
+}
+
+/// A [`Value`].
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Static {
+    Dynamic(RunTime),
+    Tuple(Vec<Static>),
+    Record(Ty, Vec<Static>),
+    List(Vec<Static>),
+    Closure(Code),
+    Operator(OperatorKind, Ty, Vec<Static>),
+    Class(Box<Class>),
+}
+
+/// A [`ClassValue`].
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Class {
+    /// A state with its operands, and the type of its values.
+    State(StateKind, Vec<Code>, Ty),
+    /// Another class, with the type of its values: `Output (\l. {})` can have any type.
+    Other(Code, Ty),
+    Recursive(Code, Static),
+}
+
+/// A run-time expression without its places.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RunTime(ir::Expr);
+
+impl RunTime {
+    pub fn of(expr: &ir::Expr) -> Self {
+        let mut expr = expr.clone();
+        visit::each_mut(&mut expr, &mut |part| {
+            part.span = NOWHERE;
+            part.origin = ir::Origin::Derived;
+        });
+        Self(expr)
+    }
+
+    /// The expression, at a place.
+    pub fn at(&self, span: Span) -> ir::Expr {
+        ir::Expr { span, ..self.0.clone() }
+    }
+}
+
+impl<'a> Lowering<'a> {
+    /// The key of the node for a class.
+    pub(crate) fn node_key(&mut self, class: &ClassValue<'a>) -> NodeKey {
+        let (code, env) = class.code();
+        // The class of a message belongs to no declaration.
+        let is_base = matches!(code.kind, ExprKind::Component(..));
+        let declaration = self.declaration(env.owner.filter(|_| !is_base));
+        NodeKey { declaration, class: self.class_key(class) }
+    }
+
+    /// The key of the variable for a `State` or a `Memory`: that of the `State`.
+    pub(crate) fn state_key(&mut self, code: &'a hir::Expr, env: &Env<'a>) -> NodeKey {
+        let class = self.state_class(StateKind::State, code, env);
+        NodeKey { declaration: self.declaration(env.owner), class }
+    }
+
+    /// The key of an expression in an environment.
+    pub(crate) fn code_key(&mut self, code: &'a hir::Expr, env: &Env<'a>) -> Code {
+        let hir = self.hir;
+        let is_whole =
+            |id: &hir::DefId| std::ptr::eq(hir[*id].body.under_lambdas().0, code.under_lambdas().0);
+        let declaration = self.declaration(env.owner.filter(is_whole));
+        let mut tree = code.clone();
+        let mut eraser = Eraser {
+            lowering: self,
+            env,
+            numbers: BTreeMap::new(),
+            types: Vec::new(),
+            free: Vec::new(),
+        };
+        tree.each_mut(&mut |part| eraser.expr(part));
+        Code { declaration, tree, types: eraser.types, free: eraser.free }
+    }
+
+    /// The declaration of a definition, if declarations share nothing.
+    fn declaration(&self, id: Option<hir::DefId>) -> Option<Declaration> {
+        let def = &self.hir[id.filter(|_| !self.passes.merge)?];
+        Some(Declaration(def.include, def.declared_name().into()))
+    }
+
+    fn class_key(&mut self, class: &ClassValue<'a>) -> Class {
+        match class {
+            ClassValue::Form(code, env) if let ExprKind::State(kind, _, _) = code.kind => {
+                self.state_class(kind, code, env)
+            }
+            ClassValue::Form(code, env) | ClassValue::Choice(code, env) => {
+                Class::Other(self.code_key(code, env), self.element_ty(code.ty, env))
+            }
+            ClassValue::Recursive(closure, value) => {
+                Class::Recursive(self.closure_key(closure), self.value_key(value))
+            }
+        }
+    }
+
+    fn state_class(&mut self, kind: StateKind, code: &'a hir::Expr, env: &Env<'a>) -> Class {
+        let mut operands = Vec::new();
+        code.each_child(&mut |operand| operands.push(self.code_key(operand, env)));
+        Class::State(kind, operands, self.element_ty(code.ty, env))
+    }
+
+    fn closure_key(&mut self, Closure { code, env }: &Closure<'a>) -> Code {
+        self.code_key(code, env)
+    }
+
+    fn value_keys(&mut self, values: &[Value<'a>]) -> Vec<Static> {
+        values.iter().map(|value| self.value_key(value)).collect()
+    }
+
+    fn value_key(&mut self, value: &Value<'a>) -> Static {
+        match value {
+            Value::Dynamic(expr) => Static::Dynamic(RunTime::of(expr)),
+            Value::Tuple(parts) => Static::Tuple(self.value_keys(parts)),
+            Value::Record(ty, parts) => Static::Record(ty.clone(), self.value_keys(parts)),
+            Value::List(parts) => Static::List(self.value_keys(parts)),
+            Value::Closure(closure) => Static::Closure(self.closure_key(closure)),
+            Value::Operator(operator, args) => {
+                // The definition has the same meaning as the function that `kind` names.
+                let Operator { kind, ty, env, definition: _ } = &**operator;
+                Static::Operator(kind.clone(), self.ty(*ty, env), self.value_keys(args))
+            }
+            Value::Class(class) => Static::Class(self.class_key(class).into()),
+        }
+    }
+}
+
+/// Turns the copy of an expression into the tree of a [`Code`].
+struct Eraser<'l, 'a> {
+    lowering: &'l mut Lowering<'a>,
+    env: &'l Env<'a>,
+    /// The variables bound inside, numbered in the order in which they occur.
+    numbers: BTreeMap<LocalId, LocalId>,
+    types: Vec<Ty>,
+    free: Vec<Binding>,
+}
+
+impl Eraser<'_, '_> {
+    /// Erases an expression without its subexpressions.
+    fn expr(&mut self, hir::Expr { kind, ty, span }: &mut hir::Expr) {
+        *span = NOWHERE;
+        let ty = std::mem::replace(ty, TyId::ERASED);
+        match kind {
+            ExprKind::Local(id, instances) => {
+                self.variable(id);
+                instances.iter_mut().for_each(|instance| self.close(instance));
+            }
+            ExprKind::Global(_, instances) | ExprKind::Constant(_, instances) => {
+                instances.iter_mut().for_each(|instance| self.close(instance));
+            }
+            ExprKind::Type(argument) => self.close(argument),
+            ExprKind::Lambda(pat, _) | ExprKind::Let(pat, _, _) | ExprKind::ClassRec(pat, _, _) => {
+                pat.each_mut(&mut |part| self.pat(part));
+            }
+            ExprKind::Case(_, arms) => {
+                arms.iter_mut().for_each(|(pat, _)| pat.each_mut(&mut |part| self.pat(part)));
+            }
+            ExprKind::LetRec(id, _, _) => self.number(id),
+            ExprKind::Quantified(_, ids, _) => ids.iter_mut().for_each(|id| self.number(id)),
+            ExprKind::Compose(_, _, Some(SelfReference { default: _, span })) => *span = NOWHERE,
+            // The operands of these forms do not determine their types.
+            ExprKind::Builtin(_)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Record(_)
+            | ExprKind::Elements(_)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_)
+            | ExprKind::State(..)
+            | ExprKind::Null
+            | ExprKind::Any(_) => self.keep(ty),
+            ExprKind::Param(_)
+            | ExprKind::Component(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Member(..)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::Apply(..)
+            | ExprKind::If(..)
+            | ExprKind::Compose(_, _, None)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(..)
+            | ExprKind::Simulated(..)
+            | ExprKind::Msg(..)
+            | ExprKind::Wait(..)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => {}
+        }
+    }
+
+    /// Erases a pattern without its parts.
+    fn pat(&mut self, hir::Pat { kind, ty, span }: &mut hir::Pat) {
+        *span = NOWHERE;
+        let ty = std::mem::replace(ty, TyId::ERASED);
+        if let PatKind::Var(id) = kind {
+            self.number(id);
+            self.keep(ty);
+        }
+    }
+
+    /// Renumbers a variable where it is bound.
+    fn number(&mut self, id: &mut LocalId) {
+        let next = LocalId(self.numbers.len() as u32);
+        *id = *self.numbers.entry(*id).or_insert(next);
+    }
+
+    /// Renumbers a variable where it is used. The value of a free one joins the key.
+    fn variable(&mut self, id: &mut LocalId) {
+        if let Some(number) = self.numbers.get(id) {
+            *id = *number;
+            return;
+        }
+        self.free.push(match self.env.local(*id) {
+            Some(Bound::Value(value)) => Binding::Value(self.lowering.value_key(value)),
+            Some(Bound::General(code, env)) => Binding::General(self.lowering.code_key(code, env)),
+            Some(Bound::Recursive(code, env)) => {
+                Binding::Recursive(self.lowering.code_key(code, env))
+            }
+            None => Binding::Itself(*id),
+        });
+        *id = FREE;
+    }
+
+    /// Moves a type from the tree to the closed types. Equal types may have different ids.
+    fn close(&mut self, ty: &mut TyId) {
+        self.keep(std::mem::replace(ty, TyId::ERASED));
+    }
+
+    /// Adds a closed type. All classes have the same one, so a class adds that of its values, too.
+    fn keep(&mut self, ty: TyId) {
+        self.types.push(self.lowering.ty(ty, self.env));
+        if let View::Con(Con::Class, _) = self.lowering.hir.types.view(ty) {
+            self.types.push(self.lowering.element_ty(ty, self.env));
+        }
+    }
+}
