@@ -16,7 +16,7 @@ use crate::{shrinking, worker};
 /// The engines that a campaign compares with the definition.
 #[derive(Clone, Debug)]
 pub enum Engines {
-    /// The interpreter, on small specifications.
+    /// The interpreter, on small specifications. Each fifth has near copies.
     Interpreter,
     /// The interpreter and generated Rust, on large specifications.
     Rust(Libraries),
@@ -100,12 +100,12 @@ impl Campaign {
     }
 
     fn batch(&self, seeds: Range<u64>, results: &Mutex<Results>) {
-        let size = match self.engines {
-            Engines::Interpreter => Size::Small,
-            Engines::Rust(_) => Size::Large,
+        let draw = |seed: u64, rng: &mut Rng| match self.engines {
+            Engines::Interpreter if seed % 5 == 4 => evc_random::near_copies(rng),
+            Engines::Interpreter => evc_random::specification_of(Size::Small, rng),
+            Engines::Rust(_) => evc_random::specification_of(Size::Large, rng),
         };
-        let text =
-            |seed| worker::heading(seed) + &evc_random::specification_of(size, &mut Rng::new(seed));
+        let text = |seed| worker::heading(seed) + &draw(seed, &mut Rng::new(seed));
         let texts: Vec<String> = seeds.clone().map(text).collect();
         let verdicts = self.verdicts(&seeds.start.to_string(), &texts);
         let mut results = results.lock().expect("no thread has panicked");

@@ -2,7 +2,7 @@
 //!
 //! Each method of [`Writer`] writes a well-typed text of a given type, as an atom. Start with
 //! `declarations`, which uses `classes`, which uses `exprs`. The other modules are the forms of
-//! expressions.
+//! expressions, except for `near_copies`, which writes another kind of specification.
 //!
 //! - **Swarm testing.** Each specification has its own [`Mixture`] of types, forms and functions.
 //!   With few types, values meet often. Some mixtures have no operation that may fault, because
@@ -22,6 +22,7 @@ mod declarations;
 mod exprs;
 mod literals;
 mod mixture;
+mod near_copies;
 mod numbers;
 mod observations;
 mod scope;
@@ -49,19 +50,13 @@ pub fn specification(rng: &mut Rng) -> String {
 
 /// The text of a specification of a size, well typed.
 pub fn specification_of(size: Size, rng: &mut Rng) -> String {
-    let mixture = Mixture::new(size, rng);
-    let writer = Writer {
-        rng,
-        mixture,
-        scope: Vec::new(),
-        readable: 0,
-        loops: 0,
-        names: 0,
-        helpers: Vec::new(),
-        messages: Vec::new(),
-        classes: Vec::new(),
-    };
-    writer.specification(size)
+    Writer::new(size, rng).specification(size)
+}
+
+/// The text of a small specification whose functions, classes and processes have near copies,
+/// which differ in one word.
+pub fn near_copies(rng: &mut Rng) -> String {
+    Writer::new(Size::Small, rng).near_copies()
 }
 
 /// The nesting of loops at which no further loop begins.
@@ -82,6 +77,18 @@ struct Writer<'r> {
     helpers: Vec<Function>,
     messages: Vec<Message>,
     classes: Vec<Class>,
+    /// The number of random choices so far that had alternatives.
+    choices: u64,
+    detour: Option<Detour>,
+}
+
+/// A change of one random choice.
+#[derive(Clone, Copy)]
+struct Detour {
+    /// The number of the choice.
+    choice: u64,
+    /// Selects one of its other alternatives.
+    shift: u64,
 }
 
 /// An entry of the scope.
@@ -142,9 +149,33 @@ struct Class {
     is_memory: bool,
 }
 
-impl Writer<'_> {
+impl<'r> Writer<'r> {
+    fn new(size: Size, rng: &'r mut Rng) -> Self {
+        Self {
+            mixture: Mixture::new(size, rng),
+            rng,
+            scope: Vec::new(),
+            readable: 0,
+            loops: 0,
+            names: 0,
+            helpers: Vec::new(),
+            messages: Vec::new(),
+            classes: Vec::new(),
+            choices: 0,
+            detour: None,
+        }
+    }
+
     fn below(&mut self, bound: usize) -> usize {
-        self.rng.below(bound as u64) as usize
+        let bound = bound as u64;
+        let mut drawn = self.rng.below(bound);
+        if bound > 1 {
+            if let Some(detour) = self.detour.filter(|detour| detour.choice == self.choices) {
+                drawn = (drawn + 1 + detour.shift % (bound - 1)) % bound;
+            }
+            self.choices += 1;
+        }
+        drawn as usize
     }
 
     fn one_in(&mut self, count: usize) -> bool {

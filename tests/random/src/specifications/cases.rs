@@ -54,9 +54,9 @@ impl<'r> Writer<'r> {
         match ty {
             _ if depth == 0 || depth == 1 && self.one_in(2) => vec![whole],
             Ty::Bool => literals(&["true", "false"]),
-            Ty::Int => with_rest(&["0", "2"]),
-            Ty::Tok => with_rest(&["`x`"]),
-            Ty::Str => with_rest(&["\"keep\""]),
+            Ty::Int => with_rest(&[self.literal_pattern(["0", "1"]), "2"]),
+            Ty::Tok => with_rest(&[self.literal_pattern(["`x`", "`t`"])]),
+            Ty::Str => with_rest(&[self.literal_pattern(["\"keep\"", "\"\""])]),
             Ty::List(element) if self.one_in(3) => vec![
                 Arm::new("[$]", &[element]),
                 Arm::new("($ . $ . $)", &[element, element, ty]),
@@ -86,6 +86,12 @@ impl<'r> Writer<'r> {
             }
             _ => vec![whole],
         }
+    }
+
+    /// The first of two patterns. A specification with near copies draws either, so that copies can
+    /// differ in it.
+    fn literal_pattern(&mut self, patterns: [&'static str; 2]) -> &'static str {
+        if self.mixture.has_copies { self.one_of(&patterns) } else { patterns[0] }
     }
 
     /// The patterns for the values of a constructor.

@@ -85,7 +85,7 @@ impl Writer<'_> {
     }
 
     /// A class with some of the values of another, or with those of other events.
-    fn restricted(&mut self, class: &str, ty: &Ty, depth: u32) -> String {
+    pub fn restricted(&mut self, class: &str, ty: &Ty, depth: u32) -> String {
         match self.below(9) {
             0 => format!("({class} @ {})", self.expr(&Ty::Loc.bag(), 1)),
             1 | 2 => format!("Once({class})"),

@@ -11,16 +11,7 @@ use crate::types::Ty;
 impl Writer<'_> {
     /// The whole text.
     pub fn specification(mut self, size: Size) -> String {
-        let mut lines = Vec::new();
-        for ty in [entry(), ballot(), self.mixture.store.clone()] {
-            let Ty::Record(record) = &ty else { panic!("`{ty}` is no record") };
-            let fields = record.fields.iter().map(|(name, ty)| format!("{name} : {ty}"));
-            lines.push(format!("type {ty} = {{{}}}", fields.collect::<Vec<_>>().join("; ")));
-        }
-        for (name, ty) in parameters() {
-            lines.push(format!("parameter {name} : {ty}"));
-            self.declare_parameter(name, &ty);
-        }
+        let mut lines = self.types_and_parameters();
         let has_process = size == Size::Large || !self.one_in(3);
         let state = match self.below(6) {
             0 => self.data_type(),
@@ -71,7 +62,22 @@ impl Writer<'_> {
         with_head(&lines.join("\n"))
     }
 
-    fn messages(&mut self, size: Size) -> Vec<String> {
+    /// The declarations that every specification has.
+    pub fn types_and_parameters(&mut self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for ty in [entry(), ballot(), self.mixture.store.clone()] {
+            let Ty::Record(record) = &ty else { panic!("`{ty}` is no record") };
+            let fields = record.fields.iter().map(|(name, ty)| format!("{name} : {ty}"));
+            lines.push(format!("type {ty} = {{{}}}", fields.collect::<Vec<_>>().join("; ")));
+        }
+        for (name, ty) in parameters() {
+            lines.push(format!("parameter {name} : {ty}"));
+            self.declare_parameter(name, &ty);
+        }
+        lines
+    }
+
+    pub fn messages(&mut self, size: Size) -> Vec<String> {
         let inputs = if size == Size::Large { 23 } else { 2 };
         let mut messages: Vec<_> =
             (0..inputs).map(|n| (Direction::Input, format!("in{n}"))).collect();
@@ -257,7 +263,7 @@ impl Writer<'_> {
     }
 
     /// A handler for a class with values of the type `ty`.
-    fn handler(&mut self, class: &str, ty: &Ty, state: &Ty, may_change: bool) -> String {
+    pub fn handler(&mut self, class: &str, ty: &Ty, state: &Ty, may_change: bool) -> String {
         let sends = Ty::Instruction.bag();
         self.scoped(|this| {
             this.bind_location();
@@ -274,7 +280,7 @@ impl Writer<'_> {
     }
 
     /// `enable act from X`, if there is an action.
-    fn enables(&mut self) -> Vec<String> {
+    pub fn enables(&mut self) -> Vec<String> {
         let action = self.messages.iter().find(|message| message.direction == Direction::Action);
         let Some(Message { name, ty, .. }) = action.cloned() else { return Vec::new() };
         let count = self.one_of(&[1, 1, 2]);
@@ -295,7 +301,7 @@ impl Writer<'_> {
 }
 
 /// A specification with these declarations, after the imports and the prelude that they need.
-fn with_head(declarations: &str) -> String {
+pub fn with_head(declarations: &str) -> String {
     let mut used: BTreeSet<&str> = words(declarations).collect();
     let mut prelude = String::new();
     for (names, declaration) in PRELUDE.iter().rev() {

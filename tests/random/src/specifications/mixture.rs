@@ -15,6 +15,8 @@ pub struct Mixture {
     /// Whether it has more of what only generated Rust optimises: several changes of one place, and
     /// calculations with the results of loops.
     pub is_for_rust: bool,
+    /// Whether it has near copies.
+    pub has_copies: bool,
     /// The types of the elements of collections.
     pub elements: Vec<Ty>,
     /// The types of states, fields and messages.
@@ -68,6 +70,7 @@ impl Mixture {
             faults: one_of(&[0, 0, 1, 1, 2, Self::FAULTS_MAX], rng),
             has_bags_as_keys,
             is_for_rust: size == Size::Large,
+            has_copies: false,
             elements,
             data,
             store: Ty::Unit,

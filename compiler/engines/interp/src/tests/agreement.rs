@@ -23,8 +23,14 @@ use crate::{Machine, Memoized, Program, Responses};
 /// The seeds of a test run. `EVC_AGREEMENT_SEEDS=0..100000` selects others.
 const SEEDS: Range<u64> = 0..450;
 
+/// The seeds of the specifications with near copies.
+const COPY_SEEDS: Range<u64> = 0..120;
+
 /// The number of random message sequences for each specification and location.
 const SEQUENCES: u64 = 12;
+
+/// The same for near copies, most of which differ within a few events.
+const COPY_SEQUENCES: u64 = 3;
 
 /// The minimum number of pairs of a specification and a sequence that a test run compares.
 const PAIRS_MIN: u64 = 10_000;
@@ -63,7 +69,9 @@ fn the_interpreter_does_what_the_definition_says() {
     for seed in seeds {
         let _replay = Replay(seed);
         // On one stack for all evaluations: to make one for each takes most of the time.
-        if let Some(run) = evc_runtime::stack::ample(|| compare(seed)) {
+        if let Some(run) = evc_runtime::stack::ample(|| {
+            compare(seed, evc_random::specification, SEQUENCES, without(seed))
+        }) {
             compiled += 1;
             pairs += run.pairs;
             sent += run.sent;
@@ -84,6 +92,25 @@ fn the_interpreter_does_what_the_definition_says() {
     assert!(alike > pairs / 10, "only {alike} messages had the effect of another one");
     println!("{remembered} events in parts, {alike} with the effect of another message");
     println!("{compiled} of {cases} compiled, {pairs} pairs, {sent} messages, {faults} faults");
+}
+
+#[test]
+fn near_copies_keep_their_meanings() {
+    let seeds = asked().unwrap_or(COPY_SEEDS);
+    let cases = seeds.end.saturating_sub(seeds.start);
+    let mut sending = 0;
+    for seed in seeds {
+        let _replay = Replay(seed);
+        let lowering = match seed % 2 {
+            0 => (Passes::ALL, "nothing"),
+            _ => (Passes { inline: false, ..Passes::ALL }, "inlining"),
+        };
+        let run = evc_runtime::stack::ample(|| {
+            compare(seed, evc_random::near_copies, COPY_SEQUENCES, lowering)
+        });
+        sending += u64::from(run.is_some_and(|run| run.sent > run.pairs));
+    }
+    assert!(cases < COPY_SEEDS.end || sending * 10 > cases * 8, "only {sending} of {cases} send");
 }
 
 /// The results of a comparison.
@@ -114,6 +141,7 @@ fn without(seed: u64) -> (Passes, &'static str) {
         9 => (Passes { death: false, ..all }, "death"),
         11 => (simplify(simplify::Passes { tidy: false, ..own }), "tidying"),
         13 => (simplify(simplify::Passes { unused: false, ..own }), "what is unused removed"),
+        14 => (Passes { merge: false, ..all }, "merging"),
         15 => (simplify(simplify::Passes { order: false, ..own }), "order"),
         17 => (simplify(simplify::Passes { index: false, ..own }), "indexes"),
         18 => (simplify(simplify::Passes { single: false, ..own }), "states without bags"),
@@ -128,9 +156,14 @@ fn without(seed: u64) -> (Passes, &'static str) {
 
 /// Compares the engines on the specification and run of a seed. Returns `None` if the specification
 /// cannot be compiled yet.
-fn compare(seed: u64) -> Option<Run> {
+fn compare(
+    seed: u64,
+    draw: fn(&mut Rng) -> String,
+    sequences: u64,
+    lowering: (Passes, &str),
+) -> Option<Run> {
     let mut rng = Rng::new(seed);
-    let spec = evc_random::specification(&mut rng);
+    let spec = draw(&mut rng);
     if asked().is_some_and(|seeds| seeds.end - seeds.start == 1) {
         println!("{spec}");
     }
@@ -139,7 +172,7 @@ fn compare(seed: u64) -> Option<Run> {
     let Analysis { sources, hir, diagnostics, .. } =
         evc_driver::analyse(&memory, kit::FILE).unwrap();
     assert!(!diagnostics.iter().any(Diagnostic::is_error), "{diagnostics:#?}\n{spec}");
-    let (passes, without) = without(seed);
+    let (passes, without) = lowering;
     let system = match evc_lower::lower_with(&hir, kit::FILE, &passes) {
         Ok(system) => system,
         Err(found) => {
@@ -168,7 +201,7 @@ fn compare(seed: u64) -> Option<Run> {
         match (expected, got) {
             (Ok(Some(expected)), Ok(Some(got))) => {
                 let memoized = Memoized::new(&got);
-                for _ in 0..SEQUENCES {
+                for _ in 0..sequences {
                     run.pairs += 1;
                     steps(
                         &system,
