@@ -64,7 +64,8 @@ pub struct Function {
 }
 
 /// Like [`lower_observed`], for proofs: with further functions, whose ids it also returns.
-/// Different definitions share no class and no function.
+/// Different definitions share no function, and no class but a `State` or `Memory` with equal
+/// operands.
 ///
 /// # Errors
 /// As [`lower_observed`].

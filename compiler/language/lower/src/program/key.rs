@@ -130,16 +130,17 @@ impl<'a> Lowering<'a> {
     /// The key of the node for a class.
     pub(crate) fn node_key(&mut self, class: &ClassValue<'a>) -> NodeKey {
         let (code, env) = class.code();
-        // The class of a message belongs to no declaration.
-        let is_base = matches!(code.kind, ExprKind::Component(..));
-        let declaration = self.declaration(env.owner.filter(|_| !is_base));
+        // The class of a message belongs to no declaration. Nor does a state: texts define its
+        // `State` and its `Memory` apart, and their proofs need one variable for both.
+        let is_common = matches!(code.kind, ExprKind::Component(..) | ExprKind::State(..));
+        let declaration = self.declaration(env.owner.filter(|_| !is_common));
         NodeKey { declaration, class: self.class_key(class) }
     }
 
     /// The key of the variable for a `State` or a `Memory`: that of the `State`.
     pub(crate) fn state_key(&mut self, code: &'a hir::Expr, env: &Env<'a>) -> NodeKey {
         let class = self.state_class(StateKind::State, code, env);
-        NodeKey { declaration: self.declaration(env.owner), class }
+        NodeKey { declaration: None, class }
     }
 
     /// The key of an expression in an environment.

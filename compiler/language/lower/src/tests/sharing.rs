@@ -20,9 +20,15 @@ fn variables(classes: &str) -> [usize; 2] {
 }
 
 #[test]
-fn two_definitions_of_one_state_share_a_variable_except_in_proofs() {
+fn two_definitions_of_one_state_share_a_variable() {
     let classes = r"class X = State (\l. 0, \l. \n. \s. s + n, a'base) ;;
                     class Y = Memory (\here. 0, \here. \k. \sum. sum + k, a'base) ;;";
+    assert_eq!(variables(classes), [1, 1]);
+}
+
+#[test]
+fn two_definitions_of_another_class_share_a_variable_except_in_proofs() {
+    let classes = "class X = Prior (a'base) ;; class Y = Prior (a'base) ;;";
     assert_eq!(variables(classes), [1, 2]);
 }
 
