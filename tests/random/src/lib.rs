@@ -22,5 +22,5 @@ pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
-pub use specifications::{Size, near_copies, specification, specification_of};
+pub use specifications::{Size, near_copies, specification, specification_of, substitutions};
 pub use values::{message, parameters, size};

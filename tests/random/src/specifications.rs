@@ -2,7 +2,8 @@
 //!
 //! Each method of [`Writer`] writes a well-typed text of a given type, as an atom. Start with
 //! `declarations`, which uses `classes`, which uses `exprs`. The other modules are the forms of
-//! expressions, except for `near_copies`, which writes another kind of specification.
+//! expressions, except for `near_copies` and `substitutions`, which write other kinds of
+//! specifications.
 //!
 //! - **Swarm testing.** Each specification has its own [`Mixture`] of types, forms and functions.
 //!   With few types, values meet often. Some mixtures have no operation that may fault, because
@@ -26,6 +27,7 @@ mod near_copies;
 mod numbers;
 mod observations;
 mod scope;
+mod substitutions;
 mod tail_calls;
 
 use evc_runtime::rng::Rng;
@@ -57,6 +59,12 @@ pub fn specification_of(size: Size, rng: &mut Rng) -> String {
 /// which differ in one word.
 pub fn near_copies(rng: &mut Rng) -> String {
     Writer::new(Size::Small, rng).near_copies()
+}
+
+/// The text of a small specification with near copies that differ in a rare word, and with one
+/// text in two contexts.
+pub fn substitutions(rng: &mut Rng) -> String {
+    Writer::new(Size::Small, rng).substitutions()
 }
 
 /// The nesting of loops at which no further loop begins.

@@ -96,6 +96,16 @@ fn the_interpreter_does_what_the_definition_says() {
 
 #[test]
 fn near_copies_keep_their_meanings() {
+    compare_copies(evc_random::near_copies);
+}
+
+#[test]
+fn near_copies_with_rare_words_keep_their_meanings() {
+    compare_copies(evc_random::substitutions);
+}
+
+/// Compares the engines on specifications with near copies, with and without inlining.
+fn compare_copies(draw: fn(&mut Rng) -> String) {
     let seeds = asked().unwrap_or(COPY_SEEDS);
     let cases = seeds.end.saturating_sub(seeds.start);
     let mut sending = 0;
@@ -105,9 +115,7 @@ fn near_copies_keep_their_meanings() {
             0 => (Passes::ALL, "nothing"),
             _ => (Passes { inline: false, ..Passes::ALL }, "inlining"),
         };
-        let run = evc_runtime::stack::ample(|| {
-            compare(seed, evc_random::near_copies, COPY_SEQUENCES, lowering)
-        });
+        let run = evc_runtime::stack::ample(|| compare(seed, draw, COPY_SEQUENCES, lowering));
         sending += u64::from(run.is_some_and(|run| run.sent > run.pairs));
     }
     assert!(cases < COPY_SEEDS.end || sending * 10 > cases * 8, "only {sending} of {cases} send");
