@@ -66,7 +66,7 @@ pub struct Passes {
     /// Equivalent classes share one node.
     pub share: bool,
     /// Equivalent classes, functions and spawned machines are shared between definitions, too.
-    /// Equal states always are.
+    /// Equal classes with memory always are.
     pub merge: bool,
     /// In an action, the base classes of other messages are empty.
     pub specialise: bool,

@@ -64,8 +64,7 @@ pub struct Function {
 }
 
 /// Like [`lower_observed`], for proofs: with further functions, whose ids it also returns.
-/// Different definitions share no function, and no class but a `State` or `Memory` with equal
-/// operands.
+/// Different definitions share no function, and only those classes that have memory.
 ///
 /// # Errors
 /// As [`lower_observed`].

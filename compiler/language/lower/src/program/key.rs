@@ -126,13 +126,28 @@ impl RunTime {
     }
 }
 
+/// Whether a form of classes may need a variable. Such a class belongs to no declaration: texts
+/// repeat it, as in a `State` and its `Memory`, and their proofs need one variable for all copies.
+fn may_remember(code: &hir::Expr) -> bool {
+    matches!(
+        code.kind,
+        ExprKind::State(..)
+            | ExprKind::Compose(_, _, Some(_))
+            | ExprKind::Form(..)
+            | ExprKind::Until(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Delegate(..)
+            | ExprKind::Simulated(..)
+    )
+}
+
 impl<'a> Lowering<'a> {
     /// The key of the node for a class.
     pub(crate) fn node_key(&mut self, class: &ClassValue<'a>) -> NodeKey {
         let (code, env) = class.code();
-        // The class of a message belongs to no declaration. Nor does a state: texts define its
-        // `State` and its `Memory` apart, and their proofs need one variable for both.
-        let is_common = matches!(code.kind, ExprKind::Component(..) | ExprKind::State(..));
+        // The class of a message belongs to no declaration.
+        let is_common = matches!(code.kind, ExprKind::Component(..)) || may_remember(code);
         let declaration = self.declaration(env.owner.filter(|_| !is_common));
         NodeKey { declaration, class: self.class_key(class) }
     }
@@ -148,7 +163,8 @@ impl<'a> Lowering<'a> {
         let hir = self.hir;
         let is_whole =
             |id: &hir::DefId| std::ptr::eq(hir[*id].body.under_lambdas().0, code.under_lambdas().0);
-        let declaration = self.declaration(env.owner.filter(is_whole));
+        let declaration =
+            self.declaration(env.owner.filter(is_whole).filter(|_| !may_remember(code)));
         let mut tree = code.clone();
         let mut eraser = Eraser {
             lowering: self,

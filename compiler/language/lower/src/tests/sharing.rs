@@ -27,9 +27,13 @@ fn two_definitions_of_one_state_share_a_variable() {
 }
 
 #[test]
-fn two_definitions_of_another_class_share_a_variable_except_in_proofs() {
-    let classes = "class X = Prior (a'base) ;; class Y = Prior (a'base) ;;";
-    assert_eq!(variables(classes), [1, 2]);
+fn two_definitions_of_another_class_with_memory_share_a_variable() {
+    for class in ["Prior (a'base)", "Once (a'base)", "Skip (a'base)", "a'base until Once (a'base)"]
+    {
+        let [program, proved] = variables(&format!("class X = {class} ;; class Y = {class} ;;"));
+        let [one, _] = variables(&format!("class X = {class} ;; class Y = X ;;"));
+        assert_eq!([program, proved], [one, one], "{class}");
+    }
 }
 
 #[test]
