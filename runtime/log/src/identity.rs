@@ -15,8 +15,8 @@ use crate::snapshot::Head;
 
 /// The version of all files in a member's folder, apart from those of its node.
 ///
-/// In format 1, `member.json` lacks `backup`, `founding` and the checksum, and a state machine with a disk
-/// of its own may have fetched commands that the archive has lost in a crash.
+/// In format 1, `member.json` lacks `backup`, `founding` and the checksum, and a state machine with
+/// a disk of its own may have fetched commands that the archive has lost in a crash.
 pub(crate) const FORMAT: u32 = 2;
 
 /// The facts about a member that never change once it belongs to a cluster.

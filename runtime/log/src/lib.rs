@@ -49,10 +49,10 @@
 //! has missed too much fetches from the archive of the leader.
 //!
 //! Reading order: `log` and `members` are the interface. `open` starts a member from its `folder`,
-//! with the `recovery` of its node and the `released` protocols. The `driver` is the task beside the
-//! node; it sends `proposals` and `reads` there. The `applier` is the thread that owns the state
-//! machine and the `archive`; `snapshot`, `segment`, `batch` and `command` are the formats of its
-//! files, and `transfer` copies them between members.
+//! with the `recovery` of its node and the `released` protocols. The `driver` is the task beside
+//! the node; it sends `proposals` and `reads` there. The `applier` is the thread that owns the
+//! state machine and the `archive`; `snapshot`, `segment`, `batch` and `command` are the formats of
+//! its files, and `transfer` copies them between members.
 
 mod applier;
 mod archive;

@@ -122,8 +122,8 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// Writes the state of this member to a file, from which a new cluster can
-    /// [begin](crate::Start::Restore), and returns the index of its last command. After a successful
-    /// [`read`](Self::read), the file has all earlier commands.
+    /// [begin](crate::Start::Restore), and returns the index of its last command. After a
+    /// successful [`read`](Self::read), the file has all earlier commands.
     ///
     /// This needs no majority, unless the member has no command of its cluster: then it may be new
     /// or have lost its disk, so it first makes sure that there is none.

@@ -10,10 +10,10 @@ use serde::de::DeserializeOwned;
 /// An error of any method stops the member: it never skips a command.
 pub trait StateMachine: Send + 'static {
     /// A change of the state. Its encoding has the names of fields and variants, so a later version
-    /// may add variants, and fields with `#[serde(default)]`. A member stops at a variant or a field
-    /// that it does not know. So upgrade all members before one proposes it; until then,
-    /// `#[serde(skip_serializing_if = "…")]` leaves a new field out while it has its default. Stored
-    /// commands keep their fields, so never remove one.
+    /// may add variants, and fields with `#[serde(default)]`. A member stops at a variant or a
+    /// field that it does not know. So upgrade all members before one proposes it; until then,
+    /// `#[serde(skip_serializing_if = "…")]` leaves a new field out while it has its default.
+    /// Stored commands keep their fields, so never remove one.
     type Command: Serialize + DeserializeOwned;
 
     /// The result of a command, for the member that has proposed it. It includes the ways in which

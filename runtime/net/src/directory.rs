@@ -272,9 +272,9 @@ impl Directory {
         self.0.changes.send_replace(());
     }
 
-    /// Declares that the node is a founder. Until it [joins](Self::join) a cluster, whose number may
-    /// depend on the [runs](crate::Cluster::runs) of all founders, it only exchanges inquiries with
-    /// them, under this number. Other connections wait.
+    /// Declares that the node is a founder. Until it [joins](Self::join) a cluster, whose number
+    /// may depend on the [runs](crate::Cluster::runs) of all founders, it only exchanges inquiries
+    /// with them, under this number. Other connections wait.
     pub fn found(&self, founding: u64) {
         self.lock().founding = Some(founding);
     }

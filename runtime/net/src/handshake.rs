@@ -44,9 +44,9 @@
 //! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
 //! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
-//! An inquiry ends with it; in version 6 with the byte [`TAKEN`], once the accepting side has stored
-//! the peer's run. Lost messages then keep their numbers: [gaps](crate::frame) stand for them. A
-//! node tries version 4 if a peer refuses version 5.
+//! An inquiry ends with it; in version 6 with the byte [`TAKEN`], once the accepting side has
+//! stored the peer's run. Lost messages then keep their numbers: [gaps](crate::frame) stand for
+//! them. A node tries version 4 if a peer refuses version 5.
 //!
 //! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
 //! when its node knows the connection, and then frames.

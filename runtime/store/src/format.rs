@@ -6,8 +6,8 @@
 //! |---|---|
 //! | `log-N` | the frames from the number N on; the first one describes who writes the log |
 //! | `state-N` | one frame, which replaces all frames before the number N |
-//! | `watermark` | how far the log is synced: frame 0 has the number of the newest log, frame 1 is empty |
-//! | `note`, `starts`, `peers`, `origin`, `refused`, `directory` | a [note](crate::Note) in the frame 0 |
+//! | `watermark` | frame 0 with the number of the newest log, and an empty frame 1 |
+//! | the [name](crate::Note::name) of a note | that note in the frame 0 |
 //! | `reserve` | pseudo-random bytes, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!
@@ -39,7 +39,7 @@
 //!
 //! Several frames may be written at the same time. So after a crash, the last frames of the last
 //! log can be incomplete, and intact frames can follow them. The node has not relied on any of
-//! these frames. But if the watermark or an intact frame says that a damaged frame was already
+//! these frames. But if a frame of the watermark or the log says that a damaged frame was already
 //! synced, the disk is damaged.
 //!
 //! Version 4 has no watermark, and version 3 only the note `note`. A program that does not renew

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
+use proptest::sample::select;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -113,7 +114,7 @@ proptest! {
     })]
 
     #[test]
-    fn a_new_field_is_found_anywhere(place in prop::sample::select(&STRUCTS[..]), value in values()) {
+    fn a_new_field_is_found_anywhere(place in select(&STRUCTS[..]), value in values()) {
         let mut newer = older();
         newer.pointer_mut(place).unwrap()["bonus"] = value;
         let decoded = decode::<Command>(&encode(&newer).unwrap());

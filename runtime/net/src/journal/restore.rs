@@ -67,9 +67,9 @@ impl Predecessor {
         Self { old: None, own: self.own.or(self.old), ..self }
     }
 
-    /// Declares that this is the version of an earlier release of the program. It repeats the events
-    /// of a node that was killed while it ran that version. Unlike a version after `--from`, it does
-    /// not limit the versions of peers, and a program can have any number of them.
+    /// Declares that this is the version of an earlier release of the program. It repeats the
+    /// events of a node that was killed while it ran that version. Unlike a version after `--from`,
+    /// it does not limit the versions of peers, and a program can have any number of them.
     #[must_use]
     pub fn released(mut self) -> Self {
         self.released.extend(self.old.take());

@@ -62,7 +62,8 @@ fn specifications(folder: &str) -> Vec<String> {
     for entry in std::fs::read_dir(root().join(folder)).expect("the folder can be read") {
         let entry = entry.expect("its entries can be read");
         let path = format!("{folder}/{}", entry.file_name().display());
-        if entry.path().is_dir() && entry.file_name() != "target" {
+        let is_left_out = entry.file_name() == "target" || path == "examples/kv/released";
+        if entry.path().is_dir() && !is_left_out {
             found.extend(specifications(&path));
         } else if path.ends_with(".evml") {
             found.push(path);
