@@ -84,12 +84,12 @@ fn replace_all(cluster: &mut Cluster, program: &Path, round: u64, expected: &str
 #[test]
 #[ignore = "long"]
 fn servers_are_upgraded_and_rolled_back_under_load() {
-    let Programs { folder, released, forward, back } = Programs::build();
+    let Programs { folder, released, forward, back, again } = Programs::build();
     let mut cluster = Cluster::start_with("upgrade", &released, true, &certify(&folder));
     replace_all(&mut cluster, &forward, 0, "`Beats : Int` begins with 0");
     cluster.prepend("drop = [\"Beats\"]");
     replace_all(&mut cluster, &back, 1, "`Beats` is dropped");
-    replace_all(&mut cluster, &forward, 2, "`Proposals` is carried from `Proposals`");
+    replace_all(&mut cluster, &again, 2, "`Proposals` is carried from `Proposals`");
 }
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_kv");

@@ -1,4 +1,4 @@
-//! The programs of three versions.
+//! The programs of earlier releases, and of versions that take over from one.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,8 @@ pub struct Programs {
     pub forward: PathBuf,
     /// The released specification, which takes over from the new one.
     pub back: PathBuf,
+    /// The new version, which takes over from that one. It has more messages than the release.
+    pub again: PathBuf,
 }
 
 fn run(command: &mut Command) {
@@ -113,6 +115,7 @@ impl Programs {
             released: build("kv released", &sources, &[]),
             forward: build("kv forward", &root, &[("KV_ANERIS", &new), ("KV_FROM", &old)]),
             back: build("kv back", &root, &[("KV_ANERIS", &back), ("KV_FROM", &new)]),
+            again: build("kv again", &root, &[("KV_ANERIS", &new), ("KV_FROM", &back)]),
             folder,
         }
     }
