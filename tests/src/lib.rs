@@ -8,6 +8,7 @@ pub mod answers;
 pub mod cluster;
 pub mod command;
 pub mod damage;
+pub mod each;
 pub mod gateway;
 pub mod ring;
 pub mod solver;

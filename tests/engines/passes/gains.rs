@@ -80,7 +80,7 @@ fn active(subject: &Subject) -> BTreeSet<&'static str> {
 }
 
 #[test]
-#[ignore = "a measurement, of minutes"]
+#[ignore = "long"]
 fn each_pass_gains_something_on_the_examples() {
     let sequence = Passes::ALL.sequence();
     // Numbering the locals only gives the result a normal form.

@@ -2,19 +2,17 @@
 //! commands, their outputs and their exit statuses.
 //!
 //! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
-//! begin with `#` before a command are comments. `EVC_CASE=NAME` replays one folder.
+//! begin with `#` before a command are comments.
 //!
-//! The library answers each command that is one call of it. The program then has to give the same
-//! report as JSON, with its own threads and files. The program alone runs the other commands.
+//! `cargo test` runs each command once, with the program. `.ci/slow` sets `EVC_TWICE`: the library
+//! then answers each command that is one call of it, and the program has to give the same report as
+//! JSON, with its own threads and files.
 
 mod json;
 mod library;
 
 use std::fs;
-use std::num::NonZeroUsize;
-use std::panic::catch_unwind;
 use std::path::Path;
-use std::thread;
 
 use evc::{Call, Function};
 use evc_api::Memory;
@@ -23,35 +21,95 @@ use expect_test::expect_file;
 use crate::command::{Ended, end_of, evc, folder, root};
 use crate::solver::has_solver;
 
+const CASES: &str = "tests/verdicts";
+
 const PROMPT: &str = "$ evc ";
 
 /// The start of a line that sessions leave out, because its numbers depend on the passes of the IR.
 const CONFIRMED: &str = "compiled as defined: ";
 
-#[test]
-fn sessions_have_their_outputs() {
-    let only = std::env::var_os("EVC_CASE");
-    let entries = fs::read_dir(root().join("tests/verdicts")).expect("the folder is there");
-    let mut cases: Vec<_> = entries.map(|entry| entry.expect("it can be read").path()).collect();
-    cases.retain(|case| case.is_dir() && only.as_ref().is_none_or(|only| case.ends_with(only)));
-    cases.sort();
-    assert!(!cases.is_empty(), "there is no such case");
-    let threads = thread::available_parallelism().map_or(1, NonZeroUsize::get);
-    let failed: Vec<_> = thread::scope(|scope| {
-        let share = |first| {
-            let cases = cases.iter().skip(first).step_by(threads);
-            let fails = |case: &&std::path::PathBuf| catch_unwind(|| replay(case)).is_err();
-            scope.spawn(move || cases.filter(fails).collect::<Vec<_>>())
-        };
-        let shares: Vec<_> = (0..threads).map(share).collect();
-        shares.into_iter().flat_map(|share| share.join().expect("it catches panics")).collect()
-    });
-    assert!(failed.is_empty(), "see above for {failed:?}");
+evc_tests::test_each! {
+    paths: folders,
+    check: replay,
+    aliases,
+    assumptions,
+    attack_causes,
+    bounded_variables,
+    carries,
+    causal_order,
+    chosen_failures,
+    claims_on_missing_events,
+    claims_on_several_events,
+    claims_with_arguments,
+    claims_with_helpers,
+    class_arguments,
+    clients,
+    convergence,
+    convergence_events,
+    copies,
+    coverage,
+    cut_connections,
+    delayed_answers,
+    false_parts,
+    goals,
+    goals_shortest,
+    growth,
+    halted_processes,
+    large_searches,
+    liars_reported,
+    liars_values,
+    lies,
+    limits,
+    liveness,
+    liveness_and_duplicates,
+    log_faults,
+    log_inference,
+    log_lines,
+    log_mappings,
+    log_order,
+    log_refusals,
+    mixed_runs,
+    near_copies,
+    observed_faults,
+    old_copies,
+    ordered_links,
+    patterns,
+    progress_after_restart,
+    proofs_assumed,
+    proofs_at_clients,
+    proofs_of_inputs,
+    proofs_tried,
+    proofs_vacuous,
+    proofs_with_witnesses,
+    properties,
+    quorums,
+    refined_choice,
+    refined_outputs,
+    replay,
+    shortest_runs,
+    silent_processes,
+    strong_fairness,
+    symmetry_delays,
+    timed_delays,
+    unfinished_runs,
+    unreached,
+    upgrades,
+    vacuity,
+    vacuous_claims,
+}
+
+/// The folders of all cases, from the root.
+fn folders() -> Vec<String> {
+    let entries = fs::read_dir(root().join(CASES)).expect("the folder is there");
+    let paths = entries.map(|entry| entry.expect("it can be read").path());
+    let folders = paths.filter(|path| path.is_dir());
+    folders.map(|it| format!("{CASES}/{}", it.file_name().expect("it has one").display())).collect()
 }
 
 /// Runs the commands of a case in a copy of its folder, and compares the session.
-fn replay(case: &Path) {
-    let name = case.file_name().expect("a case has a name").to_string_lossy();
+fn replay(case: &str) {
+    let name = evc_tests::each::name(case);
+    let case = &root().join(case);
     let copy = folder(&format!("case-{name}"));
     for entry in fs::read_dir(case).expect("it is a folder") {
         let entry = entry.expect("it can be read");
@@ -81,11 +139,13 @@ fn transcript(command: &str, folder: &Path) -> String {
         let Ended { status, out, err } = end_of(evc(&words).args(more).current_dir(folder), b"");
         (out, err, status.expect("no signal has ended the command"))
     };
+    let runs_twice = std::env::var_os("EVC_TWICE").is_some();
     // The final random runs of `evc verify` hide mistakes of the search, so its verdicts have to be
     // the same without them.
     let has_runs = words.first() == Some(&"verify") && !words.contains(&"--runs");
     let without_runs = if has_runs { &["--runs", "0"][..] } else { &[] };
-    let call = Call::parse(&words).ok().flatten().filter(|_| !words.contains(&"--part"));
+    let call =
+        Call::parse(&words).ok().flatten().filter(|_| runs_twice && !words.contains(&"--part"));
     let (out, err, status) = match call.zip(texts(folder)) {
         Some((call, files)) => {
             let library::Answered { out, err, json, status, learned } =
@@ -107,7 +167,7 @@ fn transcript(command: &str, folder: &Path) -> String {
         }
         None => {
             let (out, err, status) = run(&[]);
-            if has_runs {
+            if has_runs && runs_twice {
                 assert_eq!(run(without_runs).2, status, "`evc {command} --runs 0`");
             }
             (out, err, status)

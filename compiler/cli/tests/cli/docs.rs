@@ -18,30 +18,49 @@ use command::Evc;
 use judge::judge;
 use page::Page;
 
-#[test]
-fn the_manual_is_true() {
-    let evc = Evc::built();
-    let paths = page::paths();
-    assert!(paths.len() > 5, "the manual has lost its pages");
+evc_tests::test_each! {
+    paths: page::paths,
+    check: assert_true,
+    actions,
+    byzantine,
+    classes,
+    clients,
+    configuration,
+    conform,
+    declarations,
+    deployment,
+    expressions,
+    glossary,
+    histories,
+    laws,
+    library,
+    log,
+    operations,
+    programs,
+    proofs,
+    properties,
+    readme,
+    rust,
+    service,
+    simulation,
+    tools,
+    tutorial,
+    types,
+    upgrades,
+    verify,
+}
+
+/// Judges each block of a page.
+fn assert_true(path: &str) {
+    let page = Page::read(path).unwrap_or_else(|malformed| panic!("{malformed}"));
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual").join(page.stem());
+    let judgement = judge(&page, Evc::built(), &folder);
     let blesses = std::env::var("UPDATE_EXPECT").is_ok_and(|value| value == "1");
-    let mut wrong = Vec::new();
-    let mut count = 0;
-    for path in paths {
-        let page = match Page::read(&path) {
-            Ok(page) => page,
-            Err(malformed) => {
-                wrong.push(malformed.to_string());
-                continue;
-            }
-        };
-        count += page.blocks.len();
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual").join(page.stem());
-        let judgement = judge(&page, evc, &folder);
-        wrong.extend(judgement.wrong.iter().map(ToString::to_string));
-        if blesses && judgement.lines != page.lines {
-            let text = format!("{}\n", judgement.lines.join("\n"));
-            std::fs::write(root().join(&path), text).expect("the manual can be written");
-        }
+    if blesses && judgement.lines != page.lines {
+        let text = format!("{}\n", judgement.lines.join("\n"));
+        std::fs::write(root().join(path), text).expect("the manual can be written");
     }
+    let wrong: Vec<String> = judgement.wrong.iter().map(ToString::to_string).collect();
+    let count = page.blocks.len();
     assert!(wrong.is_empty(), "{} of {count} blocks:\n{}", wrong.len(), wrong.join("\n"));
 }

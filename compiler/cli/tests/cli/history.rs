@@ -129,7 +129,7 @@ fn what_is_no_history_is_refused() {
 /// `EVC_HISTORIES` names a folder with the test data of Porcupine, and their verdicts in
 /// `verdicts.txt`: lines such as `kv/c01-ok.txt linearizable`.
 #[test]
-#[ignore = "it needs published data"]
+#[ignore = "needs published histories"]
 fn published_histories_get_their_verdicts() {
     let folder = PathBuf::from(std::env::var_os("EVC_HISTORIES").expect("the variable is set"));
     let verdicts = evc_tests::read(&folder.join("verdicts.txt"));

@@ -100,7 +100,7 @@ fn false_alarms_keep_the_order() {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "long"]
 fn one_of_each_kind_may_fail_in_a_minute() {
     endure("long", 10, Duration::from_secs(6), Limit::Absent);
 }

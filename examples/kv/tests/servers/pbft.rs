@@ -74,7 +74,7 @@ fn one_of_four_may_lie() {
 }
 
 #[test]
-#[ignore = "takes two minutes"]
+#[ignore = "long"]
 fn one_of_four_may_fail_or_lie_for_long() {
     let pause = Duration::from_secs(10);
     endure("long-fail", None, 10, pause, FAULTS);

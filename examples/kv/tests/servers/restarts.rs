@@ -110,7 +110,7 @@ impl Speed {
 /// A benchmark. The clusters work in turns, so that other programs slow down both.
 /// `EVC_OUTSTANDING` is the number of outstanding commands.
 #[test]
-#[ignore = "measures the speed"]
+#[ignore = "needs a machine of its own"]
 fn speed_with_a_data_folder() {
     let outstanding = setting("EVC_OUTSTANDING", 64) as usize;
     let clusters = [Cluster::start("without", false), Cluster::start("with", true)];
@@ -143,7 +143,7 @@ fn setting(name: &str, usual: u64) -> u64 {
 }
 
 #[test]
-#[ignore = "takes many minutes"]
+#[ignore = "campaign"]
 fn ten_thousand_killed_servers_lose_nothing() {
     let kills = setting("EVC_KILLS", 10_000);
     let seed = setting("EVC_SEED", 1);

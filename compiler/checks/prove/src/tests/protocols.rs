@@ -124,7 +124,7 @@ fn other_orders_of_aneris_are_not_proved() {
 }
 
 #[test]
-#[ignore = "it takes minutes"]
+#[ignore = "campaign"]
 fn wrong_handovers_are_not_proved() {
     let mistakes = [
         (

@@ -72,7 +72,7 @@ fn changed(log: &[Value], number: usize, changes: &[(&str, Value)]) -> Value {
 }
 
 #[test]
-#[ignore = "it needs the log"]
+#[ignore = "needs etcd's log"]
 fn the_log_is_explained_by_a_run_that_can_be_replayed() {
     let trace = Path::new(env!("CARGO_TARGET_TMPDIR")).join("etcd-trace");
     let ended = conform("whole", &log(), &["--trace", trace.to_str().expect("the path is text")]);
@@ -85,7 +85,7 @@ fn the_log_is_explained_by_a_run_that_can_be_replayed() {
 }
 
 #[test]
-#[ignore = "it needs the log"]
+#[ignore = "needs etcd's log"]
 fn five_mistakes_are_refused_at_their_lines() {
     let log = log();
     let second_vote = [("/state/term", json!(2)), ("/state/vote", json!("2"))];
@@ -117,7 +117,7 @@ fn five_mistakes_are_refused_at_their_lines() {
 }
 
 #[test]
-#[ignore = "it needs the log"]
+#[ignore = "needs etcd's log"]
 fn missing_lines_are_inferred() {
     let mut rng = Rng::new(1);
     let mut log = log();
@@ -129,7 +129,7 @@ fn missing_lines_are_inferred() {
 }
 
 #[test]
-#[ignore = "it needs the log, and takes minutes"]
+#[ignore = "needs etcd's log and minutes"]
 fn figures_of_changed_numbers() {
     let log = log();
     let mut rng = Rng::new(1);
@@ -166,7 +166,7 @@ fn figures_of_changed_numbers() {
 }
 
 #[test]
-#[ignore = "it needs the log, and takes minutes"]
+#[ignore = "needs etcd's log and minutes"]
 fn figures_of_holes() {
     let log = log();
     let show = |name: &str, events: &[Value], options: &[&str]| {
@@ -207,7 +207,7 @@ fn counter_log(requests: u64) -> PathBuf {
 }
 
 #[test]
-#[ignore = "it needs GNU time"]
+#[ignore = "needs a machine of its own"]
 fn figures_of_long_logs() {
     for (requests, option) in [(20_000, "--no-claims"), (20_000, "--follow"), (200_000, "--follow")]
     {

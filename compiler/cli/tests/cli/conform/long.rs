@@ -49,7 +49,7 @@ fn a_log_of_raft_is_explained_with_its_claims() {
 }
 
 #[test]
-#[ignore = "it prints figures"]
+#[ignore = "needs a machine of its own"]
 fn figures_of_raft() {
     let [short, long] = [1_000, 10_000].map(|entries| raft(entries).1);
     println!(

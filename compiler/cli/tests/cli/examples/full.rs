@@ -145,7 +145,7 @@ fn a_few_runs_at_full_size_have_the_expected_results() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn examples_for_long() {
     let shares: u64 = EXAMPLES.iter().map(|example| example.shares).sum();
     let seed = campaign::first_seed(0).to_string();

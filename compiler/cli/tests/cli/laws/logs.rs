@@ -334,7 +334,7 @@ fn split_logs_of_registers_have_the_verdicts_of_their_runs() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn split_logs_for_long() {
     let either = |rng: &mut Rng| if rng.below(5) == 0 { register(rng) } else { protocol(rng) };
     check(either, campaign::seeds(SEEDS.end), "split-logs");

@@ -128,6 +128,35 @@ fn compare_with(
     tally
 }
 
+/// A few seeds of each comparison that needs no solver. The slow tests try more, and check that
+/// the protocols reach each kind of verdict.
+mod few {
+    use super::*;
+
+    macro_rules! tests {
+        ($($name:ident: $comparison:ident,)+) => {$(
+            #[test]
+            fn $name() {
+                let tally = compare(0..2, concat!("few-", stringify!($name)), $comparison);
+                assert_eq!(tally.differences, 0, "see above");
+                assert!(!tally.verdicts.is_empty(), "nothing was compared");
+            }
+        )+};
+    }
+
+    tests! {
+        deadlines: DEADLINES,
+        fairness: FAIRNESS,
+        laws: RELATIONS,
+        monitors: MONITORS,
+        reductions: REDUCTIONS,
+        residuals: RESIDUALS,
+        truths: TRUTHS,
+        unreached: UNREACHED,
+        verdicts: VERDICTS,
+    }
+}
+
 #[test]
 fn verdicts_are_those_of_the_definition_on_all_runs() {
     let tally = compare(0..PROTOCOLS, "verdicts", VERDICTS);
@@ -268,7 +297,7 @@ fn no_run_violates_a_proved_lemma() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn lemmas_for_long() {
     if has_solver() {
         compare_for_long("lemmas-for-long", LEMMAS);
@@ -276,7 +305,7 @@ fn lemmas_for_long() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn proofs_for_long() {
     if has_solver() {
         compare_for_long("proofs-for-long", PROOFS);
@@ -284,7 +313,7 @@ fn proofs_for_long() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn proved_formulas_for_long() {
     if has_solver() {
         compare_for_long("proved-formulas-for-long", PROOFS_OF_FORMULAS);
@@ -292,61 +321,61 @@ fn proved_formulas_for_long() {
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn verdicts_for_long() {
     compare_for_long("verdicts-for-long", VERDICTS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn fairness_for_long() {
     compare_for_long("fairness-for-long", FAIRNESS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn unreached_for_long() {
     compare_for_long("unreached-for-long", UNREACHED);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn laws_for_long() {
     compare_for_long("laws-for-long", RELATIONS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn deadlines_for_long() {
     compare_for_long("deadlines-for-long", DEADLINES);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn laws_of_deadlines_for_long() {
     compare_for_long("laws-of-deadlines-for-long", RELATIONS_OF_DEADLINES);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn reductions_for_long() {
     compare_for_long("reductions-for-long", REDUCTIONS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn residuals_for_long() {
     compare_for_long("residuals-for-long", RESIDUALS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn monitors_for_long() {
     compare_for_long("monitors-for-long", MONITORS);
 }
 
 #[test]
-#[ignore = "it takes as long as one wants"]
+#[ignore = "campaign"]
 fn truths_for_long() {
     compare_for_long("truths-for-long", TRUTHS);
 }

@@ -20,7 +20,7 @@ fn ask(port: u16, method: &str, body: &str) -> Option<String> {
 }
 
 #[test]
-#[ignore = "it compiles axum"]
+#[ignore = "campaign"]
 fn the_service_of_the_manual_is_built_and_survives_a_kill() {
     let home = folder("service");
     assert_eq!(end_of(evc(&["new", "board"]).current_dir(&home), b"").status, Some(0));

@@ -197,7 +197,7 @@ fn measure(name: &str, liar: &[&str], seconds: f64, ready: &Barrier) -> Measured
 /// cargo test --release --workspace --test nodes a_minute_with_a_liar -- --ignored --nocapture
 /// ```
 #[test]
-#[ignore = "takes a minute, and measures the time"]
+#[ignore = "needs a machine of its own"]
 fn a_minute_with_a_liar_costs_a_fifth_at_most() {
     let ready = Barrier::new(2);
     let run = |name, liar: &'static [&str]| measure(name, liar, 60.0, &ready);

@@ -179,7 +179,7 @@ fn all_disks_are_replaced_under_load() {
 }
 
 #[test]
-#[ignore = "a campaign"]
+#[ignore = "campaign"]
 fn disks_are_replaced_for_long() {
     let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
     let first = number("EVC_SEED", 0);

@@ -44,7 +44,7 @@ fn write(trio: &Trio, keys: &[usize]) {
 }
 
 #[test]
-#[ignore = "takes minutes, 8 GiB of memory and 25 GiB of disk"]
+#[ignore = "needs a machine of its own"]
 fn a_member_catches_up_from_two_gibibytes() {
     const STORE_MIB: u64 = 2048;
     let mut trio = Trio::found(&["--quota-mib", "4096", "--timeout", "60000"], false);
@@ -76,7 +76,7 @@ fn a_member_catches_up_from_two_gibibytes() {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "long"]
 fn an_absent_member_costs_no_growing_work() {
     let mut trio = Trio::found(&[], false);
     trio.kill(2);
@@ -121,7 +121,7 @@ impl Client for Flooder {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "long"]
 fn too_many_clients_get_busy() {
     let mut trio = Trio::found(&[], false);
     // About 330 such commands may be open.

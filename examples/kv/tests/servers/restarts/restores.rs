@@ -301,7 +301,7 @@ fn old_copies_lose_no_write() {
 
 /// `EVC_ROUNDS` rounds from `EVC_SEED` on, of which `EVC_CLUSTERS` run at the same time.
 #[test]
-#[ignore = "a campaign"]
+#[ignore = "campaign"]
 fn old_copies_for_long() {
     let first = setting("EVC_SEED", 0);
     let rounds = setting("EVC_ROUNDS", 500);
