@@ -23,6 +23,18 @@ summary() {
   [ "$failed" -eq 0 ]
 }
 
+# The options for all packages but the programs that run libraries of others. Those would add
+# features, so that cargo would compile all dependencies of build scripts again.
+ours=(--workspace --exclude raft-log --exclude omnipaxos-log)
+
+# Makes `cargo test` use the profile `searches` of Cargo.toml. Tests that run cargo in other
+# projects pass the variables on, so the second one defines that profile there.
+optimise_searches() {
+  export CARGO_PROFILE_TEST_INHERITS=searches CARGO_PROFILE_SEARCHES_INHERITS=dev
+  # The searches are now fast enough to run each command of `tests/verdicts` in two ways.
+  export EVC_TWICE=1
+}
+
 # Installs a package of Debian, where this user may do so.
 install_package() { # NAME
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null &&

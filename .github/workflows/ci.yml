@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lints, tests, slow, tools, long]
+        part: [lints, tests, slow, tools]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

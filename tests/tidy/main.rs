@@ -2,9 +2,11 @@
 
 mod circles;
 mod editors;
+mod features;
 mod layers;
 mod prose;
 mod repository;
 mod rust;
 mod sources;
 mod targets;
+mod tiers;

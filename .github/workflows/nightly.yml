@@ -1,0 +1,36 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    name: ${{ matrix.command }}
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - run long
+          - campaign interpreter rust
+          - campaign kv raft kills
+          - campaign verdicts runs deadlines claims logs
+          - campaign proofs
+          - campaign examples
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      # The tests of upgrades read released versions from the history.
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: rustup default 1.95 && rustup target add x86_64-pc-windows-msvc aarch64-apple-darwin
+      - run: pipx install z3-solver==5.5.0.0
+      # Each night has other seeds.
+      - run: |
+          command="${{ matrix.command }}"
+          .ci/${command/campaign/campaign --seed ${{ github.run_number }}00000}
