@@ -30,7 +30,7 @@ const CONFIRMED: &str = "compiled as defined: ";
 
 evc_tests::test_each! {
     paths: folders,
-    check: replay,
+    check: assert_replays,
     aliases,
     assumptions,
     attack_causes,
@@ -107,7 +107,7 @@ fn folders() -> Vec<String> {
 }
 
 /// Runs the commands of a case in a copy of its folder, and compares the session.
-fn replay(case: &str) {
+fn assert_replays(case: &str) {
     let name = evc_tests::each::name(case);
     let case = &root().join(case);
     let copy = folder(&format!("case-{name}"));
