@@ -1,4 +1,5 @@
-//! The assumptions that depend on a specification. All proofs also assume a kind of environment.
+//! The assumptions that a verdict lists. Those that are the same for all proofs, such as that no
+//! node lies, are only in the manual.
 
 use std::fmt;
 
@@ -14,7 +15,7 @@ pub enum Assumption {
         /// The constraint.
         proposition: Expr,
     },
-    /// The proposition of an `assume` holds at each moment.
+    /// The proposition of an `assume` holds in each state.
     Declared {
         /// Its name.
         name: String,

@@ -1,4 +1,4 @@
-//! Candidates for invariants: the claims in all their views, and facts that the types suggest.
+//! Candidate invariants: the claims in all their views, and guesses that the types suggest.
 //!
 //! A wrong candidate costs only time, because `induction` drops it.
 
@@ -9,59 +9,59 @@ use evc_hir::LocalId;
 use evc_ir::{Direction, MessageId, Ty};
 
 use crate::claim::{Atom, Claim, Formula, Section};
-use crate::homes::Home;
+use crate::context::Count;
+use crate::encoding::{FormulaEncoder, LoweredClaims, View};
 use crate::instances::Key;
-use crate::moment::{Moment, Runs, Step};
-use crate::script::Count;
-use crate::statement::{Statement, View, Vocabulary};
+use crate::state::{GlobalState, Step, Transitions};
 use crate::term::{Term, Variable, names};
 use crate::theory::Theory;
 use crate::triggers::with_triggers;
 use crate::value::{Part, parts};
+use crate::visibility::Visibility;
 
 /// The maximum number of combinations of views of one claim.
 const VIEWS_MAX: usize = 32;
 
-/// A formula that may be an invariant: its matrix holds for all values of its variables.
+/// A candidate invariant: the formula that its matrix holds for all values of its variables.
 pub(crate) struct Candidate {
     pub(crate) variables: Vec<Variable>,
-    /// The matrix at the start.
+    /// The matrix in the initial state.
     pub(crate) start: Term,
-    /// The matrix at any moment.
+    /// The matrix in the pre-state.
     pub(crate) before: Term,
-    /// The formula at any moment, with triggers by rule.
+    /// The closed formula in the pre-state, with explicit triggers.
     pub(crate) clauses: Term,
-    /// The matrix after each step from that moment.
+    /// The matrix in the post-state of each step.
     pub(crate) after: Vec<Term>,
     /// For each step, a true formula that helps the solver to compare cardinalities.
     pub(crate) hints: Vec<Term>,
     pub(crate) origin: Origin,
     pub(crate) section: Section,
-    /// The proof that it belongs to, unless it is a guess of the prover.
-    pub(crate) home: Option<Home>,
+    /// The visibility of its claim; `None` if it comes from no claim.
+    pub(crate) visibility: Option<Visibility>,
     /// Whether its claim has an existential quantifier, for which an event may be the witness.
     pub(crate) needs_witness: bool,
     /// The views of the events of its claim, other than the past.
     pub(crate) views: BTreeMap<LocalId, View>,
-    /// Whether it has to hold if a claim does. Otherwise it is a guess.
-    pub(crate) is_expected: bool,
+    /// Whether the candidate must hold for its claim to be true. Otherwise it is a guess.
+    pub(crate) is_required: bool,
     /// The variables on which its cardinalities depend; `None` if it has no cardinality.
     pub(crate) counted: Option<Vec<Variable>>,
 }
 
 impl Candidate {
-    /// Whether it only has a condition for each step, as a refinement does. Nothing follows from
-    /// it.
+    /// Whether the candidate is a refinement: it has a goal for each step, but says nothing about a
+    /// state, so it is of no use as a premise.
     pub(crate) fn is_about_steps(&self) -> bool {
         self.before.is(true)
     }
 
-    /// Whether it is about values alone.
-    pub(crate) fn is_timeless(&self) -> bool {
+    /// Whether the candidate is rigid: it does not depend on the state.
+    pub(crate) fn is_rigid(&self) -> bool {
         self.start == self.before
     }
 
-    /// The formula at any moment, with some of its variables left free.
+    /// The formula in the pre-state, quantified over all its variables but `free`.
     pub(crate) fn open(&self, free: &[Variable]) -> Term {
         let bound = self.variables.iter().filter(|variable| !free.contains(variable));
         Term::forall(&bound.cloned().collect::<Vec<_>>(), &self.before)
@@ -71,53 +71,54 @@ impl Candidate {
 /// The source of a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// It is the claim with this index.
+    /// The claim with this index.
     Claim(usize),
-    /// It is that claim with other views of its events.
+    /// That claim with other views of its events.
     View(usize),
-    /// It is that claim without its assumptions, in any views.
+    /// That claim without its assumptions, in any views.
     Stronger(usize),
-    /// It says that the predicate with this index holds of the values in some place. That predicate
-    /// has to be stable.
-    Place(usize),
-    /// It is no invariant, but the atom of the stable predicate with this index.
+    /// The guess that the predicate with this index holds of the values at an access path. The
+    /// predicate has to be stable.
+    AccessPath(usize),
+    /// The atom of the stable predicate with this index. It is no invariant: only its stability is
+    /// proved.
     Stable(usize),
-    /// It is about the state of one process.
+    /// A guess about the state of one process.
     States,
-    /// It says which locations receive a message, occur in one, or have a state.
+    /// A guess about which locations receive a message, occur in one, or change their state.
     Locations,
-    /// It says that a message was sent before it was received.
+    /// The guess that a message was sent before it was received.
     Receipts,
-    /// It says that a message is never sent, or never received. Only the search for vacuity has it.
-    Silence,
+    /// The guess that a message is never sent, or never received. Only the vacuity check uses it.
+    NeverSent,
 }
 
-/// Makes the candidates of a theory.
-pub(crate) struct Generator<'g, 'a> {
+/// The generator of the candidates for a theory.
+pub(crate) struct CandidateGenerator<'g, 'a> {
     pub(crate) theory: &'g mut Theory<'a>,
-    pub(crate) vocabulary: Vocabulary<'g>,
-    pub(crate) runs: &'g Runs,
+    pub(crate) lowered: LoweredClaims<'g>,
+    pub(crate) transitions: &'g Transitions,
     pub(crate) made: Vec<Candidate>,
 }
 
-impl Generator<'_, '_> {
+impl CandidateGenerator<'_, '_> {
     pub(crate) fn add(
         &mut self,
         origin: Origin,
         variables: &[Variable],
-        mut matrix: impl FnMut(&mut Theory<'_>, &Moment) -> Term,
+        mut matrix: impl FnMut(&mut Theory<'_>, &GlobalState) -> Term,
     ) {
-        let mut at = |moment| {
-            self.theory.script.counts.clear();
-            let term = matrix(self.theory, moment);
-            let term = self.theory.script.named(variables, &Ty::Bool, term);
-            (term, std::mem::take(&mut self.theory.script.counts))
+        let mut at = |state| {
+            self.theory.context.counts.clear();
+            let term = matrix(self.theory, state);
+            let term = self.theory.context.named(variables, &Ty::Bool, term);
+            (term, std::mem::take(&mut self.theory.context.counts))
         };
-        let (start, _) = at(&self.runs.start);
-        let (before, counts) = at(&self.runs.before);
+        let (start, _) = at(&self.transitions.start);
+        let (before, counts) = at(&self.transitions.before);
         let mut after = Vec::new();
         let mut hints = Vec::new();
-        for step in &self.runs.steps {
+        for step in &self.transitions.steps {
             let (term, later) = at(&step.after);
             after.push(term);
             hints.push(Term::all(
@@ -128,14 +129,14 @@ impl Generator<'_, '_> {
             |variable: &&Variable| counts.iter().any(|count| count.params.contains(variable));
         let counted =
             (!counts.is_empty()).then(|| variables.iter().filter(is_counted).cloned().collect());
-        let is_expected = matches!(origin, Origin::Claim(_));
-        let clauses = with_triggers(&mut self.theory.script, &Term::forall(variables, &before));
+        let is_required = matches!(origin, Origin::Claim(_));
+        let clauses = with_triggers(&mut self.theory.context, &Term::forall(variables, &before));
         let candidate = Candidate {
             clauses,
-            home: None,
+            visibility: None,
             needs_witness: false,
             section: match origin {
-                Origin::Place(_) | Origin::Stable(_) => Section::Claims,
+                Origin::AccessPath(_) | Origin::Stable(_) => Section::Claims,
                 _ => Section::Plain,
             },
             variables: variables.to_vec(),
@@ -145,17 +146,19 @@ impl Generator<'_, '_> {
             origin,
             hints,
             views: BTreeMap::new(),
-            is_expected,
+            is_required,
             counted,
         };
         self.made.push(candidate);
     }
 
-    /// Spares the latest guess some steps, which keep it because the rest of it only grows.
-    pub(crate) fn spare(&mut self, is_spared: impl Fn(&Step) -> bool) {
+    /// Drops the consecution conditions of the newest guess for some steps. The caller knows a
+    /// frame argument for them: such a step leaves one part of the guess unchanged, and is monotone
+    /// in the rest.
+    pub(crate) fn skip_steps(&mut self, is_skipped: impl Fn(&Step) -> bool) {
         let guess = self.made.last_mut().expect("it has just been added");
-        for (step, after) in self.runs.steps.iter().zip(&mut guess.after) {
-            if is_spared(step) {
+        for (step, after) in self.transitions.steps.iter().zip(&mut guess.after) {
+            if is_skipped(step) {
                 after.clone_from(&guess.before);
             }
         }
@@ -163,15 +166,15 @@ impl Generator<'_, '_> {
 
     /// Adds the atom of each stable predicate.
     pub(crate) fn stable_atoms(&mut self) {
-        let vocabulary = self.vocabulary;
-        for (index, predicate) in vocabulary.translation.predicates.iter().enumerate() {
+        let lowered = self.lowered;
+        for (index, predicate) in lowered.translation.predicates.iter().enumerate() {
             let variable = |id: &LocalId| {
-                let ty = vocabulary.ty(self.theory, *id);
-                self.theory.script.variable(&vocabulary.translation.hir[*id].name, ty)
+                let ty = lowered.ty(self.theory, *id);
+                self.theory.context.variable(&lowered.translation.hir[*id].name, ty)
             };
             let params: Vec<Variable> = predicate.params.iter().map(variable).collect();
-            self.add(Origin::Stable(index), &params, |theory, moment| {
-                Term::apply(vocabulary.predicate(theory, moment, index), names(&params))
+            self.add(Origin::Stable(index), &params, |theory, state| {
+                Term::apply(lowered.predicate(theory, state, index), names(&params))
             });
         }
     }
@@ -199,23 +202,21 @@ impl Generator<'_, '_> {
             combinations.extend(others);
             combinations.truncate(VIEWS_MAX);
         }
-        let vocabulary = self.vocabulary;
+        let lowered = self.lowered;
         let matrix = claim.matrix();
         for views in combinations.iter().rev() {
             let origin = if views.is_empty() { Origin::Claim(index) } else { Origin::View(index) };
-            let named = vocabulary.variables(self.theory, &claim.variables, views);
+            let named = lowered.variables(self.theory, &claim.variables, views);
             let variables: Vec<Variable> =
                 named.iter().map(|(_, variable)| variable.clone()).collect();
-            self.add(origin, &variables, |theory, moment| {
-                Statement::new(theory, vocabulary, moment, views).open(&named, &matrix)
+            self.add(origin, &variables, |theory, state| {
+                FormulaEncoder::new(theory, lowered, state, views).open(&named, &matrix)
             });
             // A claim about one event can only hold if it also holds for the next event.
-            let events = claim
-                .variables
-                .iter()
-                .filter(|id| vocabulary.translation.locations.contains_key(id));
+            let events =
+                claim.variables.iter().filter(|id| lowered.translation.locations.contains_key(id));
             let added = self.made.last_mut().expect("it has just been added");
-            added.is_expected |= events.count() == 1;
+            added.is_required |= events.count() == 1;
             added.views.clone_from(views);
             added.section = claim.section;
             added.needs_witness = claim.body.needs_witness();
@@ -241,60 +242,61 @@ impl Generator<'_, '_> {
         views.first().copied().filter(|first| views.iter().all(|view| view == first))
     }
 
-    fn has_past(&self, class: usize) -> bool {
-        !self.theory.timeless.contains(&class)
+    fn has_history(&self, class: usize) -> bool {
+        !self.theory.without_history.contains(&class)
     }
 
     fn view_of(&self, class: usize) -> Option<View> {
-        match self.vocabulary.translation.classes[class].base() {
+        match self.lowered.translation.classes[class].base() {
             Some(message) => {
                 let id = MessageId(message.0);
                 (!self.theory.is_spontaneous(id)).then_some(View::InFlight(id))
             }
-            None => self.runs.before.is_steady(class).then_some(View::Current),
+            None => self.transitions.before.has_current_value(class).then_some(View::Current),
         }
     }
 
-    /// Adds that only events change a state, and that no number in a state falls below its initial
-    /// value or its value at any past event. A number that is absent from the initial state is
-    /// never negative.
+    /// Adds guesses about state variables: only events change them, and no number in them falls
+    /// below its initial value or its value at any past event. For a number that is absent from the
+    /// initial state, the lower bound is 0.
     pub(crate) fn states(&mut self) {
-        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        let loc = self.theory.context.variable("loc", &Ty::Loc);
         for (index, variable) in self.theory.machine.vars.iter().enumerate() {
-            let first = self.runs.start.variable(index, &loc.name);
-            self.add(Origin::States, from_ref(&loc), |_, moment| {
-                moment.has_begun(&loc.name).or(&moment.variable(index, &loc.name).equals(&first))
+            let first = self.transitions.start.variable(index, &loc.name);
+            self.add(Origin::States, from_ref(&loc), |_, state| {
+                state.has_begun(&loc.name).or(&state.variable(index, &loc.name).equals(&first))
             });
-            let before = &self.runs.before;
-            self.spare(|step| step.after.variables[index] == before.variables[index]);
+            let before = &self.transitions.before;
+            self.skip_steps(|step| step.after.variables[index] == before.variables[index]);
             for (at, first) in
-                parts(&mut self.theory.script, &variable.ty, &first, &Ty::Int).iter().enumerate()
+                parts(&mut self.theory.context, &variable.ty, &first, &Ty::Int).iter().enumerate()
             {
                 let least = if first.guard.is(true) { first.term.clone() } else { Term::int(0) };
-                self.add(Origin::States, from_ref(&loc), |theory, moment| {
-                    let whole = moment.variable(index, &loc.name);
+                self.add(Origin::States, from_ref(&loc), |theory, state| {
+                    let whole = state.variable(index, &loc.name);
                     let now =
-                        parts(&mut theory.script, &variable.ty, &whole, &Ty::Int).swap_remove(at);
+                        parts(&mut theory.context, &variable.ty, &whole, &Ty::Int).swap_remove(at);
                     now.guard.implies(&least.at_most(&now.term))
                 });
             }
         }
         for (class, ty) in self.theory.classes().into_iter().enumerate() {
-            if self.runs.before.values[class].is_none() || !self.has_past(class) {
+            if self.transitions.before.values[class].is_none() || !self.has_history(class) {
                 continue;
             }
-            let event = self.theory.script.variable("event", &Ty::Int);
-            let earlier = self.theory.script.variable("earlier", ty);
-            let numbers =
-                parts(&mut self.theory.script, ty, &earlier.name, &Ty::Int).into_iter().enumerate();
+            let event = self.theory.context.variable("event", &Ty::Int);
+            let earlier = self.theory.context.variable("earlier", ty);
+            let numbers = parts(&mut self.theory.context, ty, &earlier.name, &Ty::Int)
+                .into_iter()
+                .enumerate();
             for (at, then) in numbers.filter(|(_, part)| part.guard.is(true)) {
-                self.add(Origin::States, &[event.clone(), earlier.clone()], |theory, moment| {
+                self.add(Origin::States, &[event.clone(), earlier.clone()], |theory, state| {
                     let observes = theory.observes(class, &event.name, &earlier.name);
-                    let state =
-                        moment.values[class].as_ref().expect("it is a state at every moment");
-                    let whole = Term::apply(state, [&theory.location(&event.name)]);
-                    let now = parts(&mut theory.script, ty, &whole, &Ty::Int).swap_remove(at);
-                    moment
+                    let symbol =
+                        state.values[class].as_ref().expect("a state always has one value");
+                    let whole = Term::apply(symbol, [&theory.location(&event.name)]);
+                    let now = parts(&mut theory.context, ty, &whole, &Ty::Int).swap_remove(at);
+                    state
                         .has_happened(&event.name)
                         .and(&observes)
                         .implies(&then.term.at_most(&now.term))
@@ -303,19 +305,21 @@ impl Generator<'_, '_> {
         }
     }
 
-    /// Adds, for each spawned machine, that there was an event where it was spawned, and that each
-    /// flag of the root machine is set there.
+    /// Adds guesses about each spawned machine: its location has had an event, and each boolean
+    /// variable of the root machine is true there.
     pub(crate) fn spawns(&mut self) {
-        let system = self.theory.script.system;
-        let loc = self.theory.script.variable("loc", &Ty::Loc);
-        for id in self.runs.start.instances.keys() {
-            let key = Key::new(&mut self.theory.script, &system[*id]);
-            self.add(Origin::States, &key.after(&loc), |_, moment| {
-                let is_spawned = key.at(&moment.instances[id].spawned, &loc.name);
-                is_spawned.implies(&moment.has_begun(&loc.name))
+        let system = self.theory.context.system;
+        let loc = self.theory.context.variable("loc", &Ty::Loc);
+        for id in self.transitions.start.instances.keys() {
+            let key = Key::new(&mut self.theory.context, &system[*id]);
+            self.add(Origin::States, &key.after(&loc), |_, state| {
+                let is_spawned = key.at(&state.instances[id].spawned, &loc.name);
+                is_spawned.implies(&state.has_begun(&loc.name))
             });
-            let before = &self.runs.before;
-            self.spare(|step| step.after.instances[id].spawned == before.instances[id].spawned);
+            let before = &self.transitions.before;
+            self.skip_steps(|step| {
+                step.after.instances[id].spawned == before.instances[id].spawned
+            });
         }
         let flags = self
             .theory
@@ -325,67 +329,64 @@ impl Generator<'_, '_> {
             .enumerate()
             .filter(|(_, variable)| variable.ty == Ty::Bool);
         for (flag, _) in flags {
-            for id in self.runs.start.instances.keys() {
-                let key = Key::new(&mut self.theory.script, &system[*id]);
-                self.add(Origin::Locations, &key.after(&loc), |_, moment| {
-                    let is_spawned = key.at(&moment.instances[id].spawned, &loc.name);
-                    is_spawned.implies(&moment.variable(flag, &loc.name))
+            for id in self.transitions.start.instances.keys() {
+                let key = Key::new(&mut self.theory.context, &system[*id]);
+                self.add(Origin::Locations, &key.after(&loc), |_, state| {
+                    let is_spawned = key.at(&state.instances[id].spawned, &loc.name);
+                    is_spawned.implies(&state.variable(flag, &loc.name))
                 });
             }
         }
     }
 
-    /// Adds that a message which a claim observes was sent before it was received.
+    /// Adds, for each message that a claim observes, the guess that it is sent before it is
+    /// received.
     pub(crate) fn receipts(&mut self) {
         for (class, ty) in self.theory.classes().into_iter().enumerate() {
             let Some(View::InFlight(message)) =
-                self.view_of(class).filter(|_| self.has_past(class))
+                self.view_of(class).filter(|_| self.has_history(class))
             else {
                 continue;
             };
-            let event = self.theory.script.variable("event", &Ty::Int);
-            let body = self.theory.script.variable("body", ty);
-            self.add(Origin::Receipts, &[event.clone(), body.clone()], |theory, moment| {
-                let is_received = moment.has_happened(&event.name).and(&theory.observes(
+            let event = self.theory.context.variable("event", &Ty::Int);
+            let body = self.theory.context.variable("body", ty);
+            self.add(Origin::Receipts, &[event.clone(), body.clone()], |theory, state| {
+                let is_received = state.has_happened(&event.name).and(&theory.observes(
                     class,
                     &event.name,
                     &body.name,
                 ));
-                is_received.implies(&moment.sent(
-                    message,
-                    &theory.location(&event.name),
-                    &body.name,
-                ))
+                is_received.implies(&state.sent(message, &theory.location(&event.name), &body.name))
             });
-            self.spare(|step| step.message != Some(message));
+            self.skip_steps(|step| step.message != Some(message));
         }
     }
 
-    /// Adds that no message is ever sent, and that none is ever received.
-    pub(crate) fn silence(&mut self) {
-        let system = self.theory.script.system;
-        let loc = self.theory.script.variable("loc", &Ty::Loc);
+    /// Adds, for each message, the guesses that it is never sent and that it is never received.
+    pub(crate) fn never_sent(&mut self) {
+        let system = self.theory.context.system;
+        let loc = self.theory.context.variable("loc", &Ty::Loc);
         for id in self.theory.messages() {
-            let body = self.theory.script.variable("body", &system[id].ty);
+            let body = self.theory.context.variable("body", &system[id].ty);
             let variables = [loc.clone(), body.clone()];
-            self.add(Origin::Silence, &variables, |_, moment| {
-                moment.sent(id, &loc.name, &body.name).not()
+            self.add(Origin::NeverSent, &variables, |_, state| {
+                state.sent(id, &loc.name, &body.name).not()
             });
-            let classes = self.vocabulary.translation.classes.iter();
+            let classes = self.lowered.translation.classes.iter();
             let mut bases = classes.map(|class| class.base().map(|base| MessageId(base.0)));
             let class = bases.position(|base| base == Some(id));
-            let Some(class) = class.filter(|class| self.has_past(*class)) else { continue };
-            self.add(Origin::Silence, &variables, |_, moment| {
-                Term::apply(&moment.observed[class], names(&variables)).not()
+            let Some(class) = class.filter(|class| self.has_history(*class)) else { continue };
+            self.add(Origin::NeverSent, &variables, |_, state| {
+                Term::apply(&state.observed[class], names(&variables)).not()
             });
         }
     }
 
-    /// Adds, for each parameter that names locations, that only these locations occur in a message
-    /// or change a state variable.
+    /// Adds, for each parameter that names locations, the guesses that only these locations occur
+    /// in a message or change a state variable.
     pub(crate) fn locations(&mut self) {
-        let system = self.theory.script.system;
-        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        let system = self.theory.context.system;
+        let loc = self.theory.context.variable("loc", &Ty::Loc);
         for (number, param) in system.params.iter().enumerate() {
             if param.ty != Ty::Loc && param.ty.element() != Some(&Ty::Loc) {
                 continue;
@@ -393,19 +394,19 @@ impl Generator<'_, '_> {
             let named = self.theory.scope(&[]).parameter(number, &param.ty);
             let is_named = |theory: &mut Theory<'_>, loc: &Term| match param.ty {
                 Ty::Loc => loc.equals(&named),
-                _ => theory.script.member(&param.ty, &named, loc),
+                _ => theory.context.member(&param.ty, &named, loc),
             };
             let is_sent = |id: &MessageId| {
                 matches!(system[*id].direction, Direction::Internal | Direction::Output)
             };
             for id in self.theory.messages().filter(is_sent) {
-                let body = self.theory.script.variable("body", &system[id].ty);
+                let body = self.theory.context.variable("body", &system[id].ty);
                 let receiver = Part { guard: Term::new(true), term: loc.name.clone() };
                 let mentioned =
-                    parts(&mut self.theory.script, &system[id].ty, &body.name, &Ty::Loc);
+                    parts(&mut self.theory.context, &system[id].ty, &body.name, &Ty::Loc);
                 for Part { guard, term } in [receiver].iter().chain(&mentioned) {
-                    self.add(Origin::Locations, &[loc.clone(), body.clone()], |theory, moment| {
-                        moment
+                    self.add(Origin::Locations, &[loc.clone(), body.clone()], |theory, state| {
+                        state
                             .sent(id, &loc.name, &body.name)
                             .and(guard)
                             .implies(&is_named(theory, term))
@@ -413,20 +414,17 @@ impl Generator<'_, '_> {
                 }
             }
             for index in 0..self.theory.machine.vars.len() {
-                let first = self.runs.start.variable(index, &loc.name);
-                self.add(Origin::Locations, from_ref(&loc), |theory, moment| {
-                    moment
-                        .variable(index, &loc.name)
-                        .equals(&first)
-                        .or(&is_named(theory, &loc.name))
+                let first = self.transitions.start.variable(index, &loc.name);
+                self.add(Origin::Locations, from_ref(&loc), |theory, state| {
+                    state.variable(index, &loc.name).equals(&first).or(&is_named(theory, &loc.name))
                 });
             }
         }
     }
 }
 
-/// A true formula that gives the solver a cardinality after a step for each one before it. Without
-/// this formula, a quantifier around the cardinality has no trigger.
+/// A valid formula that instantiates a cardinality in the post-state wherever the solver has it in
+/// the pre-state. Without this formula, a quantifier around the cardinality has no trigger.
 fn hint(free: &[Variable], before: &Count, after: &Count) -> Term {
     let inner = |count: &Count| -> Vec<Variable> {
         count.params.iter().filter(|param| !free.contains(param)).cloned().collect()

@@ -1,8 +1,8 @@
-//! Claims as formulas in negation normal form, whose universal variables stand in front.
+//! The translation of claims into negation normal form, with their universal variables in front.
 //!
 //! The parts without quantifiers and events become functions, which are lowered like the rest of
-//! the specification. Where the theory knows less than a claim asks, the formula is stronger than
-//! the claim, or the claim is refused.
+//! the specification. If the theory cannot state a claim exactly, the translation gives a stronger
+//! formula, or refuses the claim.
 
 use std::collections::BTreeMap;
 
@@ -18,31 +18,31 @@ use smol_str::SmolStr;
 mod contract;
 mod formula;
 mod hosts;
+mod intrinsics;
 mod property;
-mod readings;
 mod stable;
 mod witness;
 
-pub(crate) use contract::Postcondition;
+pub(crate) use contract::EnsuresClause;
 pub(crate) use formula::{Atom, Claim, Formula, Section};
 use formula::{join, locally_before};
 pub(crate) use hosts::Hosts;
-pub(crate) use readings::{InstanceAspect, Reading, Relation};
+pub(crate) use intrinsics::{InstanceAspect, Intrinsic, Relation};
 pub(crate) use stable::{Predicate, Source};
 
-/// The maximum number of parts that a claim has when its definitions are replaced.
+/// The maximum number of subformulas of a claim, with its definitions unfolded.
 const PARTS_MAX: u32 = 2000;
 
-/// Why a claim cannot be proved.
+/// The reason why the prover cannot translate a claim or a class.
 #[derive(Clone, Debug)]
 pub struct Refusal {
-    /// The part of the text.
+    /// The span of the unsupported text.
     pub span: Span,
     /// The reason.
     pub reason: String,
 }
 
-pub(crate) type Built<T = Formula> = Result<T, Refusal>;
+pub(crate) type Translated<T = Formula> = Result<T, Refusal>;
 
 /// A class that claims observe.
 #[derive(Clone)]
@@ -50,14 +50,14 @@ pub(crate) struct Class {
     pub(crate) expr: Expr,
     /// Whether the claims use the value of a state before the event.
     pub(crate) before: bool,
-    /// Whether a claim needs it to have a value.
+    /// Whether the class occurs positively in a claim, which then needs it to have a value.
     pub(crate) is_needed: bool,
-    /// Whether a claim speaks of its past values, and not only of its messages or its state.
-    pub(crate) has_past: bool,
+    /// Whether a claim reads its values at past events, and not only its messages or its state.
+    pub(crate) has_history: bool,
 }
 
 impl Class {
-    /// The message, if it is the class of its bodies.
+    /// The message `m`, if the class is `m'base`.
     pub(crate) fn base(&self) -> Option<MessageId> {
         match self.expr.kind {
             ExprKind::Component(id, Component::Base) if !self.before => Some(id),
@@ -73,33 +73,35 @@ pub(crate) struct Translation {
     pub(crate) hir: Hir,
     pub(crate) classes: Vec<Class>,
     pub(crate) functions: Vec<Function>,
-    /// For each value variable, a function that has the variable as its only parameter.
-    pub(crate) signatures: BTreeMap<LocalId, usize>,
+    /// For each value variable, the identity function on it. Lowering that function gives the
+    /// variable's type in the IR.
+    pub(crate) identities: BTreeMap<LocalId, usize>,
     /// For each event variable, the variable for the event's location.
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
-    /// The meanings of the parameters that stand for parts of the theory, by their names.
-    pub(crate) readings: BTreeMap<SmolStr, Reading>,
-    /// The definitions of the words `stable` and `ensures`, one for each proof that has them.
+    /// The intrinsics, by the names of the parameters that replace them.
+    pub(crate) intrinsics: BTreeMap<SmolStr, Intrinsic>,
+    /// The definitions of `stable` and of `ensures`, one for each proof file that has them.
     stable: Vec<DefId>,
     ensures: Vec<DefId>,
     /// The stable predicates, each after those that it uses.
     pub(crate) predicates: Vec<Predicate>,
-    /// Whether an assumption speaks of the moments of a run, so that it may be false of the causal
-    /// past of an event.
-    pub(crate) assumes_moments: bool,
-    /// Whether the current claim is an invariant of a proof. It speaks of the theory itself, not of
-    /// the runs that the theory approximates.
+    /// Whether an assumption uses an intrinsic. It may then be false of the causal past of an
+    /// event, although it is true of the run.
+    pub(crate) assumes_state: bool,
+    /// Whether the current claim is a lemma. A lemma is about the theory itself, and not about the
+    /// runs that the theory approximates.
     pub(crate) is_lemma: bool,
     /// The universal variables of the current claim.
     universals: Vec<LocalId>,
-    /// The events for which the current claim needs a cause, each with the place that says so.
-    effects: Vec<(LocalId, Span)>,
+    /// The events `e` for which the current claim concludes `x before e`, with the spans of these
+    /// atoms.
+    caused_events: Vec<(LocalId, Span)>,
     /// Whether the current part is inside an existential quantifier, or an assumption.
     is_nested: bool,
     parts: u32,
 }
 
-pub(crate) fn refuse<T>(span: Span, reason: &str) -> Built<T> {
+pub(crate) fn refuse<T>(span: Span, reason: &str) -> Translated<T> {
     Err(Refusal { span, reason: reason.to_owned() })
 }
 
@@ -109,36 +111,40 @@ impl Translation {
             hir: hir.clone(),
             classes: Vec::new(),
             functions: Vec::new(),
-            signatures: BTreeMap::new(),
+            identities: BTreeMap::new(),
             locations: BTreeMap::new(),
-            readings: BTreeMap::new(),
+            intrinsics: BTreeMap::new(),
             stable: Vec::new(),
             ensures: Vec::new(),
             predicates: Vec::new(),
-            assumes_moments: false,
+            assumes_state: false,
             is_lemma: false,
             universals: Vec::new(),
-            effects: Vec::new(),
+            caused_events: Vec::new(),
             is_nested: false,
             parts: 0,
         }
     }
 
     /// The claim that a proposition holds under some assumptions.
-    pub(crate) fn guarantee(&mut self, expr: &Expr, assumed: &[Expr]) -> Built<Claim> {
+    pub(crate) fn guarantee(&mut self, expr: &Expr, assumed: &[Expr]) -> Translated<Claim> {
         self.claim(assumed, |this| this.proposition(expr, true, &Scope::new()))
     }
 
     /// A claim with assumptions. Assumptions that cannot be stated are left out, which makes the
     /// claim stronger.
-    fn claim(&mut self, assumed: &[Expr], body: impl FnOnce(&mut Self) -> Built) -> Built<Claim> {
+    fn claim(
+        &mut self,
+        assumed: &[Expr],
+        body: impl FnOnce(&mut Self) -> Translated,
+    ) -> Translated<Claim> {
         let stated = |expr: &Expr| Some((expr.clone(), self.negation(expr).ok()?));
-        let (assumed, excuses) = assumed.iter().filter_map(stated).unzip();
+        let (assumed, negations) = assumed.iter().filter_map(stated).unzip();
         self.parts = 0;
         let body = body(self)?;
         let variables = std::mem::take(&mut self.universals);
-        self.check_effects(&self.events(&variables))?;
-        let excuse = Formula::Any(excuses);
+        self.check_causes(&self.events(&variables))?;
+        let negated_assumptions = Formula::Any(negations);
         let defined =
             self.predicates.iter().filter(|it| matches!(it.source, Source::Definition(_)));
         let section = match defined.count() {
@@ -146,28 +152,35 @@ impl Translation {
             0 => Section::Plain,
             count => Section::Stable(count),
         };
-        let mut claim =
-            Claim { variables, body, excuse, assumed, section, conclusions: Vec::new() };
+        let mut claim = Claim {
+            variables,
+            body,
+            negated_assumptions,
+            assumed,
+            section,
+            conclusions: Vec::new(),
+        };
         if !self.is_lemma {
             claim.conclusions = self.conclusions(&claim);
         }
         Ok(claim)
     }
 
-    /// Checks that an earlier event may stand for a cause, given the universal events of a formula.
+    /// Checks that "earlier in the run" may replace the causal order `before` in a conclusion.
+    /// `universals` has the universal events of the formula.
     ///
     /// Messages may be lost, so the causal past of an event is itself a run, in which each other
     /// event is a cause of that one. If a claim about one event holds in all runs with "earlier",
     /// it therefore holds with `before`.
-    fn check_effects(&mut self, universals: &[LocalId]) -> Built<()> {
-        for (effect, span) in std::mem::take(&mut self.effects) {
-            let reason = match universals == [effect] {
+    fn check_causes(&mut self, universals: &[LocalId]) -> Translated<()> {
+        for (caused, span) in std::mem::take(&mut self.caused_events) {
+            let reason = match universals == [caused] {
                 _ if self.is_lemma => "a lemma cannot conclude `before`: leave it out",
                 false => {
                     "proofs support `x before e` in a conclusion only if `e` is the only event of \
                      the premise"
                 }
-                true if self.assumes_moments => {
+                true if self.assumes_state => {
                     "proofs support `before` in a conclusion only if no assumption uses the words \
                      of proofs"
                 }
@@ -183,12 +196,12 @@ impl Translation {
         variables.iter().copied().filter(|id| self.locations.contains_key(id)).collect()
     }
 
-    /// A formula without free variables that implies that a proposition is false. Its events are
-    /// all existential, so it stays true while a run goes on.
-    pub(crate) fn negation(&mut self, expr: &Expr) -> Built {
+    /// A closed formula that implies that the proposition `expr` is false. Its events are all
+    /// existential, so once it is true it stays true for the rest of the run.
+    pub(crate) fn negation(&mut self, expr: &Expr) -> Translated {
         let mut nested = Self { is_nested: true, is_lemma: false, parts: 0, ..self.clone() };
         let formula = nested.proposition(expr, false, &Scope::new())?;
-        nested.check_effects(&[])?;
+        nested.check_causes(&[])?;
         *self = Self { is_nested: false, is_lemma: self.is_lemma, ..nested };
         Ok(formula)
     }
@@ -199,15 +212,15 @@ impl NormalForm for Translation {
     type Error = Refusal;
     const CASES: Cases = Cases::Conjunctive;
 
-    /// A formula that implies that a proposition has this truth value.
+    /// A formula that implies that the proposition `expr` has the value `truth`.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+    fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Translated {
         self.parts += 1;
         if self.parts > PARTS_MAX {
             return refuse(expr.span, "it is too large when its definitions are written out");
         }
         let whole = resolved(expr, scope);
-        // The bound of a quantifier is a boolean without a value at run time.
+        // The membership test of a bounded quantifier has the type `Bool`, but cannot be evaluated.
         let has_value = self.is(expr.ty, &Con::Bool) && !matches!(expr.kind, ExprKind::Member(..));
         if has_value && !self.has_events(&self.located(&whole)) {
             return Ok(Formula::Literal(Atom::Holds(self.function(&whole)?), truth));
@@ -223,7 +236,7 @@ impl NormalForm for Translation {
                 let event = self.event(event, scope)?;
                 let value = self.function(&resolved(value, scope))?;
                 let class = self.class(&resolved(class, scope), false, truth)?;
-                self.classes[class].has_past = true;
+                self.classes[class].has_history = true;
                 Ok(Formula::Literal(
                     Atom::Observes { class, value, event, is_identical: false },
                     truth,
@@ -299,7 +312,7 @@ impl NormalForm for Translation {
 }
 
 impl Translation {
-    /// The boolean for a proposition that only chooses among booleans.
+    /// The boolean expression for a proposition that is a `case` with booleans in all its arms.
     fn condition(&mut self, expr: &Expr) -> Option<Expr> {
         let ty = self.hir.types.atom(Con::Bool);
         let kind = match &expr.kind {
@@ -315,8 +328,8 @@ impl Translation {
         Some(Expr { kind, ty, span: expr.span })
     }
 
-    /// A predicate with its arguments, or a name.
-    fn application(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+    /// Translates a predicate that is applied to arguments, or the name of a proposition.
+    fn application(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Translated {
         let (head, args) = expr.spine();
         match (&head.kind, &args[..]) {
             (ExprKind::Builtin(Builtin::Negation | Builtin::Not), [operand]) => {
@@ -331,11 +344,11 @@ impl Translation {
             (ExprKind::Builtin(Builtin::LocallyBefore), [a, b]) => {
                 Ok(locally_before(self.event(a, scope)?, self.event(b, scope)?, truth))
             }
-            // An event that is not earlier is no cause.
+            // A cause is always earlier, so "not earlier" implies the negation of `before`.
             (ExprKind::Builtin(Builtin::Before), [a, b]) => {
-                let effect = self.event(b, scope)?;
-                self.effects.extend(truth.then_some((effect, expr.span)));
-                Ok(Formula::Literal(Atom::Earlier(self.event(a, scope)?, effect), truth))
+                let caused = self.event(b, scope)?;
+                self.caused_events.extend(truth.then_some((caused, expr.span)));
+                Ok(Formula::Literal(Atom::Earlier(self.event(a, scope)?, caused), truth))
             }
             _ if let Some(atom) = self.stable_atom(expr, scope)? => {
                 Ok(Formula::Literal(atom, truth))
@@ -360,7 +373,7 @@ impl Translation {
         reduced(&self.hir, &expr, Vec::new(), scope)
     }
 
-    /// A quantifier over variables of the text.
+    /// Translates a quantifier of the source text.
     fn quantified(
         &mut self,
         quantifier: Quantifier,
@@ -368,7 +381,7 @@ impl Translation {
         body: &Expr,
         truth: bool,
         scope: &Scope,
-    ) -> Built {
+    ) -> Translated {
         let is_universal = truth == (quantifier == Quantifier::Forall);
         let mut scope = scope.clone();
         let mut made = Vec::new();
@@ -376,8 +389,8 @@ impl Translation {
         for id in variables {
             let Local { name, scheme: Scheme { ty, .. }, span } = self.hir[*id].clone();
             let variable = if self.is(ty, &Con::Event) {
-                // Otherwise an infinite run could violate the claim although each finite prefix
-                // satisfies it.
+                // A universal event inside an existential quantifier is not a safety property: an
+                // infinite run could violate the claim although each finite prefix satisfies it.
                 if is_universal && self.is_nested && !self.is_lemma {
                     return refuse(span, "it says that something exists for all events");
                 }
@@ -406,8 +419,7 @@ impl Translation {
                 self.universals.extend(made);
                 body
             }
-            // Quantifiers that follow each other become one: the outer one alone may have no
-            // trigger.
+            // Nested quantifiers of one kind are merged: the outer one alone may have no trigger.
             _ => match (is_universal, body) {
                 (true, Formula::Forall(inner, body)) => {
                     Formula::Forall([made, inner].concat(), body)
@@ -427,7 +439,7 @@ impl Translation {
         LocalId(self.hir.locals.len() as u32 - 1)
     }
 
-    fn new_value(&mut self, ty: TyId, span: Span, made: &mut Vec<LocalId>) -> Built<LocalId> {
+    fn new_value(&mut self, ty: TyId, span: Span, made: &mut Vec<LocalId>) -> Translated<LocalId> {
         let is_no_data = |view: View<'_>| {
             matches!(
                 view,
@@ -442,13 +454,13 @@ impl Translation {
             );
         }
         let id = self.new_local(ty, span);
-        let signature = self.function(&Expr { kind: ExprKind::Local(id, Vec::new()), ty, span })?;
-        self.signatures.insert(id, signature);
+        let identity = self.function(&Expr { kind: ExprKind::Local(id, Vec::new()), ty, span })?;
+        self.identities.insert(id, identity);
         made.push(id);
         Ok(id)
     }
 
-    fn new_event(&mut self, span: Span, made: &mut Vec<LocalId>) -> Built<LocalId> {
+    fn new_event(&mut self, span: Span, made: &mut Vec<LocalId>) -> Translated<LocalId> {
         let loc = self.hir.types.atom(Con::Loc);
         let location = self.new_value(loc, span, made)?;
         let ty = self.hir.types.atom(Con::Event);
@@ -458,7 +470,7 @@ impl Translation {
         Ok(event)
     }
 
-    fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
+    fn event(&self, expr: &Expr, scope: &Scope) -> Translated<LocalId> {
         match resolved(expr, scope).kind {
             ExprKind::Local(id, _) if self.locations.contains_key(&id) => Ok(id),
             _ => refuse(expr.span, "this event is computed: use a variable of type `Event`"),
@@ -466,12 +478,12 @@ impl Translation {
     }
 
     /// The index of an observed class. `truth` says whether the claim needs it to have a value.
-    pub(crate) fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Built<usize> {
+    pub(crate) fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Translated<usize> {
         if !expr.free_variables().is_empty() {
             return refuse(expr.span, "it observes a class whose arguments are variables");
         }
         self.check_types(expr)?;
-        let class = Class { expr: expr.clone(), before, is_needed: false, has_past: false };
+        let class = Class { expr: expr.clone(), before, is_needed: false, has_history: false };
         let is_name = matches!(&expr.kind, ExprKind::Global(_, types) if types.is_empty());
         let is_it = |known: &Class| {
             known.before == before
@@ -487,7 +499,7 @@ impl Translation {
     }
 
     /// The index of a new function that computes a value from the variables of the formula.
-    fn function(&mut self, expr: &Expr) -> Built<usize> {
+    fn function(&mut self, expr: &Expr) -> Translated<usize> {
         let body = self.located(expr);
         if self.has_events(&body) {
             return refuse(
@@ -502,8 +514,8 @@ impl Translation {
         Ok(self.functions.len() - 1)
     }
 
-    /// Checks that an expression is no part of a generic definition, whose types are not known.
-    fn check_types(&self, expr: &Expr) -> Built<()> {
+    /// Checks that an expression has no generic type, for which the theory has no sort.
+    fn check_types(&self, expr: &Expr) -> Translated<()> {
         let mut is_generic = false;
         let is_open = |view: View<'_>| matches!(view, View::Generic(_));
         expr.each(&mut |part| is_generic |= self.hir.types.any(part.ty, &is_open));
@@ -514,7 +526,7 @@ impl Translation {
         }
     }
 
-    /// An expression with variables for the locations of its events.
+    /// The expression with each `location e` replaced by the location variable of `e`.
     fn located(&self, expr: &Expr) -> Expr {
         let mut expr = expr.clone();
         expr.each_mut(&mut |part| {

@@ -1,10 +1,10 @@
 //! Compares the values of a class at a client with those at a process.
 //!
-//! The theory takes each event for a receipt by a process. But a message to an external location is
-//! an event at which only the classes that contain its base class have values. So the parts of a
-//! class have fewer values there. A composition then has fewer values too, which only the
-//! conclusion of a lemma can notice. But `?`, `??` and `O` may have a value because a part has
-//! none, and a class that remembers may reach another state.
+//! The theory models each event as a receipt by a process. But when a client receives a message,
+//! only the classes that contain the message's base class have values. Most combinators are
+//! monotone, so they too have fewer values at a client, which matters only to the conclusion of a
+//! lemma. The exceptions are `?`, `??` and `O`, which may have a value because an operand has none,
+//! and stateful classes, which may reach another state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,37 +12,38 @@ use evc_base::Span;
 use evc_hir::scope::{Scope, reduced, resolved};
 use evc_hir::{ClassForm, Component, DefId, Expr, ExprKind, Hir, MessageId};
 
+use crate::base_classes::base_messages;
 use crate::claim::Class;
-use crate::heard::mentioned;
 
 type Messages = BTreeSet<MessageId>;
 
 /// How the values of a class at a client may differ from those at a process.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Difference {
-    /// It may lack some.
+    /// The class may lack some of its values.
     Fewer,
-    /// It may have other values. This is its place in a claim.
+    /// The class may have other values. The span is that of the class in a claim.
     Other(Span),
 }
 
 /// The differences, by the index of the class and the message of the event.
 pub(crate) type Differences = BTreeMap<(usize, evc_ir::MessageId), Difference>;
 
-/// What is known of a class: for each fact, the messages at whose events it holds.
+/// The result of the analysis for one class. Each field has the messages at whose events its fact
+/// holds.
 #[derive(Clone, Default)]
 struct Facts {
     /// The class contains the base class of the message.
-    heard: Messages,
+    contained: Messages,
     /// It has no value at a process.
-    silent: Messages,
+    empty: Messages,
     /// It has the same values at a client as at a process.
     equal: Messages,
-    /// Each of its values at a client is one at a process.
-    covered: Messages,
+    /// Its values at a client are a subset of those at a process.
+    subset: Messages,
 }
 
-/// The comparison for some messages that may go to clients.
+/// The analysis, for the messages `all` that may go to clients.
 pub(crate) struct Comparison<'h> {
     hir: &'h Hir,
     all: Messages,
@@ -55,13 +56,13 @@ impl<'h> Comparison<'h> {
         Self { hir, all, named: BTreeMap::new() }
     }
 
-    /// The differences that claims can notice.
+    /// The differences that can change the truth of a claim.
     pub(crate) fn differences(&mut self, classes: &[Class]) -> Differences {
         let mut differences = Differences::new();
         for (index, class) in classes.iter().enumerate() {
-            let Facts { equal, covered, .. } = self.facts(&class.expr, &Scope::new());
+            let Facts { equal, subset, .. } = self.facts(&class.expr, &Scope::new());
             for id in self.all.difference(&equal) {
-                let difference = match covered.contains(id) {
+                let difference = match subset.contains(id) {
                     false => Difference::Other(class.expr.span),
                     true if class.is_needed => Difference::Fewer,
                     true => continue,
@@ -78,9 +79,9 @@ impl<'h> Comparison<'h> {
             return known.clone();
         }
         let mut facts = self.of_form(class, scope);
-        facts.covered.extend(&self.all - &mentioned(self.hir, &resolved(class, scope)));
-        facts.equal.extend(&facts.covered & &facts.silent);
-        facts.covered.extend(&facts.equal);
+        facts.subset.extend(&self.all - &base_messages(self.hir, &resolved(class, scope)));
+        facts.equal.extend(&facts.subset & &facts.empty);
+        facts.subset.extend(&facts.equal);
         self.named.extend(name.map(|id| (id, facts.clone())));
         facts
     }
@@ -89,61 +90,63 @@ impl<'h> Comparison<'h> {
     #[deny(clippy::wildcard_enum_match_arm)]
     fn of_form(&mut self, class: &Expr, scope: &Scope) -> Facts {
         match &class.kind {
-            ExprKind::Null => Facts { silent: self.all.clone(), ..Facts::default() },
+            ExprKind::Null => Facts { empty: self.all.clone(), ..Facts::default() },
             ExprKind::Component(id, Component::Base | Component::Verify) => {
-                let heard = Messages::from([*id]);
-                let silent = &self.all - &heard;
-                Facts { heard, silent, equal: self.all.clone(), ..Facts::default() }
+                let contained = Messages::from([*id]);
+                let empty = &self.all - &contained;
+                Facts { contained, empty, equal: self.all.clone(), ..Facts::default() }
             }
             ExprKind::At(inner, _) => self.facts(inner, scope),
             ExprKind::Form(ClassForm::OnLoc, function) => self.of_result(function, scope),
             ExprKind::Parallel(one, other) => self.each([&**one, other], scope),
             ExprKind::Compose(_, inputs, own) => {
                 let parts: Vec<Facts> = inputs.iter().map(|part| self.facts(part, scope)).collect();
-                let silent = parts.iter().flat_map(|part| part.silent.clone()).collect();
-                let mut whole = Facts { silent, ..self.joined(&parts) };
-                // Without a value of each input, it has none.
+                let empty = parts.iter().flat_map(|part| part.empty.clone()).collect();
+                let mut whole = Facts { empty, ..self.joined(&parts) };
+                // A composition has no value unless each input has one.
                 for input in inputs {
-                    whole.covered.extend(&self.all - &mentioned(self.hir, &resolved(input, scope)));
+                    whole
+                        .subset
+                        .extend(&self.all - &base_messages(self.hir, &resolved(input, scope)));
                 }
                 match own {
                     None if !inputs.is_empty() => whole,
-                    _ => self.remembering(whole),
+                    _ => self.stateful(whole),
                 }
             }
-            ExprKind::ComposeBags(_, inputs) => filling(self.each(inputs, scope)),
-            ExprKind::Default(inner, _) => filling(self.facts(inner, scope)),
+            ExprKind::ComposeBags(_, inputs) => non_monotone(self.each(inputs, scope)),
+            ExprKind::Default(inner, _) => non_monotone(self.facts(inner, scope)),
             ExprKind::Otherwise(first, second) => {
                 let first = self.facts(first, scope);
                 let second = self.facts(second, scope);
-                Facts { covered: &first.equal & &second.covered, ..self.joined(&[first, second]) }
+                Facts { subset: &first.equal & &second.subset, ..self.joined(&[first, second]) }
             }
             ExprKind::State(_, _, pairs) => {
                 let inputs = self.each(pairs.iter().map(|(_, input)| input), scope);
-                self.remembering(Facts { silent: Messages::new(), ..inputs })
+                self.stateful(Facts { empty: Messages::new(), ..inputs })
             }
             ExprKind::Form(ClassForm::Prior, inner) => {
                 let inner = self.facts(inner, scope);
-                self.remembering(Facts { silent: Messages::new(), ..inner })
+                self.stateful(Facts { empty: Messages::new(), ..inner })
             }
             ExprKind::Form(ClassForm::Once | ClassForm::Skip, inner) => {
                 let inner = self.facts(inner, scope);
-                self.remembering(inner)
+                self.stateful(inner)
             }
             ExprKind::Until(inner, end) => {
                 let inner = self.facts(inner, scope);
                 let end = self.facts(end, scope);
-                let silent = inner.silent.clone();
-                self.remembering(Facts { silent, ..self.joined(&[inner, end]) })
+                let empty = inner.empty.clone();
+                self.stateful(Facts { empty, ..self.joined(&[inner, end]) })
             }
             ExprKind::Delegate(parent, function) => {
                 let parent = self.facts(parent, scope);
                 let child = self.of_result(function, scope);
-                let silent = child.silent.clone();
-                self.remembering(Facts { silent, ..self.joined(&[parent, child]) })
+                let empty = child.empty.clone();
+                self.stateful(Facts { empty, ..self.joined(&[parent, child]) })
             }
             ExprKind::If(_, yes, no) => {
-                Facts { heard: Messages::new(), ..self.each([&**yes, no], scope) }
+                Facts { contained: Messages::new(), ..self.each([&**yes, no], scope) }
             }
             ExprKind::Local(..)
             | ExprKind::Global(..)
@@ -213,21 +216,22 @@ impl<'h> Comparison<'h> {
             parts.iter().fold(self.all.clone(), |common, part| &common & fact(part))
         };
         Facts {
-            heard: parts.iter().flat_map(|part| part.heard.clone()).collect(),
-            silent: common(|part| &part.silent),
+            contained: parts.iter().flat_map(|part| part.contained.clone()).collect(),
+            empty: common(|part| &part.empty),
             equal: common(|part| &part.equal),
-            covered: common(|part| &part.covered),
+            subset: common(|part| &part.subset),
         }
     }
 
     /// The facts of a class whose values depend on those of its parts at all earlier events.
-    fn remembering(&self, parts: Facts) -> Facts {
-        let equal = if self.all.is_subset(&parts.equal) { &parts.heard } else { &Messages::new() };
-        Facts { equal: equal.clone(), covered: parts.silent.clone(), ..parts }
+    fn stateful(&self, parts: Facts) -> Facts {
+        let equal =
+            if self.all.is_subset(&parts.equal) { &parts.contained } else { &Messages::new() };
+        Facts { equal: equal.clone(), subset: parts.empty.clone(), ..parts }
     }
 }
 
 /// The facts of a class that may have values where its parts have none.
-fn filling(parts: Facts) -> Facts {
-    Facts { equal: &parts.equal & &parts.heard, heard: parts.heard, ..Facts::default() }
+fn non_monotone(parts: Facts) -> Facts {
+    Facts { equal: &parts.equal & &parts.contained, contained: parts.contained, ..Facts::default() }
 }

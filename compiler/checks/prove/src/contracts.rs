@@ -1,23 +1,23 @@
 //! Contracts: facts about the results of folds and recursive functions that are proved by
 //! induction.
 //!
-//! The evaluation proposes a contract where the types suggest one, and a proof may write further
-//! ones. A contract becomes an axiom only if the solver shows its condition from the code.
+//! Symbolic evaluation proposes a contract where the types suggest one, and a proof file may state
+//! more. A contract becomes an axiom only if the solver proves its verification condition.
 
 use std::collections::BTreeMap;
 use std::io;
 
 use evc_hir::LocalId;
 
-use crate::claim::{Atom, Built, Formula, Postcondition, refuse};
-use crate::dialogue::{Answer, Effort, Question};
-use crate::moment::Moment;
+use crate::claim::{Atom, EnsuresClause, Formula, Translated, refuse};
+use crate::context::{Context, Contract, ListFold, Recursive};
+use crate::encoding::{FormulaEncoder, LoweredClaims};
+use crate::postcondition::{Conjunct, Postcondition};
 use crate::problem::WrittenContract;
 use crate::process::Solver;
-use crate::promise::{Part, Promise};
-use crate::script::{Contract, ListFold, Recursive, Script};
-use crate::statement::{Statement, Vocabulary};
-use crate::symbols::Costly;
+use crate::query::{Answer, Effort, Query};
+use crate::state::GlobalState;
+use crate::symbols::AxiomGroup;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
 use crate::tree::Tree;
@@ -26,39 +26,39 @@ use crate::triggers::with_triggers;
 /// Turns a contract into an axiom if its condition holds. Returns whether it does.
 pub(crate) fn establish(
     contract: Contract,
-    script: &mut Script<'_>,
+    context: &mut Context<'_>,
     solver: &mut Solver,
     efforts: &[Effort],
 ) -> io::Result<bool> {
     let Contract { constants, condition, facts: conclusions } = contract;
-    let mut facts = vec![with_triggers(script, &condition.not())];
-    for kind in [Costly::Unfolding, Costly::Induction, Costly::Parts] {
-        facts.extend(script.symbols.costly_in(kind, &facts));
+    let mut facts = vec![with_triggers(context, &condition.not())];
+    for kind in [AxiomGroup::Unfolding, AxiomGroup::Induction, AxiomGroup::Membership] {
+        facts.extend(context.symbols.optional_axioms_in(kind, &facts));
     }
-    let question = Question { constants, facts, ..Question::default() };
+    let query = Query { constants, facts, ..Query::default() };
     for effort in efforts {
-        if let Answer::Contradiction(_) = question.ask(solver, &script.symbols, *effort)? {
-            conclusions.into_iter().for_each(|(symbol, fact)| script.symbols.axiom(&symbol, fact));
+        if let Answer::Unsat(_) = query.ask(solver, &context.symbols, *effort)? {
+            conclusions.into_iter().for_each(|(symbol, fact)| context.symbols.axiom(&symbol, fact));
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-/// The ways to prove the contract that a proof has written, with the name of its function unless
-/// that is a fold.
+/// The alternative inductions that could prove a contract of the proof file. Also returns the name
+/// of its function; `None` for a fold.
 pub(crate) fn stated(
     written: &WrittenContract,
     theory: &mut Theory<'_>,
-    vocabulary: Vocabulary<'_>,
-    moment: &Moment,
-) -> Built<(Vec<Contract>, Option<String>)> {
-    let Postcondition { arguments, call, result, body } = written.postcondition.clone()?;
+    lowered: LoweredClaims<'_>,
+    state: &GlobalState,
+) -> Translated<(Vec<Contract>, Option<String>)> {
+    let EnsuresClause { arguments, call, result, body } = written.ensures.clone()?;
     let views = &BTreeMap::new();
-    let mut named = vocabulary.variables(theory, &arguments, views);
-    let call = Tree::of(&Statement::new(theory, vocabulary, moment, views).result(&named, call));
-    let call = call.unfolded(&mut theory.script.symbols).unwrap_or(call);
-    let Script { recursive, list_folds, .. } = &theory.script;
+    let mut named = lowered.variables(theory, &arguments, views);
+    let call = Tree::of(&FormulaEncoder::new(theory, lowered, state, views).result(&named, call));
+    let call = call.unfolded(&mut theory.context.symbols).unwrap_or(call);
+    let Context { recursive, list_folds, .. } = &theory.context;
     let function = recursive.values().find(|function| function.symbol == call.function());
     let fold = list_folds.iter().find(|fold| fold.symbol == call.function());
     let subject = function.cloned().map(Subject::Function).or(fold.cloned().map(Subject::Fold));
@@ -78,28 +78,31 @@ pub(crate) fn stated(
         Subject::Fold(fold) => (fold.params(), &fold.state.ty),
     };
     for (_, variable) in &mut named {
-        let place = call.args().iter().position(|arg| *arg == Tree::of(&variable.name));
-        *variable = params[place.expect("each variable is passed")].clone();
+        let position = call.args().iter().position(|arg| *arg == Tree::of(&variable.name));
+        *variable = params[position.expect("each variable is passed")].clone();
     }
 
-    let value: Variable = theory.script.variable("result", ty);
+    let value: Variable = theory.context.variable("result", ty);
     named.push((result, value.clone()));
     let part = |formula: &Formula| {
-        let conclusion = conclusion(formula, theory, vocabulary, moment, &named);
-        let formula = Statement::new(theory, vocabulary, moment, views).open(&named, formula);
-        Part { formula, conclusion }
+        let conclusion = conclusion(formula, theory, lowered, state, &named);
+        let formula = FormulaEncoder::new(theory, lowered, state, views).open(&named, formula);
+        Conjunct { formula, conclusion }
     };
-    let promise =
-        Promise { result: value, parts: body.operands(true).into_iter().map(part).collect() };
-    let script = &mut theory.script;
+    let postcondition =
+        Postcondition { result: value, parts: body.operands(true).into_iter().map(part).collect() };
+    let context = &mut theory.context;
     match subject {
-        Subject::Fold(fold) => Ok((vec![promise.by_lists(script, &fold)], None)),
+        Subject::Fold(fold) => Ok((vec![postcondition.by_list_induction(context, &fold)], None)),
         Subject::Function(function) => {
-            let needed = script.symbols.needed_by([&promise.formula()]);
+            let needed = context.symbols.needed_by([&postcondition.formula()]);
             let calls_itself = needed.has(&Term::new(&function.symbol));
-            let by_calls = (!calls_itself).then(|| promise.by_calls(script, &function));
-            let ways: Vec<Contract> =
-                by_calls.into_iter().chain(promise.by_numbers(script, &function)).collect();
+            let by_recursion =
+                (!calls_itself).then(|| postcondition.by_recursion(context, &function));
+            let ways: Vec<Contract> = by_recursion
+                .into_iter()
+                .chain(postcondition.by_natural_induction(context, &function))
+                .collect();
             if ways.is_empty() {
                 let reason = "a contract can call its own function only if the code does not, and \
                               if it has an integer parameter";
@@ -110,19 +113,20 @@ pub(crate) fn stated(
     }
 }
 
-/// The stable predicate that an implication concludes of the last of some variables alone.
+/// The symbol of `P`, if `formula` has the form `… => P r` for a stable predicate `P` and the
+/// result `r`, which is the last variable in `named`.
 fn conclusion(
     formula: &Formula,
     theory: &mut Theory<'_>,
-    vocabulary: Vocabulary<'_>,
-    moment: &Moment,
+    lowered: LoweredClaims<'_>,
+    state: &GlobalState,
     named: &[(LocalId, Variable)],
 ) -> Option<String> {
     let [_, .., last @ Formula::Literal(Atom::Stable { .. }, true)] = formula.operands(false)[..]
     else {
         return None;
     };
-    let atom = Statement::new(theory, vocabulary, moment, &BTreeMap::new()).open(named, last);
+    let atom = FormulaEncoder::new(theory, lowered, state, &BTreeMap::new()).open(named, last);
     let atom = Tree::of(&atom);
     (atom.args() == [Tree::of(&named.last()?.1.name)]).then(|| atom.function().to_owned())
 }

@@ -1,4 +1,4 @@
-//! Describes the step at which an induction fails, with as few processes as possible.
+//! Counterexamples to induction, with as few processes and messages as possible.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -8,15 +8,15 @@ use evc_ir::{MessageId, Ty};
 
 use crate::attempts;
 use crate::claim::Section;
-use crate::dialogue::{Answer, Effort, Question};
 use crate::effects::Send;
 use crate::induction::{Condition, Failure, Induction};
 use crate::model::Model;
-use crate::moment::Step;
+use crate::query::{Answer, Effort, Query};
+use crate::state::Step;
 use crate::term::{Term, names};
 use crate::value::Value;
 
-/// The reason for which an induction fails. No run needs to reach the state before the step.
+/// A counterexample to induction. The state before its step may be unreachable.
 #[derive(Clone, Debug)]
 pub struct Counterexample {
     /// The name of the message of the step; `None` if the claim fails at the start.
@@ -41,7 +41,7 @@ pub struct Change {
     /// The messages that were sent before the step, each with its destination: as few as
     /// the failure needs, and at most three of a kind.
     pub earlier: Vec<String>,
-    /// The messages that the step sends, each with its destination. One stands for a broadcast.
+    /// The messages that the step sends, each with its destination. A broadcast is listed once.
     pub sends: Vec<String>,
     /// The other parameters that name a location, and the variables of the claim.
     pub variables: Vec<Row>,
@@ -59,8 +59,8 @@ pub struct Row {
 /// The maximum number of earlier messages of one kind that are listed.
 const EARLIER_MAX: usize = 3;
 
-/// A row before the solver has answered.
-struct Asked {
+/// A row whose terms the solver has still to evaluate.
+struct PendingRow {
     name: String,
     ty: Ty,
     terms: Vec<Term>,
@@ -76,64 +76,64 @@ impl Induction<'_, '_> {
     ) -> io::Result<Counterexample> {
         let has_stable = self.candidates.iter().any(|it| matches!(it.section, Section::Stable(_)));
         let attempt = if has_stable { attempts::MODEL_OF_CLAUSES } else { attempts::MODEL };
-        let mut question =
-            self.question(failure.candidate, failure.condition, &failure.premises, attempt, false);
+        let mut query =
+            self.query(failure.candidate, failure.condition, &failure.premises, attempt, false);
         let unknown =
-            self.theory.script.symbols.unexplained_in(question.facts.iter().chain(question.goal()));
-        let Condition::Step(index) = failure.condition else {
+            self.theory.context.symbols.abstracted_in(query.facts.iter().chain(query.goal()));
+        let Condition::Consecution(index) = failure.condition else {
             return Ok(Counterexample { message: None, change: None, unknown });
         };
-        let step = &self.runs.steps[index];
-        let message = step.message.map(|id| &self.theory.script.system[id]);
+        let step = &self.transitions.steps[index];
+        let message = step.message.map(|id| &self.theory.context.system[id]);
         let name = message.map_or("boot", |message| &message.name).to_owned();
 
-        let mut places = vec![step.loc.clone()];
-        places.extend(named.iter().filter(|it| it.ty == Ty::Loc).map(|it| it.term.clone()));
-        let body = message.zip(step.body.clone()).map(|(message, body)| Asked {
+        let mut locations = vec![step.loc.clone()];
+        locations.extend(named.iter().filter(|it| it.ty == Ty::Loc).map(|it| it.term.clone()));
+        let body = message.zip(step.body.clone()).map(|(message, body)| PendingRow {
             name: String::new(),
             ty: message.ty.clone(),
             terms: vec![body],
         });
         let groups = [
-            vec![Asked { name: String::new(), ty: Ty::Loc, terms: places.clone() }],
+            vec![PendingRow { name: String::new(), ty: Ty::Loc, terms: locations.clone() }],
             body.into_iter().collect(),
-            self.functions(&places),
-            self.states(None, &places),
-            self.states(Some(step), &places),
+            self.functions(&locations),
+            self.states(None, &locations),
+            self.states(Some(step), &locations),
             self.constants(named),
         ];
-        let sends: Vec<_> = step.sends.iter().map(|send| self.sent(send, &mut question)).collect();
-        let asked = groups.iter().flatten().chain(sends.iter().flatten());
-        question.shown = asked.flat_map(|row| row.terms.clone()).collect();
+        let sends: Vec<_> = step.sends.iter().map(|send| self.sent(send, &mut query)).collect();
+        let pending = groups.iter().flatten().chain(sends.iter().flatten());
+        query.requested = pending.flat_map(|row| row.terms.clone()).collect();
 
         let mut others = 0;
-        let question = loop {
-            let narrowed = self.with_few_processes(&question, &places, others);
-            if others + 1 == places.len() || self.is_possible(&narrowed, attempt.effort)? {
+        let query = loop {
+            let narrowed = self.with_few_processes(&query, &locations, others);
+            if others + 1 == locations.len() || self.is_possible(&narrowed, attempt.effort)? {
                 break narrowed;
             }
             others += 1;
         };
-        let (narrowed, earlier) = self.with_few_messages(&question, attempt.effort)?;
+        let (narrowed, earlier) = self.with_few_messages(&query, attempt.effort)?;
 
         // Only a model that the solver has checked is sure to meet the assumptions.
         let tries = [
-            (&narrowed, &earlier[..], Effort::DEFINITIONS),
-            (&question, &[], Effort::MODELS),
+            (&narrowed, &earlier[..], Effort::MACROS),
+            (&query, &[], Effort::MBQI),
             (&narrowed, &earlier[..], attempt.effort),
-            (&question, &[], attempt.effort),
+            (&query, &[], attempt.effort),
         ];
-        for (question, earlier, effort) in tries {
-            let values = match question.ask(self.solver, &self.theory.script.symbols, effort)? {
+        for (query, earlier, effort) in tries {
+            let values = match query.ask(self.solver, &self.theory.context.symbols, effort)? {
                 Answer::Model { values, is_certain } if is_certain || effort == attempt.effort => {
                     values
                 }
                 _ => continue,
             };
-            let mut model = Model::new(&self.theory.script, &values);
-            let mut row = |asked: &Asked| Row {
-                name: asked.name.clone(),
-                values: asked.terms.iter().map(|_| model.next(&asked.ty)).collect(),
+            let mut model = Model::new(&self.theory.context, &values);
+            let mut row = |pending: &PendingRow| Row {
+                name: pending.name.clone(),
+                values: pending.terms.iter().map(|_| model.next(&pending.ty)).collect(),
             };
             let rows = groups.each_ref().map(|group| group.iter().map(&mut row).collect());
             let [sends, earlier] = [&sends[..], earlier].map(|messages| {
@@ -146,106 +146,105 @@ impl Induction<'_, '_> {
         Ok(Counterexample { message: Some(name), change: None, unknown })
     }
 
-    /// Whether the solver finds no contradiction in a question.
-    fn is_possible(&mut self, question: &Question, effort: Effort) -> io::Result<bool> {
-        let question = Question { shown: Vec::new(), ..question.clone() };
-        let answer = question.ask(self.solver, &self.theory.script.symbols, effort)?;
-        Ok(!matches!(answer, Answer::Contradiction(_)))
+    /// Whether the solver finds no contradiction in a query.
+    fn is_possible(&mut self, query: &Query, effort: Effort) -> io::Result<bool> {
+        let query = Query { requested: Vec::new(), ..query.clone() };
+        let answer = query.ask(self.solver, &self.theory.context.symbols, effort)?;
+        Ok(!matches!(answer, Answer::Unsat(_)))
     }
 
-    /// A question in which each of some places is the first one, or one of so many others.
-    fn with_few_processes(
-        &mut self,
-        question: &Question,
-        places: &[Term],
-        others: usize,
-    ) -> Question {
-        let script = &mut self.theory.script;
-        let chosen: Vec<_> = (0..others).map(|_| script.variable("process", &Ty::Loc)).collect();
-        let is_chosen = |place: &Term| {
-            Term::any(names(&chosen).chain(places.first()).map(|process| place.equals(process)))
+    /// The query with the constraint that `locations` have at most `others` values besides the
+    /// first.
+    fn with_few_processes(&mut self, query: &Query, locations: &[Term], others: usize) -> Query {
+        let context = &mut self.theory.context;
+        let chosen: Vec<_> = (0..others).map(|_| context.variable("process", &Ty::Loc)).collect();
+        let is_chosen = |location: &Term| {
+            Term::any(
+                names(&chosen).chain(locations.first()).map(|process| location.equals(process)),
+            )
         };
-        let mut question = question.clone();
-        question.facts.extend(places.iter().map(is_chosen));
-        question.constants.extend(chosen);
-        question
+        let mut query = query.clone();
+        query.facts.extend(locations.iter().map(is_chosen));
+        query.constants.extend(chosen);
+        query
     }
 
-    /// A question in which as few messages as possible were sent before the step, and these
-    /// messages. It shows their rows after its other terms.
+    /// The query with the constraint that as few messages as possible were sent before the step,
+    /// and the rows of these messages. Their terms are requested after the others.
     fn with_few_messages(
         &mut self,
-        question: &Question,
+        query: &Query,
         effort: Effort,
-    ) -> io::Result<(Question, Vec<[Asked; 3]>)> {
-        let needed = self.theory.script.symbols.needed_by(question.terms());
-        let before = &self.runs.before;
-        let mut question = question.clone();
+    ) -> io::Result<(Query, Vec<[PendingRow; 3]>)> {
+        let needed = self.theory.context.symbols.needed_by(query.terms());
+        let before = &self.transitions.before;
+        let mut query = query.clone();
         let mut all = Vec::new();
         for id in
             self.theory.messages().filter(|id| needed.has(&Term::new(&before.sent[id.index()])))
         {
-            let script = &mut self.theory.script;
-            let message = &script.system[id];
-            let any = [script.variable("to", &Ty::Loc), script.variable("body", &message.ty)];
+            let context = &mut self.theory.context;
+            let message = &context.system[id];
+            let any = [context.variable("to", &Ty::Loc), context.variable("body", &message.ty)];
             let is_sent = before.sent(id, &any[0].name, &any[1].name);
             let mut ways = Vec::new();
             loop {
-                // A solver finds models most easily for a definition.
+                // The solver finds models most easily if the relation is given by a definition.
                 let is_listed = is_sent.equals(&Term::any(ways.clone()));
-                let mut bounded = question.clone();
+                let mut bounded = query.clone();
                 bounded.facts.push(Term::triggered(&any, &[&is_sent], &is_listed));
                 if self.is_possible(&bounded, effort)? {
-                    question = bounded;
+                    query = bounded;
                     break;
                 }
                 if ways.len() == EARLIER_MAX {
                     break;
                 }
-                let asked = self.any_message(id, &mut question);
-                let [is_real, body, to] = asked.each_ref().map(|asked| &asked.terms[0]);
+                let pending = self.any_message(id, &mut query);
+                let [is_real, body, to] = pending.each_ref().map(|pending| &pending.terms[0]);
                 let is_it = any[0].name.equals(to).and(&any[1].name.equals(body));
-                question.facts.push(is_real.and(&before.sent(id, to, body)));
-                question.shown.extend([is_real, body, to].map(Term::clone));
+                query.facts.push(is_real.and(&before.sent(id, to, body)));
+                query.requested.extend([is_real, body, to].map(Term::clone));
                 ways.push(is_it);
-                all.push(asked);
+                all.push(pending);
             }
         }
-        Ok((question, all))
+        Ok((query, all))
     }
 
-    /// New constants of a question, for whether there is a message of a kind, its body and its
+    /// Adds three constants to a query, for one message: whether it exists, its body and its
     /// destination.
-    fn any_message(&mut self, id: MessageId, question: &mut Question) -> [Asked; 3] {
-        let message = &self.theory.script.system[id];
+    fn any_message(&mut self, id: MessageId, query: &mut Query) -> [PendingRow; 3] {
+        let message = &self.theory.context.system[id];
         [&Ty::Bool, &message.ty, &Ty::Loc].map(|ty| {
-            let constant = self.theory.script.variable("sent", ty);
+            let constant = self.theory.context.variable("sent", ty);
             let terms = vec![constant.name.clone()];
-            question.constants.push(constant);
-            Asked { name: message.name.to_string(), ty: ty.clone(), terms }
+            query.constants.push(constant);
+            PendingRow { name: message.name.to_string(), ty: ty.clone(), terms }
         })
     }
 
-    /// Whether a step sends one of some messages, its body and its destination. They are new
-    /// constants of a question.
-    fn sent(&mut self, send: &Send, question: &mut Question) -> [Asked; 3] {
-        let asked = self.any_message(send.message, question);
-        let [is_sent, body, to] = asked.each_ref().map(|asked| &asked.terms[0]);
+    /// Adds constants to a query for one message of `send`: whether the step sends it, its body and
+    /// its destination.
+    fn sent(&mut self, send: &Send, query: &mut Query) -> [PendingRow; 3] {
+        let pending = self.any_message(send.message, query);
+        let [is_sent, body, to] = pending.each_ref().map(|pending| &pending.terms[0]);
         let is_it = Term::all([send.guard.clone(), send.to.equals(to), send.body.equals(body)]);
         let is_none = Term::exists(&send.variables, &send.guard).not();
-        question.facts.push(is_sent.choose(&Term::exists(&send.variables, &is_it), &is_none));
-        asked
+        query.facts.push(is_sent.choose(&Term::exists(&send.variables, &is_it), &is_none));
+        pending
     }
 
     /// The parameters that give each location a value, or list locations.
-    fn functions(&mut self, places: &[Term]) -> Vec<Asked> {
+    fn functions(&mut self, locations: &[Term]) -> Vec<PendingRow> {
         let mut rows = Vec::new();
-        for (index, param) in self.theory.script.system.params.iter().enumerate() {
+        for (index, param) in self.theory.context.system.params.iter().enumerate() {
             if param.ty.element() == Some(&Ty::Loc) {
                 let group = self.theory.scope(&[]).parameter(index, &param.ty);
-                let terms =
-                    places.iter().map(|place| self.theory.script.member(&param.ty, &group, place));
-                rows.push(Asked {
+                let terms = locations
+                    .iter()
+                    .map(|location| self.theory.context.member(&param.ty, &group, location));
+                rows.push(PendingRow {
                     name: format!("in {}", param.name),
                     ty: Ty::Bool,
                     terms: terms.collect(),
@@ -257,21 +256,21 @@ impl Induction<'_, '_> {
             }
             let mut scope = self.theory.scope(&[]);
             let function = Value::term(&param.ty, scope.parameter(index, &param.ty));
-            let value = |place: &Term| {
-                scope.opaque("apply", &[function.clone(), Value::term(from, place.clone())], to)
+            let value = |location: &Term| {
+                scope.opaque("apply", &[function.clone(), Value::term(from, location.clone())], to)
             };
-            rows.push(Asked {
+            rows.push(PendingRow {
                 name: param.name.to_string(),
                 ty: (**to).clone(),
-                terms: places.iter().map(value).collect(),
+                terms: locations.iter().map(value).collect(),
             });
         }
         rows
     }
 
     /// The state variables of classes, before a step or after it.
-    fn states(&self, step: Option<&Step>, places: &[Term]) -> Vec<Asked> {
-        let moment = step.map_or(&self.runs.before, |step| &step.after);
+    fn states(&self, step: Option<&Step>, locations: &[Term]) -> Vec<PendingRow> {
+        let state = step.map_or(&self.transitions.before, |step| &step.after);
         let variables = self
             .theory
             .machine
@@ -280,25 +279,25 @@ impl Induction<'_, '_> {
             .enumerate()
             .filter(|(_, variable)| !variable.parts.is_empty());
         variables
-            .map(|(index, variable)| Asked {
+            .map(|(index, variable)| PendingRow {
                 name: variable.name.to_string(),
                 ty: variable.ty.clone(),
-                terms: places.iter().map(|place| moment.variable(index, place)).collect(),
+                terms: locations.iter().map(|location| state.variable(index, location)).collect(),
             })
             .collect()
     }
 
     /// The parameters that are locations, and the variables that have names.
-    fn constants(&mut self, names: &[Named]) -> Vec<Asked> {
+    fn constants(&mut self, names: &[Named]) -> Vec<PendingRow> {
         let mut rows = Vec::new();
-        for (index, param) in self.theory.script.system.params.iter().enumerate() {
+        for (index, param) in self.theory.context.system.params.iter().enumerate() {
             if param.ty == Ty::Loc {
                 let terms = vec![self.theory.scope(&[]).parameter(index, &Ty::Loc)];
-                rows.push(Asked { name: param.name.to_string(), ty: Ty::Loc, terms });
+                rows.push(PendingRow { name: param.name.to_string(), ty: Ty::Loc, terms });
             }
         }
         let named = names.iter().filter(|constant| !constant.name.is_empty());
-        rows.extend(named.map(|constant| Asked {
+        rows.extend(named.map(|constant| PendingRow {
             name: constant.name.clone(),
             ty: constant.ty.clone(),
             terms: vec![constant.term.clone()],
@@ -323,14 +322,14 @@ fn described([is_sent, body, to]: [Row; 3]) -> Option<String> {
 
 /// Builds a `Change` from the rows that [`Induction::counterexample`] asks for, listing each
 /// process once.
-fn change([places, body, functions, before, after, variables]: [Vec<Row>; 6]) -> Change {
-    let places = &places[0].values;
-    let is_first = |at: &usize| !places[..*at].contains(&places[*at]);
-    let columns: Vec<usize> = (0..places.len()).filter(is_first).collect();
+fn change([locations, body, functions, before, after, variables]: [Vec<Row>; 6]) -> Change {
+    let locations = &locations[0].values;
+    let is_first = |at: &usize| !locations[..*at].contains(&locations[*at]);
+    let columns: Vec<usize> = (0..locations.len()).filter(is_first).collect();
     let distinct = |values: &[String]| columns.iter().map(|at| values[*at].clone()).collect();
     let narrowed = |row: &Row| Row { name: row.name.clone(), values: distinct(&row.values) };
     Change {
-        processes: distinct(places),
+        processes: distinct(locations),
         body: body.first().map(|row| row.values[0].clone()),
         after: after.iter().filter(|row| !before.contains(row)).map(narrowed).collect(),
         before: functions.iter().chain(&before).map(narrowed).collect(),

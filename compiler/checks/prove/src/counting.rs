@@ -9,8 +9,8 @@ use std::slice::from_ref;
 
 use evc_ir::Ty;
 
-use crate::script::{Count, Script};
-use crate::symbols::{Costly, Symbols};
+use crate::context::{Context, Count};
+use crate::symbols::{AxiomGroup, Symbols};
 use crate::term::{Term, Variable, binders, names};
 
 /// The finite sets of the values of a type.
@@ -27,13 +27,13 @@ pub(crate) struct Sets {
 }
 
 impl Sets {
-    pub(crate) fn of_locations(script: &mut Script<'_>) -> Self {
-        let loc = script.variable("loc", &Ty::Loc);
-        Self::of(script, &loc)
+    pub(crate) fn of_locations(context: &mut Context<'_>) -> Self {
+        let loc = context.variable("loc", &Ty::Loc);
+        Self::of(context, &loc)
     }
 
-    pub(crate) fn of(script: &mut Script<'_>, element: &Variable) -> Self {
-        let symbols = &mut script.symbols;
+    pub(crate) fn of(context: &mut Context<'_>, element: &Variable) -> Self {
+        let symbols = &mut context.symbols;
         let of = &element.sort;
         let sort = Term::new(
             symbols.share(&format!("sets {of}"), |symbols| symbols.sort("Set").to_string()),
@@ -46,7 +46,7 @@ impl Sets {
         let mut sets = Self { element: element.clone(), sort, has, member, size: String::new() };
         sets.size = symbols.share(&format!("size {of}"), |symbols| {
             sets.size = symbols.function("size", [&sets.sort], &Term::new("Int"));
-            sets.explain(symbols);
+            sets.add_axioms(symbols);
             sets.size.clone()
         });
         sets
@@ -64,9 +64,10 @@ impl Sets {
         Term::apply(&self.member, [set])
     }
 
-    /// Whether a set is a comprehension, and no intersection. Only such sets are compared with
-    /// groups unasked, or each intersection would cause further ones.
-    fn is_written(&self, symbols: &mut Symbols, set: &Term) -> Term {
+    /// The predicate that a set is a comprehension, and not an intersection. Only comprehensions
+    /// trigger the subset test against a group. Otherwise each intersection would produce further
+    /// ones: a matching loop.
+    fn is_comprehension(&self, symbols: &mut Symbols, set: &Term) -> Term {
         let make =
             |symbols: &mut Symbols| symbols.function("written", [&self.sort], &Term::new("Bool"));
         Term::apply(symbols.share(&format!("written {}", self.sort), make), [set])
@@ -77,7 +78,7 @@ impl Sets {
         Variable { name: symbols.variable("set"), sort: self.sort.clone(), ty }
     }
 
-    /// An element that depends on some sets.
+    /// A new Skolem function from `sets` to an element, applied to them.
     fn witness(&self, symbols: &mut Symbols, sets: &[Variable]) -> Term {
         let sorts = sets.iter().map(|set| &set.sort);
         Term::apply(symbols.function("witness", sorts, &self.element.sort), names(sets))
@@ -92,7 +93,7 @@ impl Sets {
     }
 
     /// Adds the axioms of all sets.
-    fn explain(&self, symbols: &mut Symbols) {
+    fn add_axioms(&self, symbols: &mut Symbols) {
         let pair = [self.variable(symbols), self.variable(symbols)];
         let [one, other] = &pair;
         let size = self.size(&one.name);
@@ -106,34 +107,42 @@ impl Sets {
         ]);
         symbols.axiom(&self.size, Term::triggered(from_ref(one), &[&size], &small));
         let two = Term::int(1).less(&size).implies(&has_second);
-        symbols.costly(&self.size, Costly::Sizes, Term::triggered(from_ref(one), &[&size], &two));
+        symbols.optional_axiom(
+            &self.size,
+            AxiomGroup::Sizes,
+            Term::triggered(from_ref(one), &[&size], &two),
+        );
 
         let has = self.has(&one.name, &self.element.name);
         let inhabited = has.implies(&Term::int(0).less(&size));
         let variables = [one.clone(), self.element.clone()];
-        symbols.costly(&self.size, Costly::Sizes, Term::triggered(&variables, &[&has], &inhabited));
+        symbols.optional_axiom(
+            &self.size,
+            AxiomGroup::Sizes,
+            Term::triggered(&variables, &[&has], &inhabited),
+        );
 
         let other_size = self.size(&other.name);
         let larger = self.larger(symbols, &pair);
-        symbols.costly(
+        symbols.optional_axiom(
             &self.size,
-            Costly::Sizes,
+            AxiomGroup::Sizes,
             Term::triggered(&pair, &[&size, &other_size], &larger),
         );
     }
 
-    /// The set of the elements that satisfy a condition, as a function of some variables. Its size
-    /// may have another term.
+    /// The set of the elements that satisfy `condition`, as a function of `params`. If `number` is
+    /// given, an axiom says that it is the size of the set.
     pub(crate) fn comprehension(
         &self,
-        script: &mut Script<'_>,
+        context: &mut Context<'_>,
         params: &[Variable],
         condition: &Term,
         number: Option<&Term>,
     ) -> Term {
         let variables = [params, from_ref(&self.element)].concat();
         let symbol =
-            script.symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
+            context.symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
                 let symbol =
                     symbols.function("set", params.iter().map(|param| &param.sort), &self.sort);
                 let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
@@ -141,8 +150,8 @@ impl Sets {
                     .axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
                 let set = Term::apply(&symbol, names(params));
                 let size = self.size(&set);
-                let is_written = self.is_written(symbols, &set);
-                symbols.axiom(&symbol, Term::triggered(params, &[&size], &is_written));
+                let is_comprehension = self.is_comprehension(symbols, &set);
+                symbols.axiom(&symbol, Term::triggered(params, &[&size], &is_comprehension));
                 if let Some(number) = number {
                     symbols.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
                 }
@@ -156,7 +165,7 @@ impl Sets {
 /// such values. `number` is another term for the result, which lets a solver see at once that two
 /// numbers are equal.
 pub(crate) fn count(
-    script: &mut Script<'_>,
+    context: &mut Context<'_>,
     bound: &[Variable],
     element: &Variable,
     condition: &Term,
@@ -165,30 +174,30 @@ pub(crate) fn count(
     let params = condition.occurring(bound);
     let fields = element.ty.components().unwrap_or_default();
     if let Some(at) = fields.iter().position(|ty| *ty == Ty::Loc) {
-        return count_by_location(script, &params, element, at, condition);
+        return count_by_location(context, &params, element, at, condition);
     }
-    script.has_counted |= element.ty == Ty::Loc;
-    let sets = Sets::of(script, element);
-    let size = sets.size(&sets.comprehension(script, &params, condition, number));
-    script.counts.push(Count { params, size: size.clone() });
+    context.has_counted |= element.ty == Ty::Loc;
+    let sets = Sets::of(context, element);
+    let size = sets.size(&sets.comprehension(context, &params, condition, number));
+    context.counts.push(Count { params, size: size.clone() });
     size
 }
 
 /// The number of tuples or records with a location, such as messages with their senders. It equals
 /// the number of these locations, unless two of the tuples or records share a location.
 fn count_by_location(
-    script: &mut Script<'_>,
+    context: &mut Context<'_>,
     params: &[Variable],
     element: &Variable,
     at: usize,
     condition: &Term,
 ) -> Term {
-    let tuple = script.constructors(&element.ty).remove(0);
-    let loc = script.variable("loc", &Ty::Loc);
+    let tuple = context.constructors(&element.ty).remove(0);
+    let loc = context.variable("loc", &Ty::Loc);
     let is_there = condition.and(&tuple.field(at, &element.name).equals(&loc.name));
-    let locations = count(script, params, &loc, &Term::exists(from_ref(element), &is_there), None);
-    let one = script.unknown(params, &element.ty);
-    let other = script.unknown(params, &element.ty);
+    let locations = count(context, params, &loc, &Term::exists(from_ref(element), &is_there), None);
+    let one = context.unknown(params, &element.ty);
+    let other = context.unknown(params, &element.ty);
     let collide = Term::all([
         condition.with(from_ref(element), from_ref(&one)),
         condition.with(from_ref(element), from_ref(&other)),
@@ -197,7 +206,7 @@ fn count_by_location(
     ]);
     let description =
         format!("count {} {} {condition}", binders(params), binders(from_ref(element)));
-    let symbol = script.symbols.share(&description, |symbols| {
+    let symbol = context.symbols.share(&description, |symbols| {
         let symbol =
             symbols.function("count", params.iter().map(|param| &param.sort), &Term::new("Int"));
         let number = Term::apply(&symbol, names(params));
@@ -208,29 +217,29 @@ fn count_by_location(
     Term::apply(symbol, names(params))
 }
 
-/// The fact that a set is larger than each of its subsets that lacks its member `element`.
-/// Quantified over all elements, the fact would have too many instances.
-pub(crate) fn proper_subsets(script: &mut Script<'_>, ty: &Ty, element: &Term) -> Term {
-    let variable = script.variable("element", ty);
-    let sets = Sets::of(script, &variable);
-    let pair = [sets.variable(&mut script.symbols), sets.variable(&mut script.symbols)];
+/// The fact that a set with `element` is larger than each of its subsets without it. Quantified
+/// over all elements, the fact would have too many instantiations.
+pub(crate) fn proper_subsets(context: &mut Context<'_>, ty: &Ty, element: &Term) -> Term {
+    let variable = context.variable("element", ty);
+    let sets = Sets::of(context, &variable);
+    let pair = [sets.variable(&mut context.symbols), sets.variable(&mut context.symbols)];
     let [part, whole] = &pair;
     let only_in = |one: &Variable, other: &Variable, element: &Term| {
         sets.has(&one.name, element).and(&sets.has(&other.name, element).not())
     };
-    let witness = sets.witness(&mut script.symbols, &pair);
+    let witness = sets.witness(&mut context.symbols, &pair);
     let sizes = [&sets.size(&part.name), &sets.size(&whole.name)];
     let is_larger = only_in(part, whole, &witness).or(&sizes[0].less(sizes[1]));
     Term::triggered(&pair, &sizes, &only_in(whole, part, element).implies(&is_larger))
 }
 
 /// The size of a parameter that is a bag or list of different locations.
-pub(crate) fn group_size(script: &mut Script<'_>, ty: &Ty, group: &Term) -> Term {
-    script.has_counted = true;
-    let loc = script.variable("loc", &Ty::Loc);
-    let is_member = script.member(ty, group, &loc.name);
-    let sets = Sets::of(script, &loc);
-    Term::new(script.symbols.share(&format!("group {group}"), |symbols| {
+pub(crate) fn group_size(context: &mut Context<'_>, ty: &Ty, group: &Term) -> Term {
+    context.has_counted = true;
+    let loc = context.variable("loc", &Ty::Loc);
+    let is_member = context.member(ty, group, &loc.name);
+    let sets = Sets::of(context, &loc);
+    Term::new(context.symbols.share(&format!("group {group}"), |symbols| {
         let symbol = symbols.function("members", [], &Term::new("Int"));
         let members = Term::new(&symbol);
         symbols.axiom(&symbol, Term::int(0).at_most(&members));
@@ -242,42 +251,42 @@ pub(crate) fn group_size(script: &mut Script<'_>, ty: &Ty, group: &Term) -> Term
         let is_outside = is_member.with(from_ref(&loc), from_ref(&witness)).not();
         let overlap = in_one.and(&in_other).or(&in_one.or(&in_other).and(&is_outside));
         let pigeonhole = members.less(&sizes[0].plus(&sizes[1])).implies(&overlap);
-        symbols.costly(
+        symbols.optional_axiom(
             &symbol,
-            Costly::Subsets,
+            AxiomGroup::Subsets,
             Term::triggered(&pair, &[&sizes[0], &sizes[1]], &pigeonhole),
         );
 
         // A set of members that is as large as the group contains every member.
         let set = &pair[0];
-        let stranger = sets.witness(symbols, from_ref(set));
-        let is_stranger = is_member.with(from_ref(&loc), from_ref(&stranger)).not();
-        let has_stranger = sets.has(&set.name, &stranger).and(&is_stranger);
+        let non_member = sets.witness(symbols, from_ref(set));
+        let is_non_member = is_member.with(from_ref(&loc), from_ref(&non_member)).not();
+        let has_non_member = sets.has(&set.name, &non_member).and(&is_non_member);
         let has = sets.has(&set.name, &loc.name);
         let has_all = Term::triggered(from_ref(&loc), &[&is_member], &is_member.implies(&has));
         let is_whole = members.equals(&sizes[0]).and(&has_all);
-        let bounded = Term::any([sizes[0].less(&members), is_whole, has_stranger]);
-        symbols.costly(
+        let bounded = Term::any([sizes[0].less(&members), is_whole, has_non_member]);
+        symbols.optional_axiom(
             &symbol,
-            Costly::Subsets,
+            AxiomGroup::Subsets,
             Term::triggered(from_ref(set), &[&sizes[0]], &bounded),
         );
         symbol
     }))
 }
 
-/// Whether each element of a set is in a bag of locations. If that bag is a parameter, the solver
-/// knows that two of its subsets meet in a set that is large enough.
-pub(crate) fn is_subset(script: &mut Script<'_>, set: &Term, group: &Term) -> Term {
+/// The formula that `set` is a subset of a bag of locations. If the bag is a parameter, an axiom
+/// bounds the size of the intersection of two subsets from below, as quorum arguments need.
+pub(crate) fn is_subset(context: &mut Context<'_>, set: &Term, group: &Term) -> Term {
     let ty = Ty::Bag(Ty::Loc.into());
-    let sets = Sets::of_locations(script);
+    let sets = Sets::of_locations(context);
     let loc = &sets.element;
-    let is_member = script.member(&ty, group, &loc.name);
-    if !script.groups.contains(group) {
+    let is_member = context.member(&ty, group, &loc.name);
+    if !context.groups.contains(group) {
         return Term::forall(from_ref(loc), &sets.has(set, &loc.name).implies(&is_member));
     }
-    let members = group_size(script, &ty, group);
-    let symbol = script.symbols.share(&format!("subset {group}"), |symbols| {
+    let members = group_size(context, &ty, group);
+    let symbol = context.symbols.share(&format!("subset {group}"), |symbols| {
         let symbol = symbols.function("subset", [&sets.sort], &Term::new("Bool"));
         let pair = [sets.variable(symbols), sets.variable(symbols)];
         let [one, other] = &pair;
@@ -289,27 +298,32 @@ pub(crate) fn is_subset(script: &mut Script<'_>, set: &Term, group: &Term) -> Te
             &symbol,
             Term::triggered(&[one.clone(), loc.clone()], &[&within[0], &has], &inside),
         );
-        let stranger = sets.witness(symbols, from_ref(one));
-        let outside = within[0].or(&has.and(&is_member.not()).with(from_ref(loc), &[stranger]));
-        for trigger in [&within[0], &sets.is_written(symbols, &one.name)] {
+        let non_member = sets.witness(symbols, from_ref(one));
+        let outside = within[0].or(&has.and(&is_member.not()).with(from_ref(loc), &[non_member]));
+        for trigger in [&within[0], &sets.is_comprehension(symbols, &one.name)] {
             symbols.axiom(&symbol, Term::triggered(from_ref(one), &[trigger], &outside));
         }
 
-        let meet = Term::apply(symbols.function("meet", [&sets.sort; 2], &sets.sort), names(&pair));
-        let in_meet = sets.has(&meet, &loc.name);
-        let in_both = in_meet.equals(&has.and(&sets.has(&other.name, &loc.name)));
+        let intersection =
+            Term::apply(symbols.function("meet", [&sets.sort; 2], &sets.sort), names(&pair));
+        let in_intersection = sets.has(&intersection, &loc.name);
+        let in_both = in_intersection.equals(&has.and(&sets.has(&other.name, &loc.name)));
         symbols.axiom(
             &symbol,
-            Term::triggered(&[one.clone(), other.clone(), loc.clone()], &[&in_meet], &in_both),
+            Term::triggered(
+                &[one.clone(), other.clone(), loc.clone()],
+                &[&in_intersection],
+                &in_both,
+            ),
         );
         let sum = sets.size(&one.name).plus(&sets.size(&other.name));
-        let is_large =
-            Term::all(within.clone()).implies(&sum.at_most(&members.plus(&sets.size(&meet))));
+        let is_large = Term::all(within.clone())
+            .implies(&sum.at_most(&members.plus(&sets.size(&intersection))));
         symbols.axiom(&symbol, Term::triggered(&pair, &within.each_ref(), &is_large));
         let larger = sets.larger(symbols, &pair);
-        symbols.costly(
+        symbols.optional_axiom(
             &symbol,
-            Costly::Comparison,
+            AxiomGroup::Comparison,
             Term::triggered(&pair, &within.each_ref(), &larger),
         );
         symbol

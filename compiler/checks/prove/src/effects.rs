@@ -24,15 +24,15 @@ pub(crate) struct Send {
 #[derive(Default)]
 pub(crate) struct Sends {
     pub(crate) known: Vec<Send>,
-    /// The place of a statement that may also send messages that are not known, such as those of
-    /// spawned machines that the theory does not follow.
-    pub(crate) open: Option<Span>,
+    /// The span of a statement that may also send unknown messages, such as those of spawned
+    /// machines that the theory does not model.
+    pub(crate) unknown: Option<Span>,
 }
 
 impl Sends {
     pub(crate) fn extend(&mut self, other: Self) {
         self.known.extend(other.known);
-        self.open = self.open.or(other.open);
+        self.unknown = self.unknown.or(other.unknown);
     }
 
     /// The body of the only message of a kind, if it is always sent.
@@ -63,14 +63,15 @@ pub(crate) struct Spawn {
 }
 
 impl Spawn {
-    /// Whether the values of its variables spawn an instance with the arguments of a key.
+    /// The condition that the spawn happens with the arguments of `key`. The spawn's variables are
+    /// free in it.
     pub(crate) fn has(&self, key: &Key) -> Term {
         let equal = self.arguments.iter().zip(names(&key.arguments)).map(|(a, b)| a.equals(b));
         self.guard.and(&Term::all(equal))
     }
 }
 
-/// For some spawned machines, the variables for the key of an instance, and the values that all
+/// For each spawned machine: the variables for the key of an instance, and the values that all
 /// instances yield.
 pub(crate) type Yields<'a> = BTreeMap<MachineId, (Vec<Variable>, Vec<Generator<'a>>)>;
 

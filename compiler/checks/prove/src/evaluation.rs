@@ -9,14 +9,14 @@ use evc_ir::{Binary, Expr, ExprKind, FunctionId, Pat, Shape, Ty, Unary};
 
 use self::calls::Equation;
 use self::folds::Quantifier;
-use crate::script::Constructor;
+use crate::context::Constructor;
 use crate::term::{Term, names};
 use crate::value::{Form, Generator, Locals, Scope, Value};
 
 mod calls;
 mod collections;
 mod folds;
-mod words;
+mod intrinsics;
 
 /// The process and the event that expressions read.
 #[derive(Clone)]
@@ -39,7 +39,7 @@ impl<'a> Process<'a> {
 /// An evaluation in progress.
 pub(crate) struct Evaluation<'s, 'a> {
     pub(crate) scope: Scope<'s, 'a>,
-    /// `None` for the functions of claims.
+    /// The process that evaluates; `None` in the functions of claims.
     pub(crate) process: Option<Process<'a>>,
     pub(crate) locals: Locals<'a>,
     equations: Vec<Equation>,
@@ -83,17 +83,18 @@ impl<'s, 'a> Evaluation<'s, 'a> {
         self.scope.term(&value)
     }
 
-    /// An unknown value for an expression that the theory cannot state.
-    fn unexplained(&mut self, expr: &Expr) -> Value<'a> {
-        let symbol = self.unexplained_symbol(expr);
+    /// Abstracts an expression that the theory cannot state by an unknown value.
+    fn abstracted(&mut self, expr: &Expr) -> Value<'a> {
+        let symbol = self.abstracted_symbol(expr);
         Value::term(&expr.ty, Term::apply(symbol, names(&self.scope.bound)))
     }
 
-    /// The symbol for such a value, a function of the variables in scope.
-    fn unexplained_symbol(&mut self, expr: &Expr) -> String {
-        let Scope { script, bound } = &mut self.scope;
-        let symbol = script.skolem("unknown", bound, &expr.ty);
-        script.symbols.unexplained(&symbol, expr.span);
+    /// The Skolem function that abstracts an expression. Counterexamples name the expression's
+    /// span.
+    fn abstracted_symbol(&mut self, expr: &Expr) -> String {
+        let Scope { context, bound } = &mut self.scope;
+        let symbol = context.skolem("unknown", bound, &expr.ty);
+        context.symbols.abstracted(&symbol, expr.span);
         symbol
     }
 
@@ -119,7 +120,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             Shape::Inr(_) => "inr",
             Shape::Data(name, _) => name,
             Shape::Nil | Shape::Cons(..) => {
-                self.scope.script.list(&value.ty);
+                self.scope.context.list(&value.ty);
                 if *shape == Shape::Nil { "nil" } else { "cons" }
             }
         };
@@ -141,7 +142,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
     pub(crate) fn arguments(&self, shape: &Shape, ty: &Ty) -> Vec<Ty> {
         let (Shape::Data(label, _), Ty::Named(name)) = (shape, ty) else { return Vec::new() };
         let declared =
-            self.scope.script.system.types.iter().find(|declared| declared.name == *name);
+            self.scope.context.system.types.iter().find(|declared| declared.name == *name);
         let Some(evc_ir::TypeKind::Data(all)) = declared.map(|declared| &declared.kind) else {
             panic!("`{name}` is no data type");
         };
@@ -149,7 +150,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
     }
 
     fn constructor(&mut self, ty: &Ty, label: &str) -> Option<Constructor> {
-        self.scope.script.constructors(ty).into_iter().find(|known| known.label == label)
+        self.scope.context.constructors(ty).into_iter().find(|known| known.label == label)
     }
 
     #[deny(clippy::wildcard_enum_match_arm)]
@@ -157,15 +158,17 @@ impl<'s, 'a> Evaluation<'s, 'a> {
         let ty = &expr.ty;
         let of = |form| Value { ty: ty.clone(), form };
         let term = match &expr.kind {
-            ExprKind::Unit => self.scope.script.constructors(ty)[0].build([]),
+            ExprKind::Unit => self.scope.context.constructors(ty)[0].build([]),
             ExprKind::Bool(value) => Term::new(value),
             ExprKind::Int(value) => Term::int(*value),
-            ExprKind::Str(text) | ExprKind::Tok(text) => self.scope.script.text(text),
+            ExprKind::Str(text) | ExprKind::Tok(text) => self.scope.context.text(text),
             ExprKind::SelfLoc => self.process().loc.clone(),
             ExprKind::First => self.process().is_first.clone(),
             ExprKind::Local(id) | ExprKind::Lazy(id) => return self.locals[id].clone(),
-            ExprKind::Param(id) if let Some(meaning) = self.scope.script.meanings.get(id) => {
-                return self.word(meaning.clone(), Vec::new(), ty);
+            ExprKind::Param(id)
+                if let Some(interpretation) = self.scope.context.interpretations.get(id) =>
+            {
+                return self.intrinsic(interpretation.clone(), Vec::new(), ty);
             }
             ExprKind::Param(id) => self.scope.parameter(id.index(), ty),
             ExprKind::When(id) => return self.process().before[id.index()].clone(),
@@ -219,7 +222,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             }
             ExprKind::Call(function, arg) => return self.call(expr, function, arg),
             ExprKind::Real(_) | ExprKind::Authentic | ExprKind::Childless(_) => {
-                return self.unexplained(expr);
+                return self.abstracted(expr);
             }
             ExprKind::Fault(_) => return self.scope.unknown(ty),
         };
@@ -255,7 +258,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             Unary::Negate => Term::apply("-", [&self.scope.term(&value)]),
             Unary::IsLeft => {
                 let whole = self.scope.term(&value);
-                self.scope.script.constructors(&value.ty)[0].test(&whole)
+                self.scope.context.constructors(&value.ty)[0].test(&whole)
             }
             Unary::IsEmpty => match &value.form {
                 Form::Elements(all) => Term::any(
@@ -263,7 +266,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
                         .map(|generator| Term::exists(&generator.variables, &generator.guard)),
                 )
                 .not(),
-                _ => self.scope.script.list(&value.ty)[0].test(&self.scope.term(&value)),
+                _ => self.scope.context.list(&value.ty)[0].test(&self.scope.term(&value)),
             },
             Unary::ToBag | Unary::ToList => return Value { ty: ty.clone(), form: value.form },
             Unary::Field(at) => return self.scope.components(&value)[at as usize].clone(),
@@ -296,20 +299,23 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             }
             Binary::Equal => self.scope.equal(&a, &b),
             Binary::Unequal => self.scope.equal(&a, &b).not(),
-            Binary::Contains if self.scope.script.is_exact(&b.ty) => {
+            Binary::Contains if self.scope.context.equality_is_identity(&b.ty) => {
                 let sought = self.scope.term(&b);
                 self.scope.contains(&a, &sought)
             }
             Binary::Contains => self.scope.opaque("contains", &[a, b], ty),
-            Binary::Cons if matches!(b.form, Form::Term(_)) && self.scope.script.is_exact(ty) => {
-                self.scope.script.list(ty)[1].build([&self.scope.term(&a), &self.scope.term(&b)])
+            Binary::Cons
+                if matches!(b.form, Form::Term(_))
+                    && self.scope.context.equality_is_identity(ty) =>
+            {
+                self.scope.context.list(ty)[1].build([&self.scope.term(&a), &self.scope.term(&b)])
             }
             Binary::Cons => {
                 return elements([vec![Generator::one(a)], self.scope.generators(&b)].concat());
             }
             Binary::Append if self.folds > 0 && matches!(a.form, Form::Term(_)) => {
                 let [front, back] = [a, b].map(|list| self.scope.term(&list));
-                self.scope.script.appended(ty, &front, &back)
+                self.scope.context.appended(ty, &front, &back)
             }
             Binary::Append => {
                 return elements([self.scope.generators(&a), self.scope.generators(&b)].concat());

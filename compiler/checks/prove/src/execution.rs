@@ -51,7 +51,8 @@ struct Execution<'e, 's, 'a> {
     /// Whether the loops around the current statement reach it once for each value of their
     /// variables.
     is_once: bool,
-    /// The number of statements so far that let a group handle the event.
+    /// The number of `Step` statements so far. Each lets a group of child machines handle the
+    /// event.
     turns: i64,
     /// The updates of the current branch.
     updates: Updates<'a>,
@@ -62,7 +63,7 @@ impl<'a> Execution<'_, '_, 'a> {
     /// Executes statements that are reached if `guard` holds.
     fn block(&mut self, stmts: &'a [Stmt], guard: &Term) {
         let scope = &mut self.evaluation.scope;
-        let guard = scope.script.named(&scope.bound, &Ty::Bool, guard.clone());
+        let guard = scope.context.named(&scope.bound, &Ty::Bool, guard.clone());
         stmts.iter().for_each(|stmt| self.stmt(stmt, &guard));
     }
 
@@ -75,7 +76,7 @@ impl<'a> Execution<'_, '_, 'a> {
         std::mem::replace(&mut self.updates, outer)
     }
 
-    /// Makes the updates of the first alternative whose test holds, or else the last ones.
+    /// Merges the updates of branches: those of the first branch whose test holds, or else `last`.
     fn join(&mut self, tested: &[(Term, Updates<'a>)], last: &Updates<'a>) {
         let all = tested.iter().map(|(_, updates)| updates).chain([last]);
         for id in all.flat_map(Updates::keys).collect::<BTreeSet<_>>() {
@@ -165,9 +166,9 @@ impl<'a> Execution<'_, '_, 'a> {
             }
             StmtKind::Step { group, message: _, into } => {
                 if self.yields.is_none() {
-                    self.effects.sends.open = Some(stmt.span);
+                    self.effects.sends.unknown = Some(stmt.span);
                 }
-                let passed_on = &evaluation.scope.script.system[self.machine].yields;
+                let passed_on = &evaluation.scope.context.system[self.machine].yields;
                 if let Some(id) = into {
                     let ty = &self.action[*id].ty;
                     let form = Form::Elements(self.yielded(*group, ty));
@@ -207,7 +208,7 @@ impl<'a> Execution<'_, '_, 'a> {
         let scope = &mut self.evaluation.scope;
         let parent = scope.bound.clone();
         let mut all = Vec::new();
-        for child in &scope.script.system[self.machine][group].machines {
+        for child in &scope.context.system[self.machine][group].machines {
             let Some((key, yields)) = self.yields.and_then(|known| known.get(child)) else {
                 let unknown = scope.unknown(ty);
                 all.extend(scope.generators(&unknown));
@@ -216,7 +217,7 @@ impl<'a> Execution<'_, '_, 'a> {
             let types: Vec<&Ty> = key.iter().map(|variable| &variable.ty).collect();
             let mut chosen = |name: String, ty: &Ty| {
                 let name = format!("{name} of machine {}", child.index());
-                Term::apply(scope.script.operation(&name, &types, ty), names(key))
+                Term::apply(scope.context.operation(&name, &types, ty), names(key))
             };
             let mut is_mine = vec![
                 chosen("parent".to_owned(), &Ty::Int).equals(&Term::new(self.machine.index())),
@@ -240,11 +241,11 @@ impl<'a> Execution<'_, '_, 'a> {
         let arguments = values.iter().map(|value| self.evaluation.scope.term(value)).collect();
         let variables = self.variables();
         let process = Process::new(&self.evaluation.process().loc, Term::new(true), values);
-        let Scope { script, bound } = &mut self.evaluation.scope;
-        // A loop over a parameter may be assumed to visit each location once.
-        script.has_counted |= variables.iter().any(|variable| variable.ty == Ty::Loc);
-        let placement = &script.system[machine].placement;
-        let scope = Scope { script, bound: bound.clone() };
+        let Scope { context, bound } = &mut self.evaluation.scope;
+        // A loop over a group visits each location once only if the group has no duplicates.
+        context.has_counted |= variables.iter().any(|variable| variable.ty == Ty::Loc);
+        let placement = &context.system[machine].placement;
+        let scope = Scope { context, bound: bound.clone() };
         let guard = guard.and(&Evaluation::new(scope, Some(process)).term(placement));
         let Self { is_once, .. } = *self;
         self.effects.spawns.push(Spawn { variables, guard, machine, arguments, is_once });
@@ -253,17 +254,17 @@ impl<'a> Execution<'_, '_, 'a> {
     /// Sends a message whose kind is computed.
     fn perform(&mut self, guard: &Term, to: &Value<'a>, message: &Value<'a>, span: Span) {
         let whole = self.evaluation.scope.term(message);
-        let declared = self.evaluation.scope.script.system.messages.iter().zip(0..);
+        let declared = self.evaluation.scope.context.system.messages.iter().zip(0..);
         let is_observation = |header: &Header| {
             header.literal().is_some_and(|tokens| tokens.iter().any(|token| token == HEADER))
         };
         for (kind, id) in declared.filter(|(kind, _)| !is_observation(&kind.header)) {
-            match self.evaluation.scope.script.message(MessageId(id)) {
+            match self.evaluation.scope.context.message(MessageId(id)) {
                 Some(constructor) => {
                     let body = Value::term(&kind.ty, constructor.field(0, &whole));
                     self.send(&guard.and(&constructor.test(&whole)), MessageId(id), to, &body);
                 }
-                None => self.effects.sends.open = Some(span),
+                None => self.effects.sends.unknown = Some(span),
             }
         }
     }

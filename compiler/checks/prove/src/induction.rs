@@ -1,8 +1,9 @@
 //! Finds the greatest set of candidates that is inductive (Flanagan and Leino 2001, "Houdini").
 //!
-//! A candidate stays if it holds at the start and all candidates before a step imply it after the
-//! step, or if the earlier candidates imply it at the same moment. The others are dropped, and this
-//! repeats until a fixed point. The remaining candidates hold in every run.
+//! A candidate stays if it meets initiation and consecution: it holds in the initial state, and all
+//! candidates before a step imply it after the step. It also stays if the earlier candidates imply
+//! it in the same state. The others are dropped, and this repeats until a fixed point. The
+//! remaining candidates hold in every run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -10,28 +11,28 @@ use std::mem::take;
 
 use crate::attempts::{self, Attempt, Method, Premises};
 use crate::candidates::{Candidate, Origin};
-use crate::dialogue::{Answer, GOAL};
-use crate::moment::Runs;
 use crate::process::Solver;
+use crate::query::{Answer, GOAL};
 use crate::stable;
-use crate::symbols::Costly;
+use crate::state::Transitions;
+use crate::symbols::AxiomGroup;
 use crate::term::Term;
 use crate::theory::Theory;
 
-mod question;
+mod query;
 
-/// A condition for a candidate.
+/// A verification condition of a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Condition {
-    /// The earlier candidates imply it.
+    /// The earlier candidates imply the candidate, which then needs no other condition.
     Consequence,
-    /// It holds at the start.
-    Start,
-    /// The step with this index keeps it.
-    Step(usize),
+    /// The candidate holds in the initial state.
+    Initiation,
+    /// The step with this index preserves the candidate.
+    Consecution(usize),
 }
 
-/// The assumptions of all proofs.
+/// The assumptions of all claims, as a term for each state.
 pub(crate) struct Assumptions {
     pub(crate) start: Term,
     pub(crate) before: Term,
@@ -39,17 +40,17 @@ pub(crate) struct Assumptions {
     pub(crate) after: Vec<Term>,
 }
 
-/// The proof of a condition.
+/// The proof of a verification condition.
 #[derive(Clone)]
-pub(crate) struct Shown {
+pub(crate) struct Discharged {
     pub(crate) attempt: Attempt,
-    /// The premises that it needs.
-    pub(crate) needed: BTreeSet<usize>,
-    /// Whether it is known to need its goal, so that the other facts are not what is contradictory.
+    /// The premises in the unsat core.
+    pub(crate) core: BTreeSet<usize>,
+    /// Whether the goal is in the unsat core. If it is, the proof does not count as vacuous.
     pub(crate) needs_goal: bool,
 }
 
-/// A condition that was not shown.
+/// A verification condition that was not discharged.
 pub(crate) struct Failure {
     pub(crate) candidate: usize,
     pub(crate) condition: Condition,
@@ -57,10 +58,10 @@ pub(crate) struct Failure {
     pub(crate) premises: BTreeSet<usize>,
 }
 
-/// An induction over the steps of a theory. It knows candidates by their indices.
+/// An induction over the steps of a theory. Candidates are identified by their indices.
 pub(crate) struct Induction<'i, 'a> {
     pub(crate) theory: &'i mut Theory<'a>,
-    pub(crate) runs: &'i Runs,
+    pub(crate) transitions: &'i Transitions,
     pub(crate) assumptions: &'i Assumptions,
     pub(crate) candidates: &'i [Candidate],
     pub(crate) solver: &'i mut Solver,
@@ -68,56 +69,56 @@ pub(crate) struct Induction<'i, 'a> {
     pub(crate) progress: &'i dyn Fn(&Candidate),
     /// The candidates that hold in every run.
     pub(crate) invariants: BTreeSet<usize>,
-    /// The conditions that were shown.
-    pub(crate) shown: BTreeMap<(usize, Condition), Shown>,
-    /// For some steps, the facts that stable predicates stay true, each with its atom after the
-    /// step.
-    pub(crate) growth: BTreeMap<usize, Vec<(Term, Term)>>,
+    /// The verification conditions that were discharged, by their candidates.
+    pub(crate) discharged: BTreeMap<(usize, Condition), Discharged>,
+    /// For each step, the proved facts that stable predicates stay true, each with the predicate's
+    /// atom in the post-state.
+    pub(crate) monotonicity: BTreeMap<usize, Vec<(Term, Term)>>,
 }
 
 impl<'i, 'a> Induction<'i, 'a> {
     /// An induction that knows no invariant.
     pub(crate) fn new(
         theory: &'i mut Theory<'a>,
-        runs: &'i Runs,
+        transitions: &'i Transitions,
         assumptions: &'i Assumptions,
         candidates: &'i [Candidate],
         solver: &'i mut Solver,
     ) -> Self {
         Self {
             theory,
-            runs,
+            transitions,
             assumptions,
             candidates,
             solver,
             progress: &|_| (),
             invariants: BTreeSet::new(),
-            shown: BTreeMap::new(),
-            growth: BTreeMap::new(),
+            discharged: BTreeMap::new(),
+            monotonicity: BTreeMap::new(),
         }
     }
 
-    /// Shows that no step makes the atom of a stable predicate false, and lets later questions know
-    /// it. Returns the first step for which that fails.
-    pub(crate) fn stabilise(&mut self, atom: usize) -> io::Result<Option<Failure>> {
+    /// Proves that no step makes the atom of a stable predicate false, and records that for later
+    /// queries. Returns the first step for which the proof fails.
+    pub(crate) fn prove_stable(&mut self, atom: usize) -> io::Result<Option<Failure>> {
         let Candidate { variables, before, after, .. } = &self.candidates[atom];
         let premises = self.invariants.clone();
         let mut attempts = [attempts::TRIGGERS.step, attempts::TRIGGERS.long_step].concat();
-        attempts.retain(|attempt| !attempt.is_lazy);
+        attempts.retain(|attempt| !attempt.hides_definitions);
         for (step, after) in after.iter().enumerate().filter(|(_, after)| *after != before) {
-            let condition = Condition::Step(step);
-            if !self.show(atom, condition, &premises, &attempts)? {
+            let condition = Condition::Consecution(step);
+            if !self.discharge(atom, condition, &premises, &attempts)? {
                 return Ok(Some(Failure { candidate: atom, condition, premises }));
             }
-            let fact = stable::growth(&mut self.theory.script, variables, before, after);
-            self.growth.entry(step).or_default().push((after.clone(), fact));
+            let fact = stable::monotonicity(&mut self.theory.context, variables, before, after);
+            self.monotonicity.entry(step).or_default().push((after.clone(), fact));
         }
         Ok(None)
     }
 
-    /// Adds the greatest inductive subset of some candidates to the invariants. Returns why the
-    /// others were dropped, in the order in which they were dropped. Unless `thorough` is set, it
-    /// only makes quick attempts.
+    /// Adds the greatest inductive subset of `candidates` to the invariants. Returns why the others
+    /// were dropped, in the order in which they were dropped. Without `is_thorough`, this is a
+    /// quick pass: it makes only the attempts for guesses.
     pub(crate) fn extend(
         &mut self,
         candidates: &BTreeSet<usize>,
@@ -130,9 +131,9 @@ impl<'i, 'a> Induction<'i, 'a> {
             let known = failures.len();
             // The guesses come first, so that no long attempt relies on a false guess.
             let mut open: Vec<usize> = alive.difference(&self.invariants).copied().collect();
-            open.sort_by_key(|candidate| self.candidates[*candidate].is_expected);
+            open.sort_by_key(|candidate| self.candidates[*candidate].is_required);
             for candidate in open {
-                let is_thorough = is_thorough && self.candidates[candidate].is_expected;
+                let is_thorough = is_thorough && self.candidates[candidate].is_required;
                 if is_thorough && failures.len() > known {
                     break;
                 }
@@ -144,7 +145,9 @@ impl<'i, 'a> Induction<'i, 'a> {
                 let method =
                     if failures.iter().any(is_failed) { method.after_failure } else { None }
                         .unwrap_or(method);
-                if let Some(condition) = self.unmet(candidate, &alive, method, is_thorough)? {
+                if let Some(condition) =
+                    self.failed_condition(candidate, &alive, method, is_thorough)?
+                {
                     failures.push(Failure { candidate, condition, premises: alive.clone() });
                     alive.remove(&candidate);
                 }
@@ -156,8 +159,8 @@ impl<'i, 'a> Induction<'i, 'a> {
         }
     }
 
-    /// A condition that keeps a candidate from being inductive, if there is one.
-    fn unmet(
+    /// The first verification condition of a candidate that cannot be discharged, if there is one.
+    fn failed_condition(
         &mut self,
         candidate: usize,
         alive: &BTreeSet<usize>,
@@ -166,10 +169,11 @@ impl<'i, 'a> Induction<'i, 'a> {
     ) -> io::Result<Option<Condition>> {
         let Candidate { before, after, .. } = &self.candidates[candidate];
         let changing = after.iter().enumerate().filter(|(_, after)| *after != before);
-        let mut open: Vec<Condition> = changing.map(|(step, _)| Condition::Step(step)).collect();
-        open.insert(0, Condition::Start);
-        open.retain(|condition| !self.is_shown(candidate, *condition, alive));
-        // A refinement is true of each moment, so nothing follows from deriving it.
+        let mut open: Vec<Condition> =
+            changing.map(|(step, _)| Condition::Consecution(step)).collect();
+        open.insert(0, Condition::Initiation);
+        open.retain(|condition| !self.is_discharged(candidate, *condition, alive));
+        // The formula of a refinement is `true`, so deriving it would prove nothing about steps.
         let method = &match self.candidates[candidate].is_about_steps() {
             true => Method {
                 view: &[],
@@ -180,7 +184,7 @@ impl<'i, 'a> Induction<'i, 'a> {
             },
             false => *method,
         };
-        if open.is_empty() || self.is_shown(candidate, Condition::Consequence, alive) {
+        if open.is_empty() || self.is_discharged(candidate, Condition::Consequence, alive) {
             return Ok(None);
         }
         let attempts = if is_thorough { method.step } else { method.guess };
@@ -189,39 +193,52 @@ impl<'i, 'a> Induction<'i, 'a> {
             Origin::View(_) => method.view,
             _ => &[],
         };
-        // A lemma about a recursive function needs an induction on a number, and none on steps.
-        let symbols = &self.theory.script.symbols;
-        let is_recursive = is_thorough && !symbols.costly_in(Costly::Clauses, [before]).is_empty();
+        // A lemma about a recursive function needs an induction on a number, and not on steps.
+        let symbols = &self.theory.context.symbols;
+        let is_recursive =
+            is_thorough && !symbols.optional_axioms_in(AxiomGroup::Clauses, [before]).is_empty();
         let derivation = [derivation, if is_recursive { method.last_resort } else { &[] }].concat();
-        if self.show(candidate, Condition::Consequence, alive, &derivation)? {
+        if self.discharge(candidate, Condition::Consequence, alive, &derivation)? {
             return Ok(None);
         }
         let mut second_consequence = method.second_consequence;
         for condition in open {
-            if self.show(candidate, condition, alive, attempts)? {
+            if self.discharge(candidate, condition, alive, attempts)? {
                 continue;
             }
             if !is_thorough {
                 return Ok(Some(condition));
             }
-            if self.show(candidate, Condition::Consequence, alive, take(&mut second_consequence))? {
+            if self.discharge(
+                candidate,
+                Condition::Consequence,
+                alive,
+                take(&mut second_consequence),
+            )? {
                 break;
             }
-            if !self.show(candidate, condition, alive, method.long_step)? {
+            if !self.discharge(candidate, condition, alive, method.long_step)? {
                 let follows =
-                    self.show(candidate, Condition::Consequence, alive, method.last_resort)?;
+                    self.discharge(candidate, Condition::Consequence, alive, method.last_resort)?;
                 return Ok((!follows).then_some(condition));
             }
         }
         Ok(None)
     }
 
-    fn is_shown(&self, candidate: usize, condition: Condition, alive: &BTreeSet<usize>) -> bool {
-        self.shown.get(&(candidate, condition)).is_some_and(|shown| shown.needed.is_subset(alive))
+    fn is_discharged(
+        &self,
+        candidate: usize,
+        condition: Condition,
+        alive: &BTreeSet<usize>,
+    ) -> bool {
+        self.discharged
+            .get(&(candidate, condition))
+            .is_some_and(|discharged| discharged.core.is_subset(alive))
     }
 
-    /// Tries to show a condition.
-    fn show(
+    /// Tries to discharge a verification condition. Returns whether one of the attempts succeeds.
+    fn discharge(
         &mut self,
         candidate: usize,
         condition: Condition,
@@ -230,20 +247,19 @@ impl<'i, 'a> Induction<'i, 'a> {
     ) -> io::Result<bool> {
         let mut asked = Vec::new();
         for attempt in attempts {
-            let question = self.question(candidate, condition, alive, *attempt, false);
-            let premises = question.premises.iter().filter(|(number, _)| *number != GOAL);
-            let asking =
-                (premises.cloned().collect::<Vec<_>>(), question.facts.len(), attempt.effort);
+            let query = self.query(candidate, condition, alive, *attempt, false);
+            let premises = query.premises.iter().filter(|(number, _)| *number != GOAL);
+            let asking = (premises.cloned().collect::<Vec<_>>(), query.facts.len(), attempt.effort);
             if asked.contains(&asking) {
                 continue;
             }
             asked.push(asking);
-            match question.ask(self.solver, &self.theory.script.symbols, attempt.effort)? {
-                Answer::Contradiction(mut needed) => {
-                    let needs_goal = needed.remove(&GOAL);
-                    self.shown.insert(
+            match query.ask(self.solver, &self.theory.context.symbols, attempt.effort)? {
+                Answer::Unsat(mut core) => {
+                    let needs_goal = core.remove(&GOAL);
+                    self.discharged.insert(
                         (candidate, condition),
-                        Shown { attempt: *attempt, needed, needs_goal },
+                        Discharged { attempt: *attempt, core, needs_goal },
                     );
                     return Ok(true);
                 }

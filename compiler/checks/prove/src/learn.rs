@@ -8,15 +8,15 @@
 //! |---|---|
 //! | predicate | a boolean expression of evml with parameters |
 //! | cube | a conjunction of predicates and their negations, over variables |
-//! | diagram | the cube of all that a model says of some values |
+//! | diagram | the cube of all literals that a model makes true of some values |
 //! | lemma | the statement that a cube holds for no values |
 //! | sample | a state that counts as reachable |
 //! | target | the states that a claim or a lemma excludes |
 //!
-//! Reading order: `predicates` and `cube` are the vocabulary; `language` takes it from the types,
-//! and `abstraction` has its terms; `session` talks to the solver; `simulation` makes `samples`;
-//! `consecution` finds counterexamples to induction; `search` finds the lemmas; `names` and `text`
-//! write them.
+//! Reading order: `predicates` and `cube` define the formulas; `language` derives the predicates
+//! from the types, and `abstraction` encodes them; `session` talks to the solver; `simulation`
+//! makes `samples`; `consecution` finds counterexamples to induction; `search` finds the lemmas;
+//! `names` and `text` write them.
 
 mod abstraction;
 mod consecution;
@@ -42,7 +42,7 @@ use self::search::Search;
 use self::session::Session;
 use self::text::{LIBRARY, Writer};
 use crate::claim::{Predicate, Source};
-use crate::problem::{Goal, Problem, Task};
+use crate::problem::{Conjecture, Problem, Task};
 use crate::process::{Program, Solver};
 use crate::proof::{ProveError, Verdict, prove};
 
@@ -56,7 +56,7 @@ const WORK_MAX: u64 = 80_000_000;
 /// The factor by which [`complete`] does less work.
 const SHORTER: u64 = 4;
 
-/// Searches for a proof of the claims with some names; of all guarantees if there are no names.
+/// Searches for a proof of the `selected` claims, or of all guarantees if none is selected.
 /// `analyse` analyses the specification with the text of a proof.
 ///
 /// Returns the text of a proof with which [`prove`] has proved at least one of the claims. Its
@@ -71,8 +71,8 @@ pub fn learn(
     analyse: &dyn Fn(&str) -> Analysis,
     solver: &mut Solver,
 ) -> Result<Option<String>, ProveError> {
-    let lesson = Lesson { selected, proved: &[], analyse, work: WORK_MAX };
-    let found = lesson.lemmas(solver)?;
+    let learning = LearningTask { selected, proved: &[], analyse, work: WORK_MAX };
+    let found = learning.lemmas(solver)?;
     Ok(found.map(|(claims, text)| {
         format!("(* Learned invariants for `{}`. *)\n\n{text}", claims.join("`, `"))
     }))
@@ -90,12 +90,12 @@ pub fn complete(
     analyse: &dyn Fn(&str) -> Analysis,
     solver: &mut Solver,
 ) -> Result<Option<String>, ProveError> {
-    let lesson = Lesson { selected, proved, analyse, work: WORK_MAX / SHORTER };
-    Ok(lesson.lemmas(solver)?.map(|(_, text)| text))
+    let learning = LearningTask { selected, proved, analyse, work: WORK_MAX / SHORTER };
+    Ok(learning.lemmas(solver)?.map(|(_, text)| text))
 }
 
 /// A search for lemmas.
-struct Lesson<'l> {
+struct LearningTask<'l> {
     selected: &'l [String],
     /// The names of the claims that it may assume.
     proved: &'l [String],
@@ -104,7 +104,7 @@ struct Lesson<'l> {
     work: u64,
 }
 
-impl Lesson<'_> {
+impl LearningTask<'_> {
     /// The names of the claims that are proved in the end, and the text of the lemmas.
     fn lemmas(&self, solver: &mut Solver) -> Result<Option<(Vec<String>, String)>, ProveError> {
         let Self { selected, proved, analyse, work } = *self;
@@ -117,7 +117,7 @@ impl Lesson<'_> {
         if problem.translation.predicates.iter().any(is_defined) {
             return Ok(None);
         }
-        let claims = claims(&problem.goals, selected)?;
+        let claims = claims(&problem.conjectures, selected)?;
         let names = &Names::of(&plain.sources);
         let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
         let missing = LIBRARY.into_iter().filter(can_import).collect();
@@ -130,8 +130,8 @@ impl Lesson<'_> {
             return Ok(None);
         }
         let stated = analyse(&writer.statements(&predicates));
-        // The specification may hide a name that a predicate needs, or have a state without a
-        // theory.
+        // This fails if the specification hides a name that a predicate needs, or has a state that
+        // the theory cannot express.
         let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok())
         else {
             return Ok(None);
@@ -163,18 +163,20 @@ fn task<'t>(analysis: &'t Analysis, selected: &'t [String]) -> Result<Task<'t>, 
 }
 
 /// The names of the claims to be proved.
-fn claims(goals: &[Goal], selected: &[String]) -> Result<Vec<String>, ProveError> {
-    let known: Vec<String> = goals.iter().map(|goal| goal.name.clone()).collect();
+fn claims(conjectures: &[Conjecture], selected: &[String]) -> Result<Vec<String>, ProveError> {
+    let known: Vec<String> = conjectures.iter().map(|conjecture| conjecture.name.clone()).collect();
     if let Some(name) = selected.iter().find(|name| !known.contains(name)) {
         return Err(ProveError::UnknownClaim { name: name.clone(), known });
     }
-    let is_selected = |goal: &&Goal| match selected {
-        [] => !goal.is_local,
-        _ => selected.contains(&goal.name),
+    let is_selected = |conjecture: &&Conjecture| match selected {
+        [] => !conjecture.is_local,
+        _ => selected.contains(&conjecture.name),
     };
-    let stated =
-        goals.iter().filter(is_selected).filter(|goal| goal.claim.is_ok() && !goal.is_refinement());
-    Ok(stated.map(|goal| goal.name.clone()).collect())
+    let stated = conjectures
+        .iter()
+        .filter(is_selected)
+        .filter(|conjecture| conjecture.claim.is_ok() && !conjecture.is_refinement());
+    Ok(stated.map(|conjecture| conjecture.name.clone()).collect())
 }
 
 /// The result of the searches for some claims.
@@ -183,26 +185,26 @@ struct Learned {
     claims: Vec<String>,
     /// The cubes of the lemmas.
     cubes: Vec<Cube>,
-    /// Whether the limit of work has ended them.
+    /// Whether the work limit was reached.
     has_run_out: bool,
 }
 
-/// Searches for the lemmas of all claims. A search either succeeds soon, or loses itself in wrong
-/// guesses. So after half of the work it begins again, with another seed of the solver (Gomes,
-/// Selman and Kautz 1998, on restarts).
+/// Searches for the lemmas of all claims. A search either succeeds soon, or wastes its work on
+/// wrong guesses. So after half of the work it restarts with another seed of the solver (Gomes,
+/// Selman and Kautz 1998).
 fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
-    let first = attempt(abstraction, work / 2, solver)?;
+    let first = search_once(abstraction, work / 2, solver)?;
     if !first.has_run_out || first.claims.len() == abstraction.claims.len() {
         return Ok(first);
     }
     solver.seed += 1;
-    let second = attempt(abstraction, work / 2, solver);
+    let second = search_once(abstraction, work / 2, solver);
     solver.seed -= 1;
     second.map(|second| if second.claims.len() > first.claims.len() { second } else { first })
 }
 
 /// Searches for the lemmas of one claim after the other.
-fn attempt(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
+fn search_once(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
     let samples = simulation::simulate(abstraction, work / 2, solver)?;
     let mut session = Session::open(solver, &abstraction.background, false)?;
     let mut search = Search::new(abstraction, &mut session, samples, work);

@@ -12,29 +12,42 @@
 //!
 //! | term | is |
 //! |---|---|
-//! | claim | a property or guarantee, as a formula whose universal variables stand in front |
-//! | lemma | a claim of the proof, which is the text that continues a specification |
+//! | claim | a property or guarantee, as a formula with its universal variables in front |
+//! | lemma | a claim of the proof file, which continues a specification |
+//! | conjecture | a declared claim or lemma: its name, and its formula or why it has none |
+//! | intrinsic | a function that the prover interprets itself, such as `was-sent` |
 //! | step | the receipt of one kind of message by any process |
-//! | instance | one of the machines of a kind that were spawned |
-//! | moment | the state at the start, before a step, or after it |
-//! | candidate | a formula about a moment that may be an invariant |
-//! | guess | a candidate that no claim needs to be true |
+//! | instance | one spawned machine; quantifiers have *instantiations* |
+//! | group | a parameter that is a bag or list of locations |
+//! | global state | the state of all processes, with the messages and observations so far |
+//! | pre-state, post-state | any global state (`before`), and its successor (`after`) |
+//! | candidate | a formula about a global state that may be an invariant |
+//! | guess | a candidate that may be false although all claims are true |
+//! | condition | a verification condition: initiation, consecution, or consequence |
+//! | query | one check of satisfiability: facts, premises and a negated goal |
+//! | premise | a candidate that a query assumes, and that the unsat core can name |
+//! | work | the solver's deterministic measure of time, as in z3's `rlimit` |
 //! | stable predicate | a named formula that no step makes false, and which stays an atom |
-//! | place | a message, a variable or an entry of a collection, with the values in it |
+//! | section | the lemmas between the first uses of two stable predicates |
+//! | access path | a message, a variable, or an entry of a collection in one of these |
 //! | contract | a fact about the result of a fold or a recursive function |
-//! | promise | the formula of a contract, about the parameters and the result |
-//! | home | the proof that a claim belongs to, if one proof includes others |
-//! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
+//! | postcondition | the formula of a contract, about the parameters and the result |
+//! | visibility | the lemmas that a claim may assume, if one proof file includes others |
+//! | view | the events that an event variable ranges over: past, in flight, or current |
 //!
-//! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`,
-//! `homes` and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary;
-//! `tree`, `triggers`, `stable` and `promise` give formulas the form that a solver needs;
-//! `evaluation` and `execution` run the IR on unknown values, which gives `effects`; `theory` makes
-//! each `moment` and step, with `instances` and `reaction` for spawned machines, and `refinement`
-//! for a refined specification; `statement` states a claim about a moment; `contracts` proves facts
-//! about functions; `candidates` and `places` propose invariants; `induction` keeps an inductive
-//! subset in `stages`, with `attempts`, `dialogue` and `reply`; `vacuity` tries to prove `false`;
-//! and `proof` makes the verdicts, with `counterexample` and `model`.
+//! Reading order:
+//!
+//! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`,
+//!   `visibility` and `clients`.
+//! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms. `tree`,
+//!   `triggers`, `stable` and `postcondition` give formulas the form that a solver needs.
+//! 3. `evaluation` and `execution` run the IR on symbolic values, which gives `effects`.
+//! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
+//!   and `refinement` for ghost state. `encoding` turns a claim into a term about a state.
+//! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
+//! 6. `induction` keeps an inductive subset, in `stages`, with `attempts`, `query` and `reply`.
+//! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
+//!   `model`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -42,41 +55,40 @@
               a proof"
 )]
 
+mod access_paths;
+mod accessors;
 mod assumption;
 mod attempts;
+mod base_classes;
 mod candidates;
 mod claim;
 mod clients;
+mod context;
 mod contracts;
 mod counterexample;
 mod counting;
-mod dialogue;
 mod effects;
+mod encoding;
 mod evaluation;
 mod execution;
-mod heard;
-mod homes;
 mod induction;
 mod instances;
 mod learn;
-mod mention;
 mod model;
-mod moment;
-mod places;
+mod postcondition;
 mod problem;
 mod process;
-mod promise;
 mod proof;
+mod query;
 mod reaction;
 mod refinement;
 mod reply;
 mod same;
-mod script;
 #[cfg(test)]
 mod simulated;
 mod stable;
 mod stages;
-mod statement;
+mod state;
 mod symbols;
 mod term;
 #[cfg(test)]
@@ -86,6 +98,7 @@ mod tree;
 mod triggers;
 mod vacuity;
 mod value;
+mod visibility;
 
 pub use assumption::Assumption;
 pub use claim::Refusal;

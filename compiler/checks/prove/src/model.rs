@@ -4,24 +4,24 @@ use std::collections::{BTreeMap, VecDeque};
 
 use evc_ir::Ty;
 
-use crate::reply::Printed;
-use crate::script::{Script, entry};
+use crate::context::{Context, entry};
+use crate::reply::SExpr;
 
 /// The text for a value that has none in evml, such as a map with infinitely many keys.
 const UNPRINTABLE: &str = "…";
 
 /// The values of some terms, in order.
 pub(crate) struct Model<'m, 'a> {
-    script: &'m Script<'a>,
-    values: VecDeque<Printed>,
+    context: &'m Context<'a>,
+    values: VecDeque<SExpr>,
     /// The locations so far. They are called `p1`, `p2` and so on.
     locations: Vec<String>,
 }
 
 impl<'m, 'a> Model<'m, 'a> {
-    pub(crate) fn new(script: &'m Script<'a>, values: &[Printed]) -> Self {
+    pub(crate) fn new(context: &'m Context<'a>, values: &[SExpr]) -> Self {
         let values = values.iter().map(|value| expanded(value, &BTreeMap::new())).collect();
-        Self { script, values, locations: Vec::new() }
+        Self { context, values, locations: Vec::new() }
     }
 
     /// The next value, which has this type.
@@ -30,13 +30,13 @@ impl<'m, 'a> Model<'m, 'a> {
         self.text(&value, ty)
     }
 
-    fn text(&mut self, value: &Printed, ty: &Ty) -> String {
+    fn text(&mut self, value: &SExpr, ty: &Ty) -> String {
         self.known(value, ty).unwrap_or_else(|| UNPRINTABLE.to_owned())
     }
 
-    fn known(&mut self, value: &Printed, ty: &Ty) -> Option<String> {
+    fn known(&mut self, value: &SExpr, ty: &Ty) -> Option<String> {
         let (head, args) = value.application()?;
-        let mut constructors = self.script.declared(ty).iter();
+        let mut constructors = self.context.declared(ty).iter();
         let constructor = constructors.find(|known| known.symbol == head);
         let mut fields = || {
             let fields = args.iter().zip(&constructor?.fields);
@@ -46,8 +46,8 @@ impl<'m, 'a> Model<'m, 'a> {
             Ty::Bool => head.to_owned(),
             Ty::Int if head == "-" => format!("~{}", args.first()?.application()?.0),
             Ty::Int => head.to_owned(),
-            Ty::Str => format!("{:?}", self.script.texts.get(head.parse::<usize>().ok()?)?),
-            Ty::Tok => format!("`{}`", self.script.texts.get(head.parse::<usize>().ok()?)?),
+            Ty::Str => format!("{:?}", self.context.texts.get(head.parse::<usize>().ok()?)?),
+            Ty::Tok => format!("`{}`", self.context.texts.get(head.parse::<usize>().ok()?)?),
             Ty::Loc => {
                 if !self.locations.iter().any(|known| known == head) {
                     self.locations.push(head.to_owned());
@@ -73,7 +73,7 @@ impl<'m, 'a> Model<'m, 'a> {
         })
     }
 
-    fn elements(&mut self, mut list: &Printed, ty: &Ty) -> Option<Vec<String>> {
+    fn elements(&mut self, mut list: &SExpr, ty: &Ty) -> Option<Vec<String>> {
         let mut elements = Vec::new();
         while let [head, tail] = list.application()?.1 {
             elements.push(self.text(head, ty));
@@ -83,10 +83,10 @@ impl<'m, 'a> Model<'m, 'a> {
     }
 
     /// A map: a constant array with some entries stored in it.
-    fn map(&mut self, mut array: &Printed, key: &Ty, value: &Ty) -> Option<String> {
-        let found = &self.script.declared(&entry(value)).first()?.symbol;
+    fn map(&mut self, mut array: &SExpr, key: &Ty, value: &Ty) -> Option<String> {
+        let found = &self.context.declared(&entry(value)).first()?.symbol;
         let mut entries = BTreeMap::new();
-        let text = |this: &mut Self, entry: &Printed| match entry.application()? {
+        let text = |this: &mut Self, entry: &SExpr| match entry.application()? {
             (head, [inner]) if head == found => Some(this.text(inner, value)),
             _ => None,
         };
@@ -96,7 +96,7 @@ impl<'m, 'a> Model<'m, 'a> {
             entries.entry(index).or_insert(entry);
             array = rest;
         }
-        let [Printed::List(_), others] = array.parts() else { return None };
+        let [SExpr::List(_), others] = array.parts() else { return None };
         entries.entry(UNPRINTABLE.to_owned()).or_insert(text(self, others));
         let shown =
             entries.into_iter().filter_map(|(key, entry)| Some(format!("{key} -> {}", entry?)));
@@ -105,10 +105,10 @@ impl<'m, 'a> Model<'m, 'a> {
     }
 }
 
-/// An expression without local definitions.
-fn expanded(value: &Printed, names: &BTreeMap<String, Printed>) -> Printed {
+/// The expression with all its `let` bindings substituted.
+fn expanded(value: &SExpr, names: &BTreeMap<String, SExpr>) -> SExpr {
     match (value, value.application()) {
-        (Printed::Atom(name), _) => names.get(name).unwrap_or(value).clone(),
+        (SExpr::Atom(name), _) => names.get(name).unwrap_or(value).clone(),
         (_, Some(("let", [definitions, body]))) => {
             let mut inner = names.clone();
             for definition in definitions.parts() {
@@ -118,8 +118,8 @@ fn expanded(value: &Printed, names: &BTreeMap<String, Printed>) -> Printed {
             }
             expanded(body, &inner)
         }
-        (Printed::List(parts), _) => {
-            Printed::List(parts.iter().map(|part| expanded(part, names)).collect())
+        (SExpr::List(parts), _) => {
+            SExpr::List(parts.iter().map(|part| expanded(part, names)).collect())
         }
     }
 }

@@ -7,19 +7,19 @@ use evc_hir::{Direction, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
 
+use crate::accessors::{InstanceAccessor, RefinedPart};
 use crate::assumption::Assumption;
 use crate::claim::{
-    Built, Claim, Formula, Hosts, Postcondition, Reading, Refusal, Translation, refuse,
+    Claim, EnsuresClause, Formula, Hosts, Intrinsic, Refusal, Translated, Translation, refuse,
 };
 use crate::clients::{Comparison, Differences};
 use crate::counting::Sets;
-use crate::homes::{Home, Homes};
-use crate::mention::{Mention, RefinedPart};
-use crate::moment::Runs;
+use crate::encoding::LoweredClaims;
 use crate::refinement::Refined;
-use crate::statement::Vocabulary;
+use crate::state::Transitions;
 use crate::term::Term;
 use crate::theory::Theory;
+use crate::visibility::{ProofFiles, Visibility};
 
 /// The keyword of a refinement.
 pub(crate) const REFINES: &str = "refines";
@@ -39,27 +39,27 @@ pub struct Task<'t> {
     pub selected: &'t [String],
 }
 
-/// A claim of the text.
-pub(crate) struct Goal {
+/// A conjecture: a declared claim or lemma, with its formula or the reason why it has none.
+pub(crate) struct Conjecture {
     /// The keyword of its declaration.
     pub(crate) kind: &'static str,
     pub(crate) name: String,
     /// Whether it belongs to the proof.
     pub(crate) is_lemma: bool,
-    pub(crate) home: Home,
-    /// Whether it is a short form, which speaks of one process.
+    pub(crate) visibility: Visibility,
+    /// Whether it is a property of one class in the specification, and so about one process.
     pub(crate) is_local: bool,
-    /// Whether it uses none of the words of proofs, so that it has a truth value on a run.
+    /// Whether it uses no intrinsic, so that it has a truth value on a run.
     pub(crate) is_about_runs: bool,
-    pub(crate) claim: Built<Claim>,
+    pub(crate) claim: Translated<Claim>,
 }
 
-impl Goal {
+impl Conjecture {
     pub(crate) fn is_refinement(&self) -> bool {
         self.kind == REFINES
     }
 
-    /// The places of its own assumptions in their `assume`.
+    /// The spans of its own assumptions, which identify them.
     pub(crate) fn assumed(&self) -> BTreeSet<Span> {
         self.claim.iter().flat_map(|claim| &claim.assumed).map(|expr| expr.span).collect()
     }
@@ -69,8 +69,8 @@ impl Goal {
 pub(crate) struct WrittenContract {
     pub(crate) name: String,
     pub(crate) span: Span,
-    pub(crate) home: Home,
-    pub(crate) postcondition: Built<Postcondition>,
+    pub(crate) visibility: Visibility,
+    pub(crate) ensures: Translated<EnsuresClause>,
 }
 
 /// The formulas of a task, and the system that they speak of.
@@ -79,18 +79,18 @@ pub(crate) struct Problem {
     pub(crate) system: System,
     /// The functions of the translation in that system.
     pub(crate) functions: Vec<FunctionId>,
-    /// The parameters of that system that stand for a mention of a spawned machine.
-    mentions: BTreeMap<ParamId, Mention>,
+    /// The parameters of that system that stand for accessors of spawned machines.
+    accessors: BTreeMap<ParamId, InstanceAccessor>,
     /// The specification that a claim refines, if proofs support that claim.
     pub(crate) refined: Option<Refined>,
-    /// The parameters that stand for its parts.
+    /// The parameters that stand for its variables and functions.
     refined_parts: BTreeMap<ParamId, RefinedPart>,
     /// The lemmas in the order of the proof, then the claims of the specification.
-    pub(crate) goals: Vec<Goal>,
+    pub(crate) conjectures: Vec<Conjecture>,
     /// The lemmas that are contracts of functions.
     pub(crate) contracts: Vec<WrittenContract>,
     /// The negation of the assumptions.
-    pub(crate) excuse: Formula,
+    pub(crate) negated_assumptions: Formula,
     /// The assumptions of all claims.
     pub(crate) assumed: Vec<Assumption>,
     /// The locations that handle messages, if they can be stated.
@@ -110,18 +110,18 @@ impl Problem {
     fn translated(task: &Task<'_>, lowering: Lowering<'_>) -> Result<Self, Vec<Diagnostic>> {
         let Task { hir, sources, proof, .. } = *task;
         let file = lowering.file;
-        let homes = Homes::new(hir, sources, task.file, proof);
-        let is_in_proof = |span: Span| homes.is_in_proof(span);
+        let proof_files = ProofFiles::new(hir, sources, task.file, proof);
+        let is_in_proof = |span: Span| proof_files.is_in_proof(span);
         let mut translation = Translation::new(hir);
-        let is_vocabulary =
+        let declares_intrinsic =
             |span: Span| sources.is_library(span) && sources.source(span.file).name == "proof.evml";
-        translation.read(&is_vocabulary).map_err(unusable)?;
+        translation.resolve_intrinsics(&declares_intrinsic).map_err(unusable)?;
         if lowering.tries_each {
             lower(&translation, file)?;
         }
         let hir = &translation.hir.clone();
 
-        let mut excuses = Vec::new();
+        let mut negations = Vec::new();
         let mut assumed = Vec::new();
         let constraints = hir.params.iter().filter_map(|param| {
             let expr = param.constraint.as_ref()?;
@@ -132,10 +132,12 @@ impl Problem {
         for (assumption, expr) in
             constraints.chain(assumptions.map(|expr| (declared(hir, expr), expr)))
         {
-            match attempt(&mut translation, lowering, |translation| translation.negation(expr)) {
-                Ok(excuse) => {
-                    translation.assumes_moments |= !translation.is_about_runs(expr);
-                    excuses.push(excuse);
+            match try_translate(&mut translation, lowering, |translation| {
+                translation.negation(expr)
+            }) {
+                Ok(negated_assumptions) => {
+                    translation.assumes_state |= !translation.is_about_runs(expr);
+                    negations.push(negated_assumptions);
                     assumed.push(assumption);
                 }
                 Err(refusal) if is_in_proof(expr.span) => return Err(unusable(refusal)),
@@ -146,58 +148,57 @@ impl Problem {
 
         // The assumptions of the proof hold for all claims.
         let is_own = |expr: &&Expr| !is_in_proof(expr.span);
-        let mut goals = Vec::new();
+        let mut conjectures = Vec::new();
         for property in &hir.properties {
-            let Some(home) = homes.of(property.span) else { continue };
+            let Some(visibility) = proof_files.of(property.span) else { continue };
             translation.is_lemma = is_in_proof(property.span);
             let own: Vec<Expr> = property.assumptions.iter().filter(is_own).cloned().collect();
-            let goal = Goal {
+            let conjecture = Conjecture {
                 kind: property.kind.keyword(),
                 name: qualified(hir, property.include, &property.name),
                 is_lemma: translation.is_lemma,
-                home,
+                visibility,
                 is_local: !translation.is_lemma,
                 is_about_runs: translation.is_about_runs(&property.body),
-                claim: restricted(&mut translation, lowering, &own, |translation, own| {
+                claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.property(property, own)
                 }),
             };
-            goals.push((property.span, goal));
+            conjectures.push((property.span, conjecture));
         }
         let mut contracts = Vec::new();
         for Guarantee { proposition: expr, assumptions } in &hir.guarantees {
-            let Some(home) = homes.of_guarantee(expr) else { continue };
+            let Some(visibility) = proof_files.of_guarantee(expr) else { continue };
             translation.is_lemma = is_in_proof(expr.span);
             if translation.is_contract(expr) {
-                let postcondition =
-                    attempt(&mut translation, lowering, |it| it.postcondition(expr));
+                let ensures = try_translate(&mut translation, lowering, |it| it.ensures(expr));
                 contracts.push(WrittenContract {
                     name: name(hir, expr),
                     span: expr.span,
-                    home,
-                    postcondition,
+                    visibility,
+                    ensures,
                 });
                 continue;
             }
             let own: Vec<Expr> = assumptions.iter().filter(is_own).cloned().collect();
-            let goal = Goal {
+            let conjecture = Conjecture {
                 kind: "guarantee",
                 name: name(hir, expr),
                 is_lemma: translation.is_lemma,
-                home,
+                visibility,
                 is_local: false,
                 is_about_runs: translation.is_about_runs(expr),
-                claim: restricted(&mut translation, lowering, &own, |translation, own| {
+                claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.guarantee(expr, own)
                 }),
             };
-            goals.push((expr.span, goal));
+            conjectures.push((expr.span, conjecture));
         }
         let mut refined = None;
         for refinement in &hir.refinements {
-            let follow = |translation: &mut Translation| {
+            let add_ghost_state = |translation: &mut Translation| {
                 let new = Refined::new(refinement, translation, file)?;
-                // Errors of the lowering are reported after this.
+                // If this fails, the caller reports the errors of the lowering.
                 if let Ok((own, _)) = lower(translation, file) {
                     new.check(&own, refinement.span)?;
                 }
@@ -207,45 +208,50 @@ impl Problem {
                 Some(_) => {
                     refuse(refinement.span, "a proof follows only one refined specification")
                 }
-                None => attempt(&mut translation, lowering, follow).map(|new| {
+                None => try_translate(&mut translation, lowering, add_ghost_state).map(|new| {
                     refined = Some(new);
                     Claim::of_steps()
                 }),
             };
             let name = refinement.name.to_string();
-            goals.push((
+            conjectures.push((
                 refinement.span,
-                Goal {
+                Conjecture {
                     kind: REFINES,
                     name,
                     is_lemma: false,
-                    home: Home::default(),
+                    visibility: Visibility::default(),
                     is_local: false,
                     is_about_runs: true,
                     claim,
                 },
             ));
         }
-        goals.sort_by_key(|(span, goal)| {
-            (!goal.is_lemma, !goal.home.is_included(), goal.is_lemma.then_some(*span))
+        conjectures.sort_by_key(|(span, conjecture)| {
+            (
+                !conjecture.is_lemma,
+                !conjecture.visibility.is_included(),
+                conjecture.is_lemma.then_some(*span),
+            )
         });
-        let goals = goals.into_iter().map(|(_, goal)| goal).collect();
-        let hosts =
-            |main| attempt(&mut translation, lowering, |translation| translation.hosts(main)).ok();
+        let conjectures = conjectures.into_iter().map(|(_, conjecture)| conjecture).collect();
+        let hosts = |main| {
+            try_translate(&mut translation, lowering, |translation| translation.hosts(main)).ok()
+        };
         let hosts = hir.main.as_ref().and_then(hosts);
         let (system, functions) = lower(&translation, file)?;
-        let (mentions, refined_parts) = mentions(&translation, &system, refined.as_ref())?;
-        let excuse = Formula::Any(excuses);
+        let (accessors, refined_parts) = accessors(&translation, &system, refined.as_ref())?;
+        let negated_assumptions = Formula::Any(negations);
         Ok(Self {
             translation,
             system,
             functions,
-            mentions,
+            accessors,
             refined,
             refined_parts,
-            goals,
+            conjectures,
             contracts,
-            excuse,
+            negated_assumptions,
             assumed,
             hosts,
         })
@@ -255,31 +261,32 @@ impl Problem {
     pub(crate) fn theory(&self) -> Theory<'_> {
         let hir = &self.translation.hir;
         let mut theory = Theory::new(&self.system, hir.messages.len());
-        // An included text may send an input of the specification, but so may a client.
+        // An input of the specification may come from a client, even if an included text also sends
+        // it.
         let messages = (0..).map(MessageId).zip(&hir.messages);
         let inputs = messages.filter(|(_, message)| message.input_of.contains(&None));
         theory.inputs.extend(inputs.map(|(id, _)| id));
         theory.differences = self.differences(&[Direction::Output]);
         let classes = self.translation.classes.iter().enumerate();
         theory
-            .timeless
-            .extend(classes.filter(|(_, class)| !class.has_past).map(|(index, _)| index));
+            .without_history
+            .extend(classes.filter(|(_, class)| !class.has_history).map(|(index, _)| index));
         if let Some(refined) = &self.refined {
-            theory.script.add_refined(&refined.system);
+            theory.context.add_refined(&refined.system);
         }
         for ty in self.subsets() {
-            let sort = Sets::of_locations(&mut theory.script).sort;
-            theory.script.assign(ty, sort);
+            let sort = Sets::of_locations(&mut theory.context).sort;
+            theory.context.assign(ty, sort);
         }
         theory
     }
 
-    /// The type `Subset` of each proof that uses one of its words.
+    /// The type `Subset` of each proof file that uses an intrinsic for subsets.
     fn subsets(&self) -> BTreeSet<&Ty> {
         let types = self.system.params.iter().filter_map(|param| {
-            match (self.translation.readings.get(&param.name)?, &param.ty) {
-                (Reading::SubsetSize | Reading::IsSubset, Ty::Function(set, _)) => Some(&**set),
-                (Reading::SubsetHas, Ty::Function(_, rest)) => rest.parts().first().copied(),
+            match (self.translation.intrinsics.get(&param.name)?, &param.ty) {
+                (Intrinsic::SubsetSize | Intrinsic::IsSubset, Ty::Function(set, _)) => Some(&**set),
+                (Intrinsic::SubsetHas, Ty::Function(_, rest)) => rest.parts().first().copied(),
                 _ => None,
             }
         });
@@ -291,7 +298,7 @@ impl Problem {
         let hir = &self.translation.hir;
         let mut assumed = Vec::new();
         for param in &hir.params {
-            if let Some(Reading::Decider) = self.translation.readings.get(&param.name) {
+            if let Some(Intrinsic::Decider) = self.translation.intrinsics.get(&param.name) {
                 assumed.push(Assumption::Decider(param.name.to_string()));
             }
         }
@@ -304,13 +311,13 @@ impl Problem {
         if differences != theory.differences {
             assumed.push(Assumption::InternalToNodes);
         }
-        assumed.extend(theory.script.has_refinement().then_some(Assumption::DistinctValues));
-        assumed.extend(theory.script.has_counted.then_some(Assumption::DistinctLocations));
+        assumed.extend(theory.context.has_refinement().then_some(Assumption::DistinctValues));
+        assumed.extend(theory.context.has_counted.then_some(Assumption::DistinctLocations));
         assumed
     }
 
-    /// The differences between clients and processes, if clients receive the messages of some
-    /// directions, and the inputs that the program builds with `MSG`.
+    /// The differences between clients and processes. Clients may receive the messages of these
+    /// `directions`, and the inputs that the program builds with `MSG`.
     fn differences(&self, directions: &[Direction]) -> Differences {
         let Translation { hir, classes, .. } = &self.translation;
         let messages = (0..hir.messages.len() as u32).map(evc_hir::MessageId);
@@ -322,48 +329,52 @@ impl Problem {
         Comparison::new(hir, messages.collect()).differences(classes)
     }
 
-    pub(crate) fn vocabulary(&self) -> Vocabulary<'_> {
-        let Self { translation, functions, mentions, refined_parts, .. } = self;
-        Vocabulary { translation, functions, mentions, refined: refined_parts }
+    pub(crate) fn lowered(&self) -> LoweredClaims<'_> {
+        let Self { translation, functions, accessors, refined_parts, .. } = self;
+        LoweredClaims { translation, functions, accessors, refined: refined_parts }
     }
 
-    /// The moments of all runs, and the conditions of the [refinement](Refined::follow).
-    pub(crate) fn runs<'a>(&'a self, theory: &mut Theory<'a>) -> (Runs, Vec<Vec<Term>>) {
-        self.vocabulary().interpret(theory, None);
-        for goal in &self.goals {
-            for index in goal.claim.iter().flat_map(|claim| &claim.conclusions) {
+    /// The transitions of the system, and the verification conditions of the
+    /// [refinement](Refined::add_ghost_state).
+    pub(crate) fn transitions<'a>(
+        &'a self,
+        theory: &mut Theory<'a>,
+    ) -> (Transitions, Vec<Vec<Term>>) {
+        self.lowered().interpret(theory, None);
+        for conjecture in &self.conjectures {
+            for index in conjecture.claim.iter().flat_map(|claim| &claim.conclusions) {
                 let params = self.translation.predicates[*index].params.iter();
-                let types = params.map(|id| self.vocabulary().ty(theory, *id).clone()).collect();
-                theory.script.concluded.push(types);
+                let types = params.map(|id| self.lowered().ty(theory, *id).clone()).collect();
+                theory.context.conclusion_types.push(types);
             }
         }
-        let mut runs = theory.runs();
-        let conditions = self.refined.as_ref().map(|refined| refined.follow(theory, &mut runs));
-        theory.script.has_all_code = true;
-        (runs, conditions.unwrap_or_default())
+        let mut transitions = theory.transitions();
+        let conditions =
+            self.refined.as_ref().map(|refined| refined.add_ghost_state(theory, &mut transitions));
+        theory.context.has_all_code = true;
+        (transitions, conditions.unwrap_or_default())
     }
 }
 
-/// The meanings of the parameters that name spawned machines, and parts of the refined
-/// specification.
-type Mentions = (BTreeMap<ParamId, Mention>, BTreeMap<ParamId, RefinedPart>);
+/// The accessors of spawned machines and of the refined specification, by their parameters.
+type Accessors = (BTreeMap<ParamId, InstanceAccessor>, BTreeMap<ParamId, RefinedPart>);
 
 /// Finds the machines and parts that a proof names.
-fn mentions(
+fn accessors(
     translation: &Translation,
     system: &System,
     refined: Option<&Refined>,
-) -> Result<Mentions, Vec<Diagnostic>> {
+) -> Result<Accessors, Vec<Diagnostic>> {
     let mut machines = BTreeMap::new();
     let mut parts = BTreeMap::new();
     let mut errors = Vec::new();
     for (param, id) in system.params.iter().zip((0..).map(ParamId)) {
-        let resolved = match translation.readings.get(&param.name) {
-            Some(Reading::Instance { aspect, machine, span }) => {
-                Mention::resolve(system, machine, aspect, &param.ty, *span)
+        let resolved = match translation.intrinsics.get(&param.name) {
+            Some(Intrinsic::Instance { aspect, machine, span }) => {
+                InstanceAccessor::resolve(system, machine, aspect, &param.ty, *span)
                     .map(|it| _ = machines.insert(id, it))
             }
-            Some(Reading::Refined { name, span }) => {
+            Some(Intrinsic::Refined { name, span }) => {
                 RefinedPart::resolve(refined.map(|it| &it.system), name, &param.ty, *span)
                     .map(|it| _ = parts.insert(id, it))
             }
@@ -408,28 +419,30 @@ struct Lowering<'l> {
 
 /// Translates a claim under some assumptions. If they cannot be lowered together with it, those
 /// that cannot be lowered alone are left out, which makes the claim stronger.
-fn restricted(
+fn translate_assuming(
     translation: &mut Translation,
     lowering: Lowering<'_>,
     assumed: &[Expr],
-    translate: impl Fn(&mut Translation, &[Expr]) -> Built<Claim>,
-) -> Built<Claim> {
-    let claim = attempt(translation, lowering, |translation| translate(translation, assumed));
+    translate: impl Fn(&mut Translation, &[Expr]) -> Translated<Claim>,
+) -> Translated<Claim> {
+    let claim = try_translate(translation, lowering, |translation| translate(translation, assumed));
     if claim.is_ok() || assumed.is_empty() {
         return claim;
     }
-    let is_usable =
-        |expr: &&Expr| attempt(&mut translation.clone(), lowering, |it| it.negation(expr)).is_ok();
+    let is_usable = |expr: &&Expr| {
+        try_translate(&mut translation.clone(), lowering, |it| it.negation(expr)).is_ok()
+    };
     let usable: Vec<Expr> = assumed.iter().filter(is_usable).cloned().collect();
-    attempt(translation, lowering, |translation| translate(translation, &usable))
+    try_translate(translation, lowering, |translation| translate(translation, &usable))
 }
 
-/// Translates something, and keeps its classes and functions only if they can be lowered.
-fn attempt<T>(
+/// Runs `translate`, and keeps the classes and functions that it adds only if it succeeds. With
+/// `tries_each`, they also have to be lowered without an error.
+fn try_translate<T>(
     translation: &mut Translation,
     lowering: Lowering<'_>,
-    translate: impl FnOnce(&mut Translation) -> Built<T>,
-) -> Built<T> {
+    translate: impl FnOnce(&mut Translation) -> Translated<T>,
+) -> Translated<T> {
     let mut next = translation.clone();
     let built = translate(&mut next)?;
     if lowering.tries_each

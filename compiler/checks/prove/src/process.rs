@@ -12,12 +12,12 @@ use crate::reply::Reply;
 /// The line that the solver prints after its answers.
 const END: &str = "end of answers";
 
-/// The time that any reply may take, unless there is a deadline. A solver does not count all its
-/// work, so it may go on for ever in spite of its limit.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// The base timeout for a reply, if there is no deadline. The work limit is not enough: a solver
+/// does not count all its work, so it may run forever.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The further time for each unit of work that a question allows. z3 needs about a thirtieth of it.
-const PATIENCE_PER_WORK: Duration = Duration::from_micros(10);
+/// The extra timeout for each unit of work that a query allows. z3 needs about a thirtieth of it.
+const TIMEOUT_PER_WORK: Duration = Duration::from_micros(10);
 
 /// The programs that can be the solver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +40,8 @@ impl Program {
         }
     }
 
-    /// The file beside the running program, where pip installs a solver, or else its name.
+    /// The path of the solver beside the running program, where pip installs it, or else its bare
+    /// name.
     fn path(self) -> PathBuf {
         let file = format!("{}{}", self.name(), std::env::consts::EXE_SUFFIX);
         let beside = std::env::current_exe().ok().map(|own| own.with_file_name(file));
@@ -135,19 +136,19 @@ impl Solver {
         self.solve(commands, 0)
     }
 
-    /// Like [`Self::exchange`], for commands that may take so many units of work.
+    /// Like [`Self::exchange`], for commands that may take `work` units.
     #[expect(clippy::disallowed_methods, reason = "a deadline is a time of the clock")]
     pub(crate) fn solve(&mut self, commands: &str, work: u64) -> io::Result<Reply> {
-        let patience = match self.deadline {
+        let timeout = match self.deadline {
             Some(deadline) => deadline.saturating_duration_since(Instant::now()),
-            None => PATIENCE + PATIENCE_PER_WORK * u32::try_from(work).unwrap_or(u32::MAX),
+            None => REPLY_TIMEOUT + TIMEOUT_PER_WORK * u32::try_from(work).unwrap_or(u32::MAX),
         };
-        let reply = match patience.is_zero() {
+        let reply = match timeout.is_zero() {
             true => Err(RecvTimeoutError::Timeout),
             false => {
                 // If the solver has ended, the thread that reads says so.
                 let _ = self.commands.send(format!("{commands}(echo \"{END}\")\n"));
-                self.replies.recv_timeout(patience)
+                self.replies.recv_timeout(timeout)
             }
         };
         match reply {
@@ -155,7 +156,7 @@ impl Solver {
             Err(RecvTimeoutError::Disconnected) => Err(ended("")),
             Err(RecvTimeoutError::Timeout) => {
                 self.end();
-                let reason = format!("the solver has not answered in {} s", patience.as_secs());
+                let reason = format!("the solver has not answered in {} s", timeout.as_secs());
                 Err(io::Error::new(ErrorKind::TimedOut, reason))
             }
         }
@@ -197,8 +198,8 @@ fn read_reply(output: &mut impl BufRead) -> io::Result<Reply> {
     Err(ended(&text))
 }
 
-fn ended(last_words: &str) -> io::Error {
-    let reason = format!("it has ended {}", last_words.trim());
+fn ended(last_output: &str) -> io::Error {
+    let reason = format!("it has ended {}", last_output.trim());
     io::Error::new(ErrorKind::UnexpectedEof, reason.trim_end())
 }
 

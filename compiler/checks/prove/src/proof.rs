@@ -9,20 +9,20 @@ use evc_hir::LocalId;
 use evc_ir::Ty;
 
 use crate::assumption::Assumption;
-use crate::candidates::{Candidate, Generator, Origin};
-use crate::claim::{Claim, Formula, Predicate, Reading, Refusal, Relation};
+use crate::candidates::{Candidate, CandidateGenerator, Origin};
+use crate::claim::{Claim, Formula, Intrinsic, Predicate, Refusal, Relation};
 use crate::contracts;
 use crate::counterexample::{Counterexample, Named};
-use crate::dialogue::Effort;
+use crate::encoding::{FormulaEncoder, LoweredClaims, View};
 use crate::induction::{Assumptions, Condition, Failure, Induction};
-use crate::moment::{Moment, Runs, Step};
-use crate::problem::{Goal, Problem, REFINES, Task, declared, name};
+use crate::problem::{Conjecture, Problem, REFINES, Task, declared, name};
 use crate::process::Solver;
+use crate::query::Effort;
 use crate::stages::search;
-use crate::statement::{Statement, View, Vocabulary};
+use crate::state::{GlobalState, Step, Transitions};
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
-use crate::vacuity::{Group, Remaining};
+use crate::vacuity::{ClaimGroup, Vacuity};
 
 /// The result for one claim.
 #[derive(Clone, Debug)]
@@ -31,17 +31,16 @@ pub enum Verdict {
     Proved,
     /// Its induction fails.
     NotProved(Box<Counterexample>),
-    /// Its induction fails, but it may need the claim with this name, whose induction failed
-    /// earlier.
+    /// Its induction fails, perhaps only because the lemma with this name failed earlier.
     Dependent(String),
-    /// It is a contract that does not follow from the body of the function with this name, or
-    /// else from its fold.
+    /// It is a contract that does not follow from the body of the function with this name; `None`
+    /// for a fold.
     NotEnsured(Option<String>),
     /// Its assumptions contradict each other.
     Vacuous,
     /// It holds only because no message can be received.
     NoStep,
-    /// It cannot be stated.
+    /// The prover cannot translate it.
     NotEvaluated(Refusal),
 }
 
@@ -54,7 +53,8 @@ pub struct Judgement {
     pub name: String,
     /// Whether it belongs to the proof, not to the specification.
     pub is_lemma: bool,
-    /// Whether it uses none of the words of proofs, so that a search can check it.
+    /// Whether a search can check it: it uses none of the functions that only proof files have,
+    /// such as `was-sent`.
     pub is_about_runs: bool,
     /// The verdict.
     pub verdict: Verdict,
@@ -65,7 +65,7 @@ pub struct Judgement {
 }
 
 impl Judgement {
-    /// The judgement on a statement of a proof that is no invariant.
+    /// The judgement on a contract, or on the stability of a predicate.
     fn auxiliary(name: String, verdict: Verdict) -> Self {
         Self {
             kind: "guarantee",
@@ -82,7 +82,7 @@ impl Judgement {
 /// The results for a specification.
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
-    /// The invariants of the proof that were tried, then the selected claims.
+    /// The lemmas that were tried, then the selected claims.
     pub judgements: Vec<Judgement>,
     /// The assumptions of all claims that are proved or vacuous.
     pub assumed: Vec<Assumption>,
@@ -135,57 +135,69 @@ pub fn prove(
     progress: &dyn Fn(&str),
 ) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
-    let goals = &problem.goals;
+    let conjectures = &problem.conjectures;
     let contracts = problem.contracts.iter().map(|contract| contract.name.clone());
-    let known: Vec<String> = goals.iter().map(|goal| goal.name.clone()).chain(contracts).collect();
+    let known: Vec<String> =
+        conjectures.iter().map(|conjecture| conjecture.name.clone()).chain(contracts).collect();
     if let Some(name) = task.selected.iter().find(|name| !known.contains(name)) {
         return Err(ProveError::UnknownClaim { name: name.clone(), known });
     }
-    let is_selected = |goal: &Goal| task.selected.is_empty() || task.selected.contains(&goal.name);
+    let is_selected = |conjecture: &Conjecture| {
+        task.selected.is_empty() || task.selected.contains(&conjecture.name)
+    };
 
-    let vocabulary = problem.vocabulary();
+    let lowered = problem.lowered();
     let theory = &mut problem.theory();
-    let (runs, conditions) = &problem.runs(theory);
-    check_states(&problem, runs)?;
-    let assumptions = &assumptions(theory, vocabulary, runs, &problem.excuse);
-    let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
+    let (transitions, conditions) = &problem.transitions(theory);
+    check_states(&problem, transitions)?;
+    let assumptions = &assumptions(theory, lowered, transitions, &problem.negated_assumptions);
+    let mut generator = CandidateGenerator { theory, lowered, transitions, made: Vec::new() };
     generator.stable_atoms();
     generator.states();
     generator.locations();
     generator.spawns();
     generator.receipts();
-    for (index, goal) in goals.iter().enumerate() {
-        let Ok(claim) = &goal.claim else { continue };
-        if goal.is_refinement() {
+    for (index, conjecture) in conjectures.iter().enumerate() {
+        let Ok(claim) = &conjecture.claim else { continue };
+        if conjecture.is_refinement() {
             conditions.iter().for_each(|action| generator.refinement(index, action));
             continue;
         }
-        // A lemma stands below all assumptions, but a claim that needs it may not.
-        let has_fewer = |other: &Goal| {
-            is_selected(other) && other.claim.is_ok() && !goal.assumed().is_subset(&other.assumed())
+        // A lemma has all assumptions of the specification, but a claim that needs the lemma may
+        // have fewer.
+        let has_fewer = |other: &Conjecture| {
+            is_selected(other)
+                && other.claim.is_ok()
+                && !conjecture.assumed().is_subset(&other.assumed())
         };
-        if goal.is_lemma && goals.iter().any(has_fewer) {
+        if conjecture.is_lemma && conjectures.iter().any(has_fewer) {
             generator.unconditional(index, claim);
         }
-        if is_selected(goal) {
-            claim.conclusions.iter().for_each(|predicate| generator.places(*predicate));
+        if is_selected(conjecture) {
+            claim.conclusions.iter().for_each(|predicate| generator.paths(*predicate));
         }
         generator.claim(index, claim);
     }
-    generator.silence();
+    generator.never_sent();
     for candidate in &mut generator.made {
-        if let Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) = candidate.origin
+        if let Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) =
+            candidate.origin
         {
-            candidate.home = Some(goals[goal].home);
+            candidate.visibility = Some(conjectures[conjecture].visibility);
         }
     }
     let candidates = &generator.made;
     progress("proving contracts");
-    let contracts = judged_contracts(&problem, theory, runs, solver)?;
-    let mut induction = Induction::new(theory, runs, assumptions, candidates, solver);
+    let contracts = judged_contracts(&problem, theory, transitions, solver)?;
+    let mut induction = Induction::new(theory, transitions, assumptions, candidates, solver);
     let show = |candidate: &Candidate| match candidate.origin {
-        Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) => {
-            progress(&format!("proving `{}`, {} of {}", goals[goal].name, goal + 1, goals.len()));
+        Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) => {
+            progress(&format!(
+                "proving `{}`, {} of {}",
+                conjectures[conjecture].name,
+                conjecture + 1,
+                conjectures.len()
+            ));
         }
         _ => progress("guessing lemmas"),
     };
@@ -193,16 +205,16 @@ pub fn prove(
     let search = search(&mut induction, &problem, &is_selected)?;
 
     let mut judgements = BTreeMap::new();
-    for (index, goal) in goals.iter().enumerate() {
-        if is_selected(goal) || goal.is_lemma && search.has_used_lemmas {
-            let verdict = match &goal.claim {
+    for (index, conjecture) in conjectures.iter().enumerate() {
+        if is_selected(conjecture) || conjecture.is_lemma && search.has_used_lemmas {
+            let verdict = match &conjecture.claim {
                 Ok(claim) => {
-                    verdict(&mut induction, vocabulary, goals, index, claim, &search.failures)?
+                    verdict(&mut induction, lowered, conjectures, index, claim, &search.failures)?
                 }
                 Err(refusal) => Verdict::NotEvaluated(refusal.clone()),
             };
-            let Goal { kind, is_lemma, is_about_runs, .. } = *goal;
-            let name = goal.name.clone();
+            let Conjecture { kind, is_lemma, is_about_runs, .. } = *conjecture;
+            let name = conjecture.name.clone();
             let judgement = Judgement {
                 kind,
                 name,
@@ -217,7 +229,7 @@ pub fn prove(
     }
     progress("looking for contradictions");
     induction.progress = &|_| ();
-    let mut findings = confirmed(&mut induction, &problem, judgements)?;
+    let mut findings = with_vacuity_checked(&mut induction, &problem, judgements)?;
     for failure in search.unstable.iter().rev() {
         findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
     }
@@ -229,13 +241,14 @@ pub fn prove(
 fn judged_contracts(
     problem: &Problem,
     theory: &mut Theory<'_>,
-    runs: &Runs,
+    transitions: &Transitions,
     solver: &mut Solver,
 ) -> io::Result<Vec<Judgement>> {
-    let state = |written| contracts::stated(written, theory, problem.vocabulary(), &runs.before);
+    let state =
+        |written| contracts::stated(written, theory, problem.lowered(), &transitions.before);
     let stated: Vec<_> = problem.contracts.iter().map(state).collect();
-    for proposed in std::mem::take(&mut theory.script.contracts) {
-        contracts::establish(proposed, &mut theory.script, solver, &[Effort::GUESS])?;
+    for proposed in std::mem::take(&mut theory.context.contracts) {
+        contracts::establish(proposed, &mut theory.context, solver, &[Effort::RELEVANCY_QUICK])?;
     }
     let mut judgements = Vec::new();
     for (written, stated) in problem.contracts.iter().zip(stated) {
@@ -244,8 +257,8 @@ fn judged_contracts(
             Ok((ways, function)) => {
                 let mut verdict = Verdict::NotEnsured(function);
                 for contract in ways {
-                    let efforts = [Effort::GUESS, Effort::CLAUSES];
-                    if contracts::establish(contract, &mut theory.script, solver, &efforts)? {
+                    let efforts = [Effort::RELEVANCY_QUICK, Effort::RELEVANCY_LONG];
+                    if contracts::establish(contract, &mut theory.context, solver, &efforts)? {
                         verdict = Verdict::Proved;
                         break;
                     }
@@ -253,7 +266,7 @@ fn judged_contracts(
                 verdict
             }
         };
-        if !written.home.is_private || !matches!(verdict, Verdict::Proved) {
+        if !written.visibility.is_private || !matches!(verdict, Verdict::Proved) {
             judgements.push(Judgement::auxiliary(written.name.clone(), verdict));
         }
     }
@@ -267,7 +280,7 @@ fn unstable(
     failure: &Failure,
 ) -> io::Result<Judgement> {
     let atom = &induction.candidates[failure.candidate];
-    let Origin::Stable(index) = atom.origin else { panic!("only atoms are stabilised") };
+    let Origin::Stable(index) = atom.origin else { panic!("only atoms are proved stable") };
     let Predicate { name, params, .. } = &problem.translation.predicates[index];
     let named = |(id, variable): (&LocalId, &Variable)| Named {
         name: problem.translation.hir[*id].name.to_string(),
@@ -279,18 +292,20 @@ fn unstable(
     Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
 
-/// Looks for vacuity in the claims that are inductive, and adds their assumptions. `judgements` has
-/// the indices of the goals.
-fn confirmed(
+/// Checks the inductive claims for vacuity, and adds their assumptions. The keys of `judgements`
+/// are the indices of the conjectures.
+fn with_vacuity_checked(
     induction: &mut Induction<'_, '_>,
     problem: &Problem,
     mut judgements: BTreeMap<usize, Judgement>,
 ) -> Result<Findings, ProveError> {
-    let Problem { goals, translation, .. } = problem;
+    let Problem { conjectures, translation, .. } = problem;
     let is_proved = |index: &usize| matches!(judgements[index].verdict, Verdict::Proved);
     let proved: BTreeSet<usize> = judgements.keys().copied().filter(is_proved).collect();
     let mut groups = BTreeMap::from([(BTreeSet::new(), Vec::new())]);
-    proved.iter().for_each(|index| groups.entry(goals[*index].assumed()).or_default().push(*index));
+    proved
+        .iter()
+        .for_each(|index| groups.entry(conjectures[*index].assumed()).or_default().push(*index));
 
     let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
     let common = problem.assumed.iter().filter_map(|assumption| match assumption {
@@ -300,39 +315,41 @@ fn confirmed(
     let handled = &handled(induction, problem);
     let mut own = BTreeMap::new();
     // The group without assumptions of its own is the first.
-    for (places, members) in &groups {
-        let claim = members.first().and_then(|index| goals[*index].claim.as_ref().ok());
-        let excuse = claim.map_or(Formula::Any(Vec::new()), |claim| claim.excuse.clone());
+    for (spans, members) in &groups {
+        let claim = members.first().and_then(|index| conjectures[*index].claim.as_ref().ok());
+        let negated_assumptions =
+            claim.map_or(Formula::Any(Vec::new()), |claim| claim.negated_assumptions.clone());
         let has = |candidate: &Candidate| match candidate.origin {
-            Origin::Claim(goal) | Origin::View(goal) => {
-                proved.contains(&goal) && goals[goal].assumed().is_subset(places)
+            Origin::Claim(conjecture) | Origin::View(conjecture) => {
+                proved.contains(&conjecture) && conjectures[conjecture].assumed().is_subset(spans)
             }
             Origin::Stronger(_) => true,
             _ => false,
         };
-        let excuse = Formula::Any(vec![problem.excuse.clone(), excuse]);
+        let negated_assumptions =
+            Formula::Any(vec![problem.negated_assumptions.clone(), negated_assumptions]);
         let mut restricted = Induction {
             assumptions: &assumptions(
                 induction.theory,
-                problem.vocabulary(),
-                induction.runs,
-                &excuse,
+                problem.lowered(),
+                induction.transitions,
+                &negated_assumptions,
             ),
             theory: induction.theory,
             solver: induction.solver,
             invariants: induction.invariants.clone(),
-            shown: induction.shown.clone(),
-            growth: induction.growth.clone(),
+            discharged: induction.discharged.clone(),
+            monotonicity: induction.monotonicity.clone(),
             ..*induction
         };
-        let has_assumptions = !places.is_empty() || !problem.assumed.is_empty();
+        let has_assumptions = !spans.is_empty() || !problem.assumed.is_empty();
         let (verdict, mut impossible) =
-            match restricted.remaining(&Group { has_assumptions, handled, has: &has })? {
-                Remaining::Nothing => (Verdict::Vacuous, Vec::new()),
-                Remaining::NoStep(impossible) => (Verdict::NoStep, impossible),
-                Remaining::Without(impossible) => (Verdict::Proved, impossible),
+            match restricted.vacuity(&ClaimGroup { has_assumptions, handled, has: &has })? {
+                Vacuity::Contradictory => (Verdict::Vacuous, Vec::new()),
+                Vacuity::NoStep(impossible) => (Verdict::NoStep, impossible),
+                Vacuity::NotFound(impossible) => (Verdict::Proved, impossible),
             };
-        if places.is_empty() {
+        if spans.is_empty() {
             findings.impossible.clone_from(&impossible);
         }
         impossible.retain(|name| !findings.impossible.contains(name));
@@ -348,10 +365,10 @@ fn confirmed(
         }
     }
     findings.assumed.extend(own.into_values().chain(problem.implicit(induction.theory)));
-    let is_refined = |index: &usize| goals[*index].is_refinement();
+    let is_refined = |index: &usize| conjectures[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
     judgements.retain(|index, own| {
-        !goals[*index].home.is_private || !matches!(own.verdict, Verdict::Proved)
+        !conjectures[*index].visibility.is_private || !matches!(own.verdict, Verdict::Proved)
     });
     findings.judgements = judgements.into_values().collect();
     Ok(findings)
@@ -360,28 +377,34 @@ fn confirmed(
 /// For each step, the condition that the main class handles its message at its location. It is true
 /// for a message that the main class ignores.
 fn handled(induction: &mut Induction<'_, '_>, problem: &Problem) -> Vec<Term> {
-    let Induction { theory, runs, .. } = induction;
+    let Induction { theory, transitions, .. } = induction;
     let condition = |step: &Step| {
         let hosts = problem.hosts.as_ref()?;
         let formula = hosts.formulas.get(&evc_hir::MessageId(step.message?.0))?;
-        let location = theory.script.variable("host", &Ty::Loc);
-        let is_host = Statement::new(theory, problem.vocabulary(), &runs.before, &BTreeMap::new())
-            .open(&[(hosts.location, location.clone())], formula);
+        let location = theory.context.variable("host", &Ty::Loc);
+        let is_host =
+            FormulaEncoder::new(theory, problem.lowered(), &transitions.before, &BTreeMap::new())
+                .open(&[(hosts.location, location.clone())], formula);
         Some(is_host.with(&[location], from_ref(&step.loc)))
     };
-    runs.steps.iter().map(condition).map(|is_host| is_host.unwrap_or(Term::new(true))).collect()
+    transitions
+        .steps
+        .iter()
+        .map(condition)
+        .map(|is_host| is_host.unwrap_or(Term::new(true)))
+        .collect()
 }
 
 /// Checks that `value-at` is only applied to states.
-pub(crate) fn check_states(problem: &Problem, runs: &Runs) -> Result<(), ProveError> {
-    let moments: Vec<&Moment> = [&runs.start, &runs.before]
+pub(crate) fn check_states(problem: &Problem, transitions: &Transitions) -> Result<(), ProveError> {
+    let states: Vec<&GlobalState> = [&transitions.start, &transitions.before]
         .into_iter()
-        .chain(runs.steps.iter().map(|step| &step.after))
+        .chain(transitions.steps.iter().map(|step| &step.after))
         .collect();
     let mut found = Vec::new();
-    for reading in problem.translation.readings.values() {
-        if let Reading::Moment { relation: Relation::Value, class, span } = reading
-            && moments.iter().any(|moment| moment.values[*class].is_none())
+    for intrinsic in problem.translation.intrinsics.values() {
+        if let Intrinsic::Class { relation: Relation::Value, class, span } = intrinsic
+            && states.iter().any(|state| state.values[*class].is_none())
         {
             let message = "expected a state, found a class that does not always have one value";
             found.push(
@@ -393,29 +416,30 @@ pub(crate) fn check_states(problem: &Problem, runs: &Runs) -> Result<(), ProveEr
     if found.is_empty() { Ok(()) } else { Err(ProveError::NotLowered(found)) }
 }
 
-/// The assumptions at each moment, from the formula that one of them is false.
+/// The assumptions in each state, encoded from their negation.
 pub(crate) fn assumptions(
     theory: &mut Theory<'_>,
-    vocabulary: Vocabulary<'_>,
-    runs: &Runs,
-    excuse: &Formula,
+    lowered: LoweredClaims<'_>,
+    transitions: &Transitions,
+    negated_assumptions: &Formula,
 ) -> Assumptions {
-    let mut at = |moment| {
-        let term = Statement::new(theory, vocabulary, moment, &BTreeMap::new()).formula(excuse);
-        Term::new(theory.script.define("assumed", &[], &Ty::Bool, &term.not()))
+    let mut at = |state| {
+        let term = FormulaEncoder::new(theory, lowered, state, &BTreeMap::new())
+            .formula(negated_assumptions);
+        Term::new(theory.context.define("assumed", &[], &Ty::Bool, &term.not()))
     };
     Assumptions {
-        start: at(&runs.start),
-        before: at(&runs.before),
-        after: runs.steps.iter().map(|step| at(&step.after)).collect(),
+        start: at(&transitions.start),
+        before: at(&transitions.before),
+        after: transitions.steps.iter().map(|step| at(&step.after)).collect(),
     }
 }
 
-/// The verdict on the goal with an index, as far as the induction decides it.
+/// The verdict on the conjecture with this index, before the vacuity check.
 fn verdict(
     induction: &mut Induction<'_, '_>,
-    vocabulary: Vocabulary<'_>,
-    goals: &[Goal],
+    lowered: LoweredClaims<'_>,
+    conjectures: &[Conjecture],
     index: usize,
     claim: &Claim,
     failures: &[Failure],
@@ -432,37 +456,40 @@ fn verdict(
         return Ok(Verdict::Proved);
     };
     for failure in &failures[..at] {
-        if let Origin::Claim(goal) = origin(failure)
-            && goals[goal].is_lemma
+        if let Origin::Claim(conjecture) = origin(failure)
+            && conjectures[conjecture].is_lemma
         {
-            return Ok(Verdict::Dependent(goals[goal].name.clone()));
+            return Ok(Verdict::Dependent(conjectures[conjecture].name.clone()));
         }
     }
-    // The boot message only shows a state that violates the claim, and a receipt only that a wrong
-    // message was in flight. A view shows the step that makes this state or sends this message.
+    // A view often has the better counterexample. The boot step only reveals a bad state, and a
+    // receipt only a bad message in flight. The view fails at the step that produces that state or
+    // sends that message.
     let is_cause = |view: &&Failure| match failures[at].condition {
-        Condition::Step(step) => induction.runs.steps[step].message.is_none_or(|message| {
-            candidates[view.candidate].views.values().any(|it| *it == View::InFlight(message))
-        }),
-        Condition::Start | Condition::Consequence => false,
+        Condition::Consecution(step) => {
+            induction.transitions.steps[step].message.is_none_or(|message| {
+                candidates[view.candidate].views.values().any(|it| *it == View::InFlight(message))
+            })
+        }
+        Condition::Initiation | Condition::Consequence => false,
     };
     let mut views = failures.iter().filter(|failure| origin(failure) == Origin::View(index));
     let failure = views.find(is_cause).unwrap_or(&failures[at]);
-    let names = names(induction.theory, vocabulary, claim, &candidates[failure.candidate]);
+    let names = names(induction.theory, lowered, claim, &candidates[failure.candidate]);
     Ok(Verdict::NotProved(induction.counterexample(failure, &names)?.into()))
 }
 
 /// The variables of a claim as the text calls them.
 fn names(
     theory: &mut Theory<'_>,
-    vocabulary: Vocabulary<'_>,
+    lowered: LoweredClaims<'_>,
     claim: &Claim,
     candidate: &Candidate,
 ) -> Vec<Named> {
-    let ids = vocabulary.variables(theory, &claim.variables, &candidate.views);
+    let ids = lowered.variables(theory, &claim.variables, &candidate.views);
     let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
-        let name = vocabulary.translation.hir[*id].name.to_string();
-        if !vocabulary.translation.locations.contains_key(id) {
+        let name = lowered.translation.hir[*id].name.to_string();
+        if !lowered.translation.locations.contains_key(id) {
             return Named { name, ty: variable.ty.clone(), term: variable.name.clone() };
         }
         let name = if name.is_empty() { name } else { format!("location {name}") };

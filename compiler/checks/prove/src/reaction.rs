@@ -1,19 +1,19 @@
 //! The reactions of spawned machines to an event.
 //!
-//! Any subset of the instances at the location may handle the event, each by itself; that includes
-//! the subset which their parents choose. The action of a machine is executed once, for a variable
-//! key. A relation without a definition says which instances are new, so that a machine may spawn
-//! its own kind.
+//! Any subset of the instances at the location may handle the event, each independently. That
+//! over-approximates the subset which their parents choose. The action of a machine is executed
+//! once, for a symbolic key. An uninterpreted relation says which instances are new, so a machine
+//! may spawn its own kind.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{Action, Machine, MachineId, MessageId, Trigger, Ty};
 
+use crate::context::Context;
 use crate::effects::{Effects, Sends, Spawn, Yields};
 use crate::evaluation::{Evaluation, Process};
 use crate::execution::execute;
 use crate::instances::{Instances, Key};
-use crate::script::Script;
 use crate::term::{Term, names};
 use crate::value::{Scope, Value};
 
@@ -58,7 +58,7 @@ pub(crate) struct Reactions<'r, 'a> {
 impl<'r, 'a> Reactions<'r, 'a> {
     /// Executes the actions of the spawned machines, children before their parents.
     pub(crate) fn new(
-        script: &mut Script<'a>,
+        context: &mut Context<'a>,
         event: &'r Event<'a>,
         before: &'r BTreeMap<MachineId, Instances>,
     ) -> Self {
@@ -71,19 +71,19 @@ impl<'r, 'a> Reactions<'r, 'a> {
             sends: Sends::default(),
             spawns: Vec::new(),
         };
-        before.keys().for_each(|id| this.add(script, *id));
+        before.keys().for_each(|id| this.add(context, *id));
         this
     }
 
-    fn add(&mut self, script: &mut Script<'a>, id: MachineId) {
+    fn add(&mut self, context: &mut Context<'a>, id: MachineId) {
         if !self.begun.insert(id) {
             return;
         }
-        let machine = &script.system[id];
+        let machine = &context.system[id];
         for child in machine.groups.iter().flat_map(|group| &group.machines) {
-            self.add(script, *child);
+            self.add(context, *child);
         }
-        let key = Key::new(script, machine);
+        let key = Key::new(context, machine);
         let Some(action) = self.event.action(machine) else {
             self.yields.insert(id, (key.variables(), Vec::new()));
             return;
@@ -97,8 +97,9 @@ impl<'r, 'a> Reactions<'r, 'a> {
         let process = Process::new(loc, key.at(&instances.spawned, loc).not(), state);
 
         let bound = key.variables();
-        let handles = script.skolem("handles", &bound, &Ty::Bool);
-        let mut evaluation = Evaluation::new(Scope { script, bound: bound.clone() }, Some(process));
+        let handles = context.skolem("handles", &bound, &Ty::Bool);
+        let mut evaluation =
+            Evaluation::new(Scope { context, bound: bound.clone() }, Some(process));
         let body = self.event.body.clone();
         let effects = execute(&mut evaluation, id, action, body, Some(&self.yields));
         let Effects { sends, spawns, yields, halts } =
@@ -114,25 +115,25 @@ impl<'r, 'a> Reactions<'r, 'a> {
     /// event.
     pub(crate) fn finish(
         mut self,
-        script: &mut Script<'a>,
+        context: &mut Context<'a>,
         root: Effects<'a>,
     ) -> (Sends, BTreeMap<MachineId, Instances>) {
         self.spawns.extend(root.spawns);
-        let after = self.before.keys().map(|id| (*id, self.after(script, *id))).collect();
+        let after = self.before.keys().map(|id| (*id, self.after(context, *id))).collect();
         let mut sends = root.sends;
         sends.extend(self.sends);
         (sends, after)
     }
 
     /// The instances of a machine after the event.
-    fn after(&self, script: &mut Script<'a>, id: MachineId) -> Instances {
-        let machine = &script.system[id];
+    fn after(&self, context: &mut Context<'a>, id: MachineId) -> Instances {
+        let machine = &context.system[id];
         let own = &self.event.loc;
         let before = &self.before[&id];
         let reaction = self.done.get(&id);
         let key =
-            reaction.map_or_else(|| Key::new(script, machine), |reaction| reaction.key.clone());
-        let loc = script.variable("loc", &Ty::Loc);
+            reaction.map_or_else(|| Key::new(context, machine), |reaction| reaction.key.clone());
+        let loc = context.variable("loc", &Ty::Loc);
         let params = key.after(&loc);
         let is_own = loc.name.equals(own);
         let mut after = before.clone();
@@ -140,33 +141,33 @@ impl<'r, 'a> Reactions<'r, 'a> {
         let spawns: Vec<&Spawn> = self.spawns.iter().filter(|spawn| spawn.machine == id).collect();
         let mut is_new = Term::new(false);
         if !spawns.is_empty() {
-            let born = births(script, machine, &spawns, &before.spawned, own);
-            is_new = Term::apply(&born, names(&key.variables()));
-            // The axioms "each spawn has an instance" and "each instance has a spawn" would trigger
-            // each other without end. So the first fact is part of the definition instead.
-            let new = Key::new(script, machine);
+            let created = new_instances(context, machine, &spawns, &before.spawned, own);
+            is_new = Term::apply(&created, names(&key.variables()));
+            // The axioms "each spawn has an instance" and "each instance has a spawn" would form a
+            // matching loop. So the first fact is part of the definition instead.
+            let new = Key::new(context, machine);
             let has_origin =
                 spawns.iter().map(|spawn| Term::exists(&spawn.variables, &spawn.has(&new)));
             let is_first = new.copy.name.equals(&Term::int(0)).and(&Term::any(has_origin));
-            let is_born = Term::apply(&born, names(&new.variables())).or(&is_first);
-            let is_spawned = new.at(&before.spawned, &loc.name).or(&is_own.and(&is_born));
-            after.spawned = script.define("spawned", &new.after(&loc), &Ty::Bool, &is_spawned);
+            let is_created = Term::apply(&created, names(&new.variables())).or(&is_first);
+            let is_spawned = new.at(&before.spawned, &loc.name).or(&is_own.and(&is_created));
+            after.spawned = context.define("spawned", &new.after(&loc), &Ty::Bool, &is_spawned);
         }
         let Some(Reaction { handles: symbol, halts, next, .. }) = reaction else { return after };
 
         let handles = Term::apply(symbol, names(&key.variables()));
         let is_running = key.at(&before.spawned, own).and(&key.at(&before.halted, own).not());
         let fact = handles.implies(&is_new.or(&is_running));
-        script.symbols.axiom(symbol, Term::triggered(&key.variables(), &[&handles], &fact));
+        context.symbols.axiom(symbol, Term::triggered(&key.variables(), &[&handles], &fact));
         if !halts.is(false) {
             let has_halted = key.at(&before.halted, &loc.name).or(&is_own.and(halts));
-            after.halted = script.define("halted", &params, &Ty::Bool, &has_halted);
+            after.halted = context.define("halted", &params, &Ty::Bool, &has_halted);
         }
         let variables = machine.vars[machine.arguments()..].iter().zip(next);
         for ((variable, next), symbol) in variables.zip(&mut after.variables) {
             if *next != key.at(symbol, own) {
                 let value = is_own.and(&handles).choose(next, &key.at(symbol, &loc.name));
-                *symbol = script.define("next", &params, &variable.ty, &value);
+                *symbol = context.define("next", &params, &variable.ty, &value);
             }
         }
         after
@@ -178,24 +179,24 @@ impl<'r, 'a> Reactions<'r, 'a> {
 /// Each new instance has an origin: a statement, and values for the variables around the statement.
 /// If it is not the first instance with its arguments, then its origin differs from that of the
 /// first, or it is spawned at a later event.
-fn births(
-    script: &mut Script<'_>,
+fn new_instances(
+    context: &mut Context<'_>,
     machine: &Machine,
     spawns: &[&Spawn],
     spawned: &str,
     loc: &Term,
 ) -> String {
-    let key = Key::new(script, machine);
+    let key = Key::new(context, machine);
     let params = key.variables();
     let zero = Term::int(0);
     let of_key = |symbol: &String| Term::apply(symbol, names(&params));
     let of_first = |symbol: &String| Term::apply(symbol, names(&key.arguments).chain([&zero]));
-    let born = script.skolem("born", &params, &Ty::Bool);
-    let statement = script.skolem("statement", &params, &Ty::Int);
+    let created = context.skolem("born", &params, &Ty::Bool);
+    let statement = context.skolem("statement", &params, &Ty::Int);
     let mut origins = Vec::new();
     for (spawn, number) in spawns.iter().zip(0..) {
         let choices =
-            spawn.variables.iter().map(|variable| script.skolem("origin", &params, &variable.ty));
+            spawn.variables.iter().map(|variable| context.skolem("origin", &params, &variable.ty));
         let choices: Vec<String> = choices.collect();
         let chosen: Vec<Term> = choices.iter().map(of_key).collect();
         let is_shared = choices
@@ -209,12 +210,12 @@ fn births(
             Term::any([
                 key.copy.name.equals(&zero),
                 key.copy_at(spawned, loc, &zero),
-                of_first(&born).and(&is_same_spawn.not()),
+                of_first(&created).and(&is_same_spawn.not()),
             ]),
         ]));
     }
-    let is_born = of_key(&born);
-    let fact = is_born.implies(&key.at(spawned, loc).not().and(&Term::any(origins)));
-    script.symbols.axiom(&born, Term::triggered(&params, &[&is_born], &fact));
-    born
+    let is_created = of_key(&created);
+    let fact = is_created.implies(&key.at(spawned, loc).not().and(&Term::any(origins)));
+    context.symbols.axiom(&created, Term::triggered(&params, &[&is_created], &fact));
+    created
 }

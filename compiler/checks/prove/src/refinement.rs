@@ -1,9 +1,9 @@
 //! Refinements of a specification with one process.
 //!
-//! The variables of the refined specification become further variables of each process. For each
-//! value of a class after `with`, in the order written, the refined specification has to offer the
-//! action, which then changes these variables. So no mapping is written: lemmas relate the two
-//! states. If there is one process, that is what `refines` claims.
+//! The variables of the refined specification become ghost state of each process. For each value of
+//! a class after `with`, in the order written, the refined specification has to enable the action,
+//! which then updates the ghost state. So the user writes no refinement mapping: lemmas relate the
+//! real state to the ghost state. With one process, this simulation is what `refines` claims.
 
 use std::slice::from_ref;
 
@@ -11,12 +11,12 @@ use evc_base::Span;
 use evc_hir::Refinement;
 use evc_ir::{Direction, Expr, ExprKind, MessageId, System, Trigger, Ty, visit};
 
-use crate::claim::{Built, Translation, refuse};
+use crate::claim::{Translated, Translation, refuse};
+use crate::context::Context;
 use crate::effects::{Effects, Send};
 use crate::evaluation::{Evaluation, Process};
 use crate::execution::execute;
-use crate::moment::{Runs, Step};
-use crate::script::Script;
+use crate::state::{Step, Transitions};
 use crate::term::{Term, names};
 use crate::theory::Theory;
 use crate::triggers::with_triggers;
@@ -35,7 +35,7 @@ impl Refined {
         refinement: &Refinement,
         translation: &mut Translation,
         file: &str,
-    ) -> Built<Self> {
+    ) -> Translated<Self> {
         if refinement.is_distributed() {
             return refuse(
                 refinement.span,
@@ -49,11 +49,11 @@ impl Refined {
         let step = |step: &evc_hir::Step| {
             Ok((MessageId(step.action.0), translation.class(&step.class, false, false)?))
         };
-        Ok(Self { system, steps: refinement.steps.iter().map(step).collect::<Built<_>>()? })
+        Ok(Self { system, steps: refinement.steps.iter().map(step).collect::<Translated<_>>()? })
     }
 
     /// Checks that one theory can have both this system and the one that refines it.
-    pub(crate) fn check(&self, own: &System, span: Span) -> Built<()> {
+    pub(crate) fn check(&self, own: &System, span: Span) -> Translated<()> {
         let other = &self.system;
         let mut is_plain = own.machines.len() == 1 && other.machines.len() == 1;
         let mut look = |expr: &Expr| is_plain &= expr.ty != Ty::Msg;
@@ -82,21 +82,25 @@ impl Refined {
         Ok(())
     }
 
-    /// Adds its variables to the moments. Returns for each of its actions, and for each step, the
-    /// condition that the action is offered if it happens. The last variable says whether it has
-    /// taken a step.
-    pub(crate) fn follow<'a>(&'a self, theory: &mut Theory<'a>, runs: &mut Runs) -> Vec<Vec<Term>> {
+    /// Adds the variables of the refined specification to all states, as ghost state. A last ghost
+    /// variable says whether it has taken a step. Returns, for each action and each step, the goal
+    /// that the action is enabled if the step performs it.
+    pub(crate) fn add_ghost_state<'a>(
+        &'a self,
+        theory: &mut Theory<'a>,
+        transitions: &mut Transitions,
+    ) -> Vec<Vec<Term>> {
         let observations: Vec<MessageId> =
             self.steps.iter().map(|(_, class)| theory.observation(*class)).collect();
-        let own = theory.script.system;
-        let script = &mut theory.script;
-        script.exchange_systems();
+        let own = theory.context.system;
+        let context = &mut theory.context;
+        context.exchange_systems();
         let machine = &self.system[self.system.root];
         let types: Vec<&Ty> = machine.vars.iter().map(|it| &it.ty).chain([&Ty::Bool]).collect();
-        let loc = script.variable("loc", &Ty::Loc);
-        let mut process = Abstract {
-            place: script.unknown(&[], &Ty::Loc),
-            script,
+        let loc = context.variable("loc", &Ty::Loc);
+        let mut process = AbstractProcess {
+            loc: context.unknown(&[], &Ty::Loc),
+            context,
             state: Vec::new(),
             begun: Term::new(false),
         };
@@ -106,14 +110,23 @@ impl Refined {
             process.state.push(first);
         }
         for (ty, first) in types.iter().zip(process.terms()) {
-            runs.start.refined.push(process.script.define("first", from_ref(&loc), ty, &first));
-            runs.before.refined.push(process.script.function("refined", &[&Ty::Loc], ty));
+            transitions.start.refined.push(process.context.define(
+                "first",
+                from_ref(&loc),
+                ty,
+                &first,
+            ));
+            transitions.before.refined.push(process.context.function("refined", &[&Ty::Loc], ty));
         }
 
         let mut conditions = vec![Vec::new(); self.steps.len()];
-        for Step { loc: here, message, observations: sends, after, .. } in &mut runs.steps {
-            let old: Vec<Term> =
-                runs.before.refined.iter().map(|symbol| Term::apply(symbol, [&*here])).collect();
+        for Step { loc: here, message, observations: sends, after, .. } in &mut transitions.steps {
+            let old: Vec<Term> = transitions
+                .before
+                .refined
+                .iter()
+                .map(|symbol| Term::apply(symbol, [&*here]))
+                .collect();
             process.state =
                 types.iter().zip(&old).map(|(ty, term)| Value::term(ty, term.clone())).collect();
             process.state.pop();
@@ -124,52 +137,53 @@ impl Refined {
                 let mut parts = Vec::new();
                 let sends: Vec<&Send> =
                     sends.iter().filter(|send| send.message == *observation).collect();
-                // The order of the values of loops is not known, and an output arrives at no
-                // process.
+                // Actions are not simulated if their order is unknown, as in loops, or if the event
+                // is the receipt of an output, which no process handles. The goal is then that
+                // there are none.
                 let is_ordered =
                     sends.len() == 1 || sends.iter().all(|send| send.variables.is_empty());
                 let is_output = message.is_some_and(|id| own[id].direction == Direction::Output);
                 for send in sends {
-                    let is_followed =
+                    let is_simulated =
                         is_ordered && !is_output && (send.is_once || send.variables.is_empty());
                     let none = Term::exists(&send.variables, &send.guard).not();
-                    parts.push(if is_followed { process.take(*action, send) } else { none });
+                    parts.push(if is_simulated { process.take(*action, send) } else { none });
                 }
                 condition.push(Term::all(parts));
             }
-            after.refined.clone_from(&runs.before.refined);
+            after.refined.clone_from(&transitions.before.refined);
             for (((ty, old), new), symbol) in
                 types.iter().zip(&old).zip(process.terms()).zip(&mut after.refined)
             {
                 if new != *old {
                     let value =
                         loc.name.equals(here).choose(&new, &Term::apply(&symbol, [&loc.name]));
-                    *symbol = process.script.define("next", from_ref(&loc), ty, &value);
+                    *symbol = process.context.define("next", from_ref(&loc), ty, &value);
                 }
             }
         }
-        script.exchange_systems();
+        context.exchange_systems();
         conditions
     }
 }
 
-/// The process of a refined specification, during a step of the other one.
-struct Abstract<'p, 'a> {
-    /// The vocabulary, for the refined system.
-    script: &'p mut Script<'a>,
+/// The process of the refined specification, during one step of the refining one.
+struct AbstractProcess<'p, 'a> {
+    /// The context, with the refined system as its current one.
+    context: &'p mut Context<'a>,
     /// Its location, of which nothing is known.
-    place: Term,
+    loc: Term,
     state: Vec<Value<'a>>,
     begun: Term,
 }
 
-impl<'a> Abstract<'_, 'a> {
+impl<'a> AbstractProcess<'_, 'a> {
     fn scope(&mut self) -> Scope<'_, 'a> {
-        Scope { script: self.script, bound: Vec::new() }
+        Scope { context: self.context, bound: Vec::new() }
     }
 
     fn evaluation(&mut self) -> Evaluation<'_, 'a> {
-        let process = Process::new(&self.place, self.begun.not(), self.state.clone());
+        let process = Process::new(&self.loc, self.begun.not(), self.state.clone());
         Evaluation::new(self.scope(), Some(process))
     }
 
@@ -180,29 +194,29 @@ impl<'a> Abstract<'_, 'a> {
         terms
     }
 
-    /// Takes the action for the value of a class, if it has one. Returns the condition that there
-    /// is at most one value, and that the action is offered and leaves the process running.
+    /// Performs the action for the value of a class, if the class has one. Returns the goal that
+    /// there is at most one value, and that the action is enabled and does not halt the process.
     fn take(&mut self, action: MessageId, Send { variables, guard, body, .. }: &Send) -> Term {
         let symbols: Vec<String> =
-            variables.iter().map(|it| self.script.skolem("chosen", &[], &it.ty)).collect();
+            variables.iter().map(|it| self.context.skolem("chosen", &[], &it.ty)).collect();
         let chosen: Vec<Term> = symbols.iter().map(Term::new).collect();
-        let happens = self.script.named(&[], &Ty::Bool, guard.with(variables, &chosen));
+        let happens = self.context.named(&[], &Ty::Bool, guard.with(variables, &chosen));
         let is_chosen = Term::all(names(variables).zip(&chosen).map(|(a, b)| a.equals(b)));
         let is_single = Term::forall(variables, &guard.implies(&happens.and(&is_chosen)));
         if let Some(symbol) = symbols.first() {
             let choice =
-                with_triggers(self.script, &Term::forall(variables, &guard.implies(&happens)));
-            self.script.symbols.axiom(symbol, choice);
+                with_triggers(self.context, &Term::forall(variables, &guard.implies(&happens)));
+            self.context.symbols.axiom(symbol, choice);
         }
 
-        let system = self.script.system;
+        let system = self.context.system;
         let machine = &system[system.root];
         let value = self.scope().value(&system[action].ty, body.with(variables, &chosen));
         let value_term = self.scope().term(&value);
         let offers = machine.action(Trigger::Offer);
         let offers =
             offers.map(|offers| execute(&mut self.evaluation(), system.root, offers, None, None));
-        let is_offered = offers.unwrap_or_default().sends.has(action, &self.place, &value_term);
+        let is_enabled = offers.unwrap_or_default().sends.has(action, &self.loc, &value_term);
 
         let mut evaluation = self.evaluation();
         let effects = machine
@@ -218,6 +232,6 @@ impl<'a> Abstract<'_, 'a> {
             .collect();
         self.begun = self.begun.or(&happens);
         let is_single = if variables.is_empty() { Term::new(true) } else { is_single };
-        is_single.and(&happens.implies(&is_offered.and(&halts.not())))
+        is_single.and(&happens.implies(&is_enabled.and(&halts.not())))
     }
 }

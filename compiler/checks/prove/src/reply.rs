@@ -12,14 +12,14 @@ const QUOTED_MAX: usize = 200;
 /// The maximum nesting of brackets in a reply. The functions that read values are recursive.
 const DEPTH_MAX: usize = 2000;
 
-/// An expression that the solver has printed.
+/// An S-expression that the solver has printed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Printed {
+pub(crate) enum SExpr {
     Atom(String),
-    List(Vec<Printed>),
+    List(Vec<SExpr>),
 }
 
-impl Printed {
+impl SExpr {
     pub(crate) fn parts(&self) -> &[Self] {
         match self {
             Self::Atom(_) => &[],
@@ -66,25 +66,26 @@ impl Reply {
         }
     }
 
-    /// Reads the reply to `get-unsat-core`. Each name is the prefix with a number of the question.
+    /// Reads the reply to `get-unsat-core`. Each name must be `prefix` followed by a number that
+    /// `is_asked` accepts.
     pub(crate) fn core(
         &self,
         prefix: &str,
         is_asked: impl Fn(usize) -> bool,
     ) -> io::Result<BTreeSet<usize>> {
-        let number = |name: &Printed| match name {
-            Printed::Atom(name) => {
+        let number = |name: &SExpr| match name {
+            SExpr::Atom(name) => {
                 name.strip_prefix(prefix)?.parse().ok().filter(|number| is_asked(*number))
             }
-            Printed::List(_) => None,
+            SExpr::List(_) => None,
         };
         let numbers = self.list().and_then(|names| names.iter().map(number).collect());
         numbers.ok_or_else(|| self.unexpected("a list of premises"))
     }
 
     /// Reads the reply to `get-value` for a number of terms.
-    pub(crate) fn values(&self, count: usize) -> io::Result<Vec<Printed>> {
-        let value = |pair: &Printed| match pair.parts() {
+    pub(crate) fn values(&self, count: usize) -> io::Result<Vec<SExpr>> {
+        let value = |pair: &SExpr| match pair.parts() {
             [_, value] => Some(value.clone()),
             _ => None,
         };
@@ -96,9 +97,7 @@ impl Reply {
     /// Reads the reply to `get-info :rlimit`: the work that z3 has counted.
     pub(crate) fn work(&self) -> io::Result<u64> {
         let work = match self.list().as_deref() {
-            Some([Printed::Atom(key), Printed::Atom(work)]) if key == ":rlimit" => {
-                work.parse().ok()
-            }
+            Some([SExpr::Atom(key), SExpr::Atom(work)]) if key == ":rlimit" => work.parse().ok(),
             _ => None,
         };
         work.ok_or_else(|| self.unexpected("the count of its work"))
@@ -106,7 +105,7 @@ impl Reply {
 
     /// Whether it is one error and nothing else.
     pub(crate) fn is_error(&self) -> bool {
-        matches!(self.list().as_deref(), Some([Printed::Atom(head), _]) if head == "error")
+        matches!(self.list().as_deref(), Some([SExpr::Atom(head), _]) if head == "error")
     }
 
     /// The first line and the rest, for two commands.
@@ -127,7 +126,7 @@ impl Reply {
     }
 
     /// Its parts, if it is exactly one list.
-    fn list(&self) -> Option<Vec<Printed>> {
+    fn list(&self) -> Option<Vec<SExpr>> {
         let mut open = vec![Vec::new()];
         let mut rest = self.0.trim_start();
         while let Some(first) = rest.chars().next() {
@@ -140,21 +139,21 @@ impl Reply {
                     rest.find(ends).unwrap_or(rest.len())
                 }
             };
-            let (word, after) = rest.split_at(length);
+            let (token, after) = rest.split_at(length);
             rest = after.trim_start();
-            let done = match word {
+            let done = match token {
                 "(" if open.len() > DEPTH_MAX => return None,
                 "(" => {
                     open.push(Vec::new());
                     continue;
                 }
-                ")" => Printed::List(open.pop()?),
-                atom => Printed::Atom(atom.to_owned()),
+                ")" => SExpr::List(open.pop()?),
+                atom => SExpr::Atom(atom.to_owned()),
             };
             open.last_mut()?.push(done);
         }
         let [outermost] = <[_; 1]>::try_from(open).ok()?;
-        let [Printed::List(parts)] = <[_; 1]>::try_from(outermost).ok()? else { return None };
+        let [SExpr::List(parts)] = <[_; 1]>::try_from(outermost).ok()? else { return None };
         Some(parts)
     }
 }

@@ -6,8 +6,8 @@
 //! state and message, they send the same messages in the same order, halt together and reach the
 //! same state. In any state, they enable the same actions.
 //!
-//! The classes are read from the typed tree and evaluated by their equations. Nothing of the
-//! lowering of classes is trusted, and no pass over actions. These are trusted:
+//! The classes are read from the typed tree and evaluated by their equations. So the check trusts
+//! neither the lowering of classes nor the passes over actions. It trusts:
 //!
 //! - the front end, which makes the typed tree, and the declarations of parameters and messages;
 //! - the lowering of pure functions, with the passes over functions. Each operand of a combinator
@@ -42,7 +42,7 @@ use evc_hir::Hir;
 use evc_ir::{Function, FunctionId, MessageId, System, Ty};
 use evc_lower::observe::lower_with_functions;
 
-use crate::claim::{Built, Refusal, refuse};
+use crate::claim::{Refusal, Translated, refuse};
 use crate::process::Solver;
 use crate::proof::ProveError;
 use conditions::{Case, Condition, Sides};
@@ -115,7 +115,7 @@ fn compare(
     }
     let (mut lowered, functions) = lower_with_functions(&graph.hir, file, &[], &graph.functions)
         .map_err(|all| Refusal { span: all[0].primary.span, reason: all[0].message.clone() })?;
-    // The tree of the functions has no `enable`.
+    // The specification that was lowered here has no `enable`, so these flags are set by hand.
     for offer in &graph.offers {
         lowered.messages[offer.action.index()].has_range |= offer.paces.len() > 1;
         lowered.messages[offer.action.index()].is_deadline |= offer.is_deadline;
@@ -139,7 +139,7 @@ fn compare(
 }
 
 /// The compiled system with the types of both sides, if they agree in what they declare.
-fn declarations(defined: &System, compiled: &System, span: Span) -> Built<System> {
+fn declarations(defined: &System, compiled: &System, span: Span) -> Translated<System> {
     if defined.params != compiled.params || defined.messages != compiled.messages {
         return refuse(span, "the compiled program declares other parameters or messages");
     }
@@ -191,8 +191,8 @@ struct Comparison<'c, 'a> {
 }
 
 impl Comparison<'_, '_> {
-    /// Whether each bag has a variable, and each variable that changes has a class. Otherwise a
-    /// model may give a value to one side that the other side rules out.
+    /// Whether each bag memory is mapped to a variable, and each variable that changes belongs to a
+    /// class. Otherwise a model may give one side a value that the other side rules out.
     fn is_mapping_complete(&self) -> bool {
         let mapping = self.sides.mapping;
         let mut updated = self.sides.updated().into_iter();
@@ -203,7 +203,7 @@ impl Comparison<'_, '_> {
     /// The result of all cases. A model shows a difference only if the mapping is certain: it is
     /// the only plausible one, complete and consistent.
     fn all(&mut self, cases: &[Case], is_only_mapping: bool) -> Result<Sameness, Stop> {
-        // A refusal comes before any work of the solver.
+        // All cases are encoded first, so that a refusal wastes no work of the solver.
         let mut encoded = Vec::new();
         for case in cases.iter().copied() {
             let mut encoder = Encoder::new(self.declarations, Approximation::Over, self.span);

@@ -20,12 +20,12 @@ use expect_test::expect;
 
 use self::literals::Literals;
 use crate::Solver;
+use crate::context::Interpretation;
 use crate::contracts::establish;
-use crate::dialogue::Effort;
-use crate::moment::Runs;
+use crate::query::Effort;
 use crate::reply::Satisfiability;
-use crate::script::Meaning;
-use crate::symbols::{Costly, Declared};
+use crate::state::Transitions;
+use crate::symbols::{AxiomGroup, Declared};
 use crate::term::Term;
 use crate::tests::kit::{root, solver};
 use crate::theory::Theory;
@@ -126,42 +126,44 @@ struct Comparison {
 
 fn comparison(
     theory: &mut Theory<'_>,
-    runs: &Runs,
+    transitions: &Transitions,
     literals: &mut Literals,
     receipt: &Receipt,
 ) -> Comparison {
     let Receipt { loc, is_first, message, before, after, sent } = receipt;
-    let Theory { script, machine, .. } = theory;
-    let system = script.system;
+    let Theory { context, machine, .. } = theory;
+    let system = context.system;
     let id = message.index.map(MessageId);
-    let step = runs.steps.iter().find(|own| own.message == id).expect("each message has a step");
+    let step =
+        transitions.steps.iter().find(|own| own.message == id).expect("each message has a step");
     let own = &step.loc;
 
     let mut cause = vec![
-        own.equals(&literals.location(script, *loc)),
-        runs.before.has_begun(own).equals(&Term::new(!is_first)),
+        own.equals(&literals.location(context, *loc)),
+        transitions.before.has_begun(own).equals(&Term::new(!is_first)),
         step.event.clone(),
     ];
     let mut effect = Vec::new();
     if let Some((id, body)) = id.zip(step.body.as_ref()) {
-        cause.push(body.equals(&literals.term(script, &system[id].ty, &message.body)));
+        cause.push(body.equals(&literals.term(context, &system[id].ty, &message.body)));
         effect.extend((system[id].direction == Direction::Action).then(|| step.guard.clone()));
     }
     for (index, variable) in machine.vars.iter().enumerate() {
         let [before, after] =
-            [before, after].map(|own| literals.term(script, &variable.ty, &own[index]));
-        cause.push(runs.before.variable(index, own).equals(&before));
+            [before, after].map(|own| literals.term(context, &variable.ty, &own[index]));
+        cause.push(transitions.before.variable(index, own).equals(&before));
         effect.push(step.after.variable(index, own).equals(&after));
     }
     let mut exactly = Vec::new();
     for (declared, id) in system.messages.iter().zip(0..) {
-        let any = [script.variable("to", &evc_ir::Ty::Loc), script.variable("body", &declared.ty)];
+        let any =
+            [context.variable("to", &evc_ir::Ty::Loc), context.variable("body", &declared.ty)];
         let [any_to, any_body] = any.each_ref().map(|own| &own.name);
-        let mut ways = vec![runs.before.sent(MessageId(id), any_to, any_body)];
+        let mut ways = vec![transitions.before.sent(MessageId(id), any_to, any_body)];
         for (to, message) in sent.iter().filter(|(_, own)| own.index == Some(id)) {
-            let to = literals.location(script, *to);
-            let body = literals.term(script, &declared.ty, &message.body);
-            effect.push(runs.before.sent(MessageId(id), &to, &body).not());
+            let to = literals.location(context, *to);
+            let body = literals.term(context, &declared.ty, &message.body);
+            effect.push(transitions.before.sent(MessageId(id), &to, &body).not());
             effect.push(step.after.sent(MessageId(id), &to, &body));
             ways.push(any_to.equals(&to).and(&any_body.equals(&body)));
         }
@@ -181,25 +183,26 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
     let hir = &deployment.analysis.hir;
     let params = hir.params.iter().zip((0..).map(ParamId));
     let deciders = params.filter(|(it, _)| matches!(hir.types.view(it.ty), View::Con(Con::Deq, _)));
-    theory.script.meanings = Rc::new(deciders.map(|(_, id)| (id, Meaning::Decider)).collect());
-    let runs = &theory.runs();
+    theory.context.interpretations =
+        Rc::new(deciders.map(|(_, id)| (id, Interpretation::Decider)).collect());
+    let transitions = &theory.transitions();
     let mut literals = Literals::default();
     let comparisons: Vec<Comparison> =
-        receipts.iter().map(|own| comparison(theory, runs, &mut literals, own)).collect();
-    let background = literals.background(&mut theory.script, &deployment.values);
+        receipts.iter().map(|own| comparison(theory, transitions, &mut literals, own)).collect();
+    let background = literals.background(&mut theory.context, &deployment.values);
 
-    for contract in std::mem::take(&mut theory.script.contracts) {
-        establish(contract, &mut theory.script, solver, &[Effort::GUESS])
+    for contract in std::mem::take(&mut theory.context.contracts) {
+        establish(contract, &mut theory.context, solver, &[Effort::RELEVANCY_QUICK])
             .expect("the solver answers");
     }
 
     let terms: Vec<&Term> =
         comparisons.iter().flat_map(|own| [&own.cause, &own.effect, &own.exactly]).collect();
-    let costly = [Costly::Sizes, Costly::Parts]
-        .map(|kind| theory.script.symbols.costly_in(kind, terms.clone()));
-    let background = background.and(&Term::all(costly.concat()));
+    let optional_axiom = [AxiomGroup::Sizes, AxiomGroup::Membership]
+        .map(|kind| theory.context.symbols.optional_axioms_in(kind, terms.clone()));
+    let background = background.and(&Term::all(optional_axiom.concat()));
     let declarations = theory
-        .script
+        .context
         .symbols
         .commands(terms.into_iter().chain([&background]), &mut Declared::default());
     let options = "(set-option :smt.auto_config false) (set-option :smt.mbqi false)";

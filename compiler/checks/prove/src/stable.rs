@@ -1,52 +1,61 @@
 //! Stable predicates: named formulas that no step makes false.
 //!
-//! Such a predicate stays an atom. A step that changes nothing that it reads keeps its symbol.
-//! After another step it has a second symbol, and once the solver has shown that the first implies
-//! the second, all questions about that step know it. Most lemmas say that what is in some place
-//! satisfies a stable predicate, so only the new content of the place needs an argument.
+//! Lemmas use such a predicate as an atom. If a step changes nothing that the predicate reads, the
+//! post-state has the same symbol. Otherwise it has a new symbol. Once the solver has proved that
+//! the old one implies the new one, all queries about that step assume this. Most lemmas say that
+//! the values at an access path satisfy a stable predicate, so only the new values there need a
+//! proof.
 
 use std::slice::from_ref;
 
 use evc_ir::Ty;
 
-use crate::moment::When;
-use crate::script::Script;
-use crate::symbols::Costly;
+use crate::context::Context;
+use crate::state::When;
+use crate::symbols::AxiomGroup;
 use crate::term::{Term, Variable, binders, names};
 use crate::triggers::{definition, simple_clauses};
 
-/// The symbol for a formula with some parameters at a moment. Equal formulas have the same one.
+/// The symbol of the predicate that `body` defines in one state. Equal bodies have the same symbol.
 pub(crate) fn symbol(
-    script: &mut Script<'_>,
+    context: &mut Context<'_>,
     name: &str,
     params: &[Variable],
     body: &Term,
     when: When,
 ) -> String {
     let description = format!("stable {name} {} {body}", binders(params));
-    if let Some(known) = script.symbols.shared(&description) {
+    if let Some(known) = context.symbols.shared(&description) {
         return known;
     }
-    let symbol = script.skolem(name, params, &Ty::Bool);
-    script.symbols.share(&description, |_| symbol.clone());
+    let symbol = context.skolem(name, params, &Ty::Bool);
+    context.symbols.share(&description, |_| symbol.clone());
     let atom = Term::apply(&symbol, names(params));
     let numbers = params.iter().filter(|param| param.ty == Ty::Int);
-    let offers = Term::all(numbers.map(|number| script.offered(&number.name)));
-    let meaning = Term::all([
-        definition(script, params, &atom, body),
-        Term::triggered(params, &[&atom], &offers),
-        // One atom that has all witnesses makes the predicate known, too.
-        simple_clauses(script, &Term::forall(params, &body.implies(&atom))),
+    let trigger_terms = Term::all(numbers.map(|number| context.trigger_term(&number.name)));
+    let axiom = Term::all([
+        definition(context, params, &atom, body),
+        Term::triggered(params, &[&atom], &trigger_terms),
+        // The body also implies the atom, wherever a single trigger term binds all its variables.
+        simple_clauses(context, &Term::forall(params, &body.implies(&atom))),
     ]);
     match when {
-        When::After(_) => script.symbols.costly(&symbol, Costly::Change, meaning),
-        When::Start | When::Before => script.symbols.axiom(&symbol, meaning),
+        When::After(_) => {
+            context.symbols.optional_axiom(&symbol, AxiomGroup::PostDefinition, axiom)
+        }
+        When::Start | When::Before => context.symbols.axiom(&symbol, axiom),
     }
     symbol
 }
 
-/// The fact that an atom before a step implies the same atom after it.
-pub(crate) fn growth(script: &mut Script<'_>, params: &[Variable], old: &Term, new: &Term) -> Term {
-    let fact = Term::all([old.implies(new), script.noticed(old), script.noticed(new)]);
+/// The fact that an atom in the pre-state implies the same atom in the post-state.
+pub(crate) fn monotonicity(
+    context: &mut Context<'_>,
+    params: &[Variable],
+    old: &Term,
+    new: &Term,
+) -> Term {
+    let fact =
+        Term::all([old.implies(new), context.keep_relevant(old), context.keep_relevant(new)]);
     Term::all([old, new].map(|atom| Term::triggered(params, from_ref(&atom), &fact)))
 }

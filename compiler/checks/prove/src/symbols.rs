@@ -1,8 +1,8 @@
 //! The symbols of a theory, with their declarations and axioms.
 //!
-//! A question to the solver has only the symbols that its terms reach. Definitions that differ only
-//! in the names of their variables are one symbol, so equal expressions of a program and a claim
-//! become equal terms.
+//! A query declares only the symbols that its terms depend on: their cone of influence. Definitions
+//! that differ only in the names of their variables are one symbol, so equal expressions of a
+//! program and a claim become equal terms.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -18,42 +18,43 @@ struct Entry {
     /// Its parameters and its body, if it has a definition.
     definition: Option<(Vec<Term>, Term)>,
     axioms: Vec<Term>,
-    /// The axioms that have so many instances that a question has them only on request.
-    costly: Vec<(Costly, Term)>,
-    /// The expression for whose unknown value it stands.
-    unexplained: Option<Span>,
+    /// The optional axioms, which a query has only on request.
+    optional: Vec<(AxiomGroup, Term)>,
+    /// The span of the expression that the symbol abstracts by an unknown value.
+    abstracted: Option<Span>,
 }
 
 impl Entry {
-    fn costly(&self, kind: Costly) -> impl Iterator<Item = Term> {
-        self.costly.iter().filter(move |(other, _)| *other == kind).map(|(_, fact)| fact.clone())
+    fn optional_axioms(&self, kind: AxiomGroup) -> impl Iterator<Item = Term> {
+        self.optional.iter().filter(move |(other, _)| *other == kind).map(|(_, fact)| fact.clone())
     }
 
     fn declaration(&self) -> &Term {
-        self.declaration.as_ref().expect("a symbol is declared before a question has it")
+        self.declaration.as_ref().expect("a symbol is declared before a query uses it")
     }
 }
 
-/// The kinds of axioms that have very many instances.
+/// The groups of optional axioms. They have very many instantiations, so each query chooses the
+/// groups that it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Costly {
+pub(crate) enum AxiomGroup {
     /// The equation of a recursive function.
     Equation,
-    /// The same with triggers by rule.
+    /// The same with explicit triggers.
     Clauses,
-    /// The equation of a function that is no predicate, and that only claims call. Questions
-    /// about steps lack it.
+    /// The equation of a function that is no predicate, and that only claims call. Queries about
+    /// steps lack it.
     Unfolding,
     /// A fact that compares the size of a set with its elements, or with the size of another.
     Sizes,
     /// The fact that the larger of two subsets has an element that the other lacks.
     Comparison,
-    /// A fact that leads from the parts of a list to its members.
-    Parts,
-    /// The induction over the steps of a fold, for the predicate of a conclusion.
+    /// A fact that derives the members of a list from its head and tail.
+    Membership,
+    /// The induction principle of a fold, for a predicate made from a conclusion.
     Induction,
-    /// The meaning of a stable predicate after a step. Often it is enough that it stays true.
-    Change,
+    /// The definition of a stable predicate in a post-state. Its monotonicity is often enough.
+    PostDefinition,
     /// A fact about the subsets of a group of locations.
     Subsets,
 }
@@ -73,7 +74,7 @@ pub(crate) struct Symbols {
 pub(crate) struct Declared(Vec<bool>);
 
 impl Declared {
-    /// Whether it has the symbol that a term applies.
+    /// Whether the first symbol of a term is declared.
     pub(crate) fn has(&self, term: &Term) -> bool {
         term.symbols().first().is_some_and(|index| self.0.get(*index) == Some(&true))
     }
@@ -100,39 +101,39 @@ impl Symbols {
         self.entry(symbol).declaration = Some(Term::new(declaration));
     }
 
-    /// Adds a fact that every question with a symbol assumes.
+    /// Adds a fact that every query with a symbol assumes.
     pub(crate) fn axiom(&mut self, symbol: &str, fact: Term) {
         self.entry(symbol).axioms.push(fact);
     }
 
-    /// Adds a fact about a symbol that a question has only on request.
-    pub(crate) fn costly(&mut self, symbol: &str, kind: Costly, fact: Term) {
-        self.entry(symbol).costly.push((kind, fact));
+    /// Adds an axiom about a symbol that a query has only on request.
+    pub(crate) fn optional_axiom(&mut self, symbol: &str, kind: AxiomGroup, fact: Term) {
+        self.entry(symbol).optional.push((kind, fact));
     }
 
-    /// The costly facts of a kind for all symbols that `terms` reach.
-    pub(crate) fn costly_in<'t>(
+    /// The optional axioms of a group, for all symbols that `terms` depend on.
+    pub(crate) fn optional_axioms_in<'t>(
         &self,
-        kind: Costly,
+        kind: AxiomGroup,
         terms: impl IntoIterator<Item = &'t Term>,
     ) -> Vec<Term> {
         let reached = self.reached(terms, &mut Declared::default());
-        reached.iter().flat_map(|entry| entry.costly(kind)).collect()
+        reached.iter().flat_map(|entry| entry.optional_axioms(kind)).collect()
     }
 
-    /// Notes that a symbol stands for an expression whose value is not known.
-    pub(crate) fn unexplained(&mut self, symbol: &str, span: Span) {
-        self.entry(symbol).unexplained = Some(span);
+    /// Records that a symbol abstracts the expression at `span` by an unknown value.
+    pub(crate) fn abstracted(&mut self, symbol: &str, span: Span) {
+        self.entry(symbol).abstracted = Some(span);
     }
 
-    /// A new sort without structure.
+    /// A new uninterpreted sort.
     pub(crate) fn sort(&mut self, hint: &str) -> Term {
         let symbol = self.reserve(hint);
         self.declare(&symbol, format!("(declare-sort {symbol} 0)"));
         Term::new(symbol)
     }
 
-    /// A new function without a definition.
+    /// A new uninterpreted function.
     pub(crate) fn function<'t>(
         &mut self,
         hint: &str,
@@ -145,7 +146,7 @@ impl Symbols {
         symbol
     }
 
-    /// The function with a definition.
+    /// The symbol of the function that is defined by `body`.
     pub(crate) fn define(
         &mut self,
         hint: &str,
@@ -162,12 +163,12 @@ impl Symbols {
         })
     }
 
-    /// The parameters and the body of a word, if it is a symbol with a definition.
-    pub(crate) fn definition(&self, word: &str) -> Option<&(Vec<Term>, Term)> {
-        self.entries[index(word).filter(|_| !word.contains('.'))?].definition.as_ref()
+    /// The parameters and the body of a token, if it is a defined symbol.
+    pub(crate) fn definition(&self, token: &str) -> Option<&(Vec<Term>, Term)> {
+        self.entries[index(token).filter(|_| !token.contains('.'))?].definition.as_ref()
     }
 
-    /// The symbol for a description, if it has been asked for.
+    /// The symbol for a description, if [`Self::share`] has made one.
     pub(crate) fn shared(&self, description: &str) -> Option<String> {
         self.shared.get(&canonical(description)).cloned()
     }
@@ -187,7 +188,7 @@ impl Symbols {
         symbol
     }
 
-    /// The commands that declare the symbols which some terms reach, and assert their axioms.
+    /// The commands that declare the symbols which `terms` depend on, and assert their axioms.
     /// Symbols in `declared` are left out, and the others are added to `declared`.
     pub(crate) fn commands<'t>(
         &self,
@@ -205,23 +206,23 @@ impl Symbols {
         commands
     }
 
-    /// The expressions with unknown values that some terms reach.
-    pub(crate) fn unexplained_in<'t>(
+    /// The spans of the abstracted expressions that `terms` depend on.
+    pub(crate) fn abstracted_in<'t>(
         &self,
         terms: impl IntoIterator<Item = &'t Term>,
     ) -> BTreeSet<Span> {
         let reached = self.reached(terms, &mut Declared::default());
-        reached.iter().filter_map(|entry| entry.unexplained).collect()
+        reached.iter().filter_map(|entry| entry.abstracted).collect()
     }
 
-    /// The symbols that some terms reach.
+    /// The symbols that `terms` depend on.
     pub(crate) fn needed_by<'t>(&self, terms: impl IntoIterator<Item = &'t Term>) -> Declared {
         let mut declared = Declared::default();
         self.reached(terms, &mut declared);
         declared
     }
 
-    /// The entries that some terms reach, each after those that its declaration needs.
+    /// The entries that `terms` depend on, each after those that its declaration needs.
     fn reached<'t>(
         &self,
         terms: impl IntoIterator<Item = &'t Term>,
@@ -256,13 +257,13 @@ fn letters(hint: &str) -> String {
 fn canonical(text: &str) -> String {
     let mut numbers = BTreeMap::new();
     let mut renamed = String::new();
-    for (word, separators) in pieces(text) {
-        if word.len() > 1 && word.contains('!') {
+    for (token, separators) in pieces(text) {
+        if token.len() > 1 && token.contains('!') {
             let next = numbers.len();
-            let number = numbers.entry(word).or_insert(next);
+            let number = numbers.entry(token).or_insert(next);
             write!(renamed, "!{number}").expect("a string takes any text");
         } else {
-            renamed += word;
+            renamed += token;
         }
         renamed += separators;
     }

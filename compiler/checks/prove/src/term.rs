@@ -11,7 +11,7 @@ use evc_ir::Ty;
 #[derive(Clone, Debug)]
 pub(crate) struct Term(Rc<Text>);
 
-/// The text of a term. A premise is a part of many questions, so it remembers its symbols.
+/// The text of a term, with a cache of its symbols: a premise is a part of many queries.
 #[derive(Debug)]
 struct Text {
     text: String,
@@ -93,7 +93,7 @@ impl Term {
     }
 
     pub(crate) fn has_quantifier(&self) -> bool {
-        words(self.text()).any(|word| matches!(word, "forall" | "exists"))
+        tokens(self.text()).any(|token| matches!(token, "forall" | "exists"))
     }
 
     pub(crate) fn text(&self) -> &str {
@@ -102,14 +102,14 @@ impl Term {
 
     /// The indices of its symbols, in the order in which they occur.
     pub(crate) fn symbols(&self) -> &[usize] {
-        self.0.symbols.get_or_init(|| words(self.text()).filter_map(index).collect())
+        self.0.symbols.get_or_init(|| tokens(self.text()).filter_map(index).collect())
     }
 
     /// The members of `variables` that occur in the term, in the order of `variables`.
     pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
         let mut found = Vec::new();
-        for word in words(self.text()) {
-            if let Some(variable) = variables.iter().find(|variable| variable.name.text() == word)
+        for token in tokens(self.text()) {
+            if let Some(variable) = variables.iter().find(|variable| variable.name.text() == token)
                 && !found.contains(variable)
             {
                 found.push(variable.clone());
@@ -118,7 +118,7 @@ impl Term {
         found
     }
 
-    /// The term with values for some variables.
+    /// The term with `values` substituted for `variables`, as a `let`.
     pub(crate) fn with(&self, variables: &[Variable], values: &[Self]) -> Self {
         let pairs = variables.iter().zip(values);
         let pairs: String =
@@ -234,9 +234,9 @@ pub(crate) fn names(variables: &[Variable]) -> impl Iterator<Item = &Term> {
     variables.iter().map(|variable| &variable.name)
 }
 
-/// The index of a word that is a symbol.
-pub(crate) fn index(word: &str) -> Option<usize> {
-    let [b'_', rest @ ..] = word.as_bytes() else { return None };
+/// The index of a token that is a symbol.
+pub(crate) fn index(token: &str) -> Option<usize> {
+    let [b'_', rest @ ..] = token.as_bytes() else { return None };
     let mut index = None;
     for byte in rest {
         index = match (byte, index) {
@@ -249,26 +249,26 @@ pub(crate) fn index(word: &str) -> Option<usize> {
 }
 
 /// The symbols, variables and literals of a text.
-pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
-    pieces(text).map(|(word, _)| word).filter(|word| !word.is_empty())
+pub(crate) fn tokens(text: &str) -> impl Iterator<Item = &str> {
+    pieces(text).map(|(token, _)| token).filter(|token| !token.is_empty())
 }
 
-/// The words of a text, each with the separators after it. A dot separates a datatype from its
+/// The tokens of a text, each with the separators after it. A dot separates a datatype from its
 /// constructors and fields. Most of the prover's own time is spent here, so it reads bytes.
 pub(crate) fn pieces(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let mut rest = text;
     std::iter::from_fn(move || {
         let bytes = rest.as_bytes();
-        let mut word_end = 0;
-        while word_end < bytes.len() && !matches!(bytes[word_end], b'(' | b')' | b' ' | b'.') {
-            word_end += 1;
+        let mut token_end = 0;
+        while token_end < bytes.len() && !matches!(bytes[token_end], b'(' | b')' | b' ' | b'.') {
+            token_end += 1;
         }
-        let mut end = word_end;
+        let mut end = token_end;
         while end < bytes.len() && matches!(bytes[end], b'(' | b')' | b' ' | b'.') {
             end += 1;
         }
         let piece;
         (piece, rest) = rest.split_at(end);
-        (end > 0).then(|| piece.split_at(word_end))
+        (end > 0).then(|| piece.split_at(token_end))
     })
 }

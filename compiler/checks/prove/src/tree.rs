@@ -10,7 +10,7 @@ use crate::term::Term;
 /// The syntax tree of a term.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Tree {
-    Word(Rc<str>),
+    Token(Rc<str>),
     List(Rc<[Tree]>),
 }
 
@@ -20,7 +20,7 @@ pub(crate) type Substitution = BTreeMap<Tree, Tree>;
 impl Display for Tree {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Word(word) => f.write_str(word),
+            Self::Token(token) => f.write_str(token),
             Self::List(parts) => {
                 f.write_str("(")?;
                 for (at, part) in parts.iter().enumerate() {
@@ -37,9 +37,9 @@ impl Tree {
     pub(crate) fn of(term: &Term) -> Self {
         let mut open: Vec<Vec<Self>> = vec![Vec::new()];
         for piece in term.text().split_inclusive(['(', ')', ' ']) {
-            let word = piece.trim_end_matches(['(', ')', ' ']);
+            let token = piece.trim_end_matches(['(', ')', ' ']);
             let current = open.last_mut().expect("the brackets of a term are balanced");
-            current.extend((!word.is_empty()).then(|| Self::word(word)));
+            current.extend((!token.is_empty()).then(|| Self::token(token)));
             if piece.ends_with('(') {
                 open.push(Vec::new());
             } else if piece.ends_with(')') {
@@ -50,29 +50,30 @@ impl Tree {
         open.concat().pop().expect("a term is not empty")
     }
 
-    pub(crate) fn word(text: &str) -> Self {
-        Self::Word(text.into())
+    pub(crate) fn token(text: &str) -> Self {
+        Self::Token(text.into())
     }
 
-    /// A function with its arguments. A selector of a constructed value gives the field.
+    /// A function with its arguments. A selector that is applied to its constructor is simplified
+    /// to the field.
     pub(crate) fn apply(function: &str, args: impl IntoIterator<Item = Self>) -> Self {
-        let parts: Vec<Self> = [Self::word(function)].into_iter().chain(args).collect();
+        let parts: Vec<Self> = [Self::token(function)].into_iter().chain(args).collect();
         if let [_, whole] = &parts[..]
-            && let Some((constructor, place)) = function.rsplit_once('.')
-            && let Ok(place) = place.parse::<usize>()
+            && let Some((constructor, at)) = function.rsplit_once('.')
+            && let Ok(at) = at.parse::<usize>()
             && whole.function() == constructor
         {
-            return whole.args()[place].clone();
+            return whole.args()[at].clone();
         }
-        if parts.len() == 1 { Self::word(function) } else { Self::List(parts.into()) }
+        if parts.len() == 1 { Self::token(function) } else { Self::List(parts.into()) }
     }
 
-    /// The word that it is or begins with; empty if there is none.
+    /// The token that the tree is or begins with; empty if there is none.
     pub(crate) fn function(&self) -> &str {
         match self {
-            Self::Word(word) => word,
+            Self::Token(token) => token,
             Self::List(parts) => match parts.first() {
-                Some(Self::Word(word)) => word,
+                Some(Self::Token(token)) => token,
                 _ => "",
             },
         }
@@ -80,7 +81,7 @@ impl Tree {
 
     pub(crate) fn parts(&self) -> &[Self] {
         match self {
-            Self::Word(_) => &[],
+            Self::Token(_) => &[],
             Self::List(parts) => parts,
         }
     }
@@ -89,24 +90,24 @@ impl Tree {
         self.parts().get(1..).unwrap_or(&[])
     }
 
-    /// Whether one of its words meets a condition.
+    /// Whether one of its tokens meets a condition.
     pub(crate) fn has(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
         match self {
-            Self::Word(_) => is_it(self),
+            Self::Token(_) => is_it(self),
             Self::List(parts) => parts.iter().any(|part| part.has(is_it)),
         }
     }
 
-    /// Whether it is a variable. A question declares its free variables as constants.
+    /// Whether it is a variable. A query declares its free variables as Skolem constants.
     pub(crate) fn is_variable(&self) -> bool {
-        matches!(self, Self::Word(word) if word.len() > 1 && word.contains('!'))
+        matches!(self, Self::Token(token) if token.len() > 1 && token.contains('!'))
     }
 
     /// The tree with values for its free variables. Its bound variables get new names, so they
     /// capture nothing.
     pub(crate) fn with(&self, values: &Substitution, symbols: &mut Symbols) -> Self {
         match (self.function(), self.args()) {
-            _ if matches!(self, Self::Word(_)) => values.get(self).unwrap_or(self).clone(),
+            _ if matches!(self, Self::Token(_)) => values.get(self).unwrap_or(self).clone(),
             ("let", [bindings, body]) => {
                 let mut inner = values.clone();
                 for binding in bindings.parts() {
@@ -121,7 +122,7 @@ impl Tree {
                 let mut inner = values.clone();
                 let mut rename = |binder: &Self| {
                     let name = symbols.variable(binder.function());
-                    inner.insert(binder.parts()[0].clone(), Self::word(name.text()));
+                    inner.insert(binder.parts()[0].clone(), Self::token(name.text()));
                     Self::apply(name.text(), binder.args().iter().cloned())
                 };
                 let binders = Self::List(binders.parts().iter().map(&mut rename).collect());
@@ -137,7 +138,7 @@ impl Tree {
         }
     }
 
-    /// A field of its value. The selector moves through definitions and conditions.
+    /// Applies a selector, and pushes it inside definitions and `ite`.
     pub(crate) fn selected(&self, selector: &str, symbols: &mut Symbols) -> Self {
         if let Some(body) = self.unfolded(symbols) {
             return body.selected(selector, symbols);
@@ -153,15 +154,16 @@ impl Tree {
         if is_same { no } else { Self::apply("ite", [condition.clone(), yes, no]) }
     }
 
-    /// The entry of its value, a map, for a key. Changes at that key give the entry itself.
+    /// Selects the entry for `key` from a map. A `select` of a `store` at the same key is
+    /// simplified to the stored entry.
     pub(crate) fn entry(&self, key: &Self, symbols: &mut Symbols) -> Self {
-        if self.has(&|word| word == key)
+        if self.has(&|token| token == key)
             && let Some(body) = self.unfolded(symbols)
         {
             return body.entry(key, symbols);
         }
         match (self.function(), self.args()) {
-            ("store", [_, place, entry]) if place == key => entry.clone(),
+            ("store", [_, stored, entry]) if stored == key => entry.clone(),
             ("ite", [condition, yes, no]) => Self::apply(
                 "ite",
                 [condition.clone(), yes.entry(key, symbols), no.entry(key, symbols)],
@@ -170,11 +172,11 @@ impl Tree {
         }
     }
 
-    /// The tree with another term for each occurrence of one.
+    /// The tree with each occurrence of `old` replaced by `new`.
     fn replaced(&self, old: &Self, new: &Self) -> Self {
         match self {
             _ if self == old => new.clone(),
-            Self::Word(_) => self.clone(),
+            Self::Token(_) => self.clone(),
             Self::List(parts) => Self::List(parts.iter().map(|it| it.replaced(old, new)).collect()),
         }
     }

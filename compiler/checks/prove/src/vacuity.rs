@@ -1,11 +1,11 @@
-//! Looks for the contradictions from which any claim would follow: that the assumptions are false,
-//! or that a step cannot happen.
+//! The vacuity check. Any claim would follow if the assumptions were contradictory, or if no step
+//! could happen.
 //!
-//! A solver finds a contradiction only with the right axioms, terms and effort. So each question
-//! that has shown a condition of a claim is asked again, with its goal asserted instead of denied.
-//! If that is contradictory too, then the goal had no part in the proof (Beer, Ben-David, Eisner
-//! and Rodeh 1997, on vacuity). A question with clauses has its goal as a premise, and is asked
-//! again only if the unsatisfiable core lacks the goal.
+//! A solver finds a contradiction only with the right axioms, terms and effort. So each query that
+//! has discharged a condition of a claim is asked again, with its goal asserted instead of negated.
+//! If that is unsatisfiable too, then the goal had no part in the proof (Beer, Ben-David, Eisner
+//! and Rodeh 1997, on vacuity). A query with explicit triggers has its goal as a premise, and is
+//! asked again only if the unsat core lacks the goal.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -14,24 +14,24 @@ use evc_ir::Direction;
 
 use crate::attempts;
 use crate::candidates::{Candidate, Origin};
-use crate::dialogue::{Answer, Effort, Question};
-use crate::induction::{Condition, Induction, Shown};
-use crate::moment::Step;
-use crate::symbols::Costly;
+use crate::induction::{Condition, Discharged, Induction};
+use crate::query::{Answer, Effort, Query};
+use crate::state::Step;
+use crate::symbols::AxiomGroup;
 use crate::term::Term;
 
-/// The runs that some assumptions leave.
-pub(crate) enum Remaining {
-    /// None: the assumptions contradict each other.
-    Nothing,
-    /// Only runs in which no message is received. These are the names of the messages.
+/// The result of the vacuity check.
+pub(crate) enum Vacuity {
+    /// The assumptions contradict each other.
+    Contradictory,
+    /// No message can be received. These are the names of the impossible messages.
     NoStep(Vec<String>),
-    /// Runs without the messages of these names, as far as the solver can tell.
-    Without(Vec<String>),
+    /// The solver has found no vacuity, but the messages with these names are never received.
+    NotFound(Vec<String>),
 }
 
 /// The claims that share their assumptions.
-pub(crate) struct Group<'g> {
+pub(crate) struct ClaimGroup<'g> {
     /// Whether there is any assumption.
     pub(crate) has_assumptions: bool,
     /// For each step, the condition that a process handles its message.
@@ -43,25 +43,27 @@ pub(crate) struct Group<'g> {
 impl Induction<'_, '_> {
     /// Tries to prove `false`, and that each step is impossible. The induction has the
     /// assumptions of the group.
-    pub(crate) fn remaining(&mut self, group: &Group<'_>) -> io::Result<Remaining> {
+    pub(crate) fn vacuity(&mut self, group: &ClaimGroup<'_>) -> io::Result<Vacuity> {
         let start = vec![self.assumptions.start.clone()];
         if self.is_contradictory(start, group.has_assumptions)?
-            || self.is_idle(Condition::Start, group)?
-            || self.is_idle(Condition::Consequence, group)?
+            || self.is_vacuous(Condition::Initiation, group)?
+            || self.is_vacuous(Condition::Consequence, group)?
         {
-            return Ok(Remaining::Nothing);
+            return Ok(Vacuity::Contradictory);
         }
-        // An assumption may allow a step only after one of its kind. Only an induction excludes it.
+        // An assumption may allow a step only after an earlier step of the same kind. It takes an
+        // induction to show that the first one never happens.
         if self.assumes_events() {
-            let is_silence = |number: &usize| self.candidates[*number].origin == Origin::Silence;
+            let is_never_sent =
+                |number: &usize| self.candidates[*number].origin == Origin::NeverSent;
             self.extend(
-                &(0..self.candidates.len()).filter(is_silence).collect(),
+                &(0..self.candidates.len()).filter(is_never_sent).collect(),
                 &|_| &attempts::SELECTION,
                 false,
             )?;
         }
-        let system = self.theory.script.system;
-        let steps = &self.runs.steps;
+        let system = self.theory.context.system;
+        let steps = &self.transitions.steps;
         let is_output = |step: usize| {
             steps[step].message.is_some_and(|id| system[id].direction == Direction::Output)
         };
@@ -80,8 +82,8 @@ impl Induction<'_, '_> {
         let names = listed.map(|id| system[id].name.to_string()).collect();
         let has_step = possible.iter().any(|step| steps[*step].message.is_some());
         Ok(match has_step || excluded.is_empty() {
-            true => Remaining::Without(names),
-            false => Remaining::NoStep(names),
+            true => Vacuity::NotFound(names),
+            false => Vacuity::NoStep(names),
         })
     }
 
@@ -90,15 +92,17 @@ impl Induction<'_, '_> {
         self.assumptions.after.iter().any(|after| *after != self.assumptions.before)
     }
 
-    /// The steps that are not excluded, and need no message or one that such a step may send.
+    /// The reachable steps: those that are not excluded, and whose message is spontaneous or may be
+    /// sent by a reachable step.
     fn possible(&self, excluded: &BTreeSet<usize>) -> BTreeSet<usize> {
-        let steps = &self.runs.steps;
+        let steps = &self.transitions.steps;
         let mut possible = BTreeSet::new();
         loop {
             let is_enabled = |step: &usize| {
                 let Some(id) = steps[*step].message else { return true };
                 let sends = |sender: &usize| {
-                    steps[*sender].after.sent[id.index()] != self.runs.before.sent[id.index()]
+                    steps[*sender].after.sent[id.index()]
+                        != self.transitions.before.sent[id.index()]
                 };
                 self.theory.is_spontaneous(id) || possible.iter().any(sends)
             };
@@ -112,11 +116,13 @@ impl Induction<'_, '_> {
     }
 
     /// Whether the assumptions and the invariants exclude the step with an index.
-    fn is_impossible(&mut self, step: usize, group: &Group<'_>) -> io::Result<bool> {
+    fn is_impossible(&mut self, step: usize, group: &ClaimGroup<'_>) -> io::Result<bool> {
         let handled = group.has_assumptions.then(|| group.handled[step].clone());
         let facts = match self.assumes_events() {
             true => self.step(step),
-            false => vec![self.assumptions.before.clone(), self.runs.steps[step].guard.clone()],
+            false => {
+                vec![self.assumptions.before.clone(), self.transitions.steps[step].guard.clone()]
+            }
         };
         let with = |is_wanted: fn(Origin) -> bool| -> Vec<Term> {
             let invariants = self.invariants.iter().map(|number| &self.candidates[*number]);
@@ -124,49 +130,50 @@ impl Induction<'_, '_> {
             let wanted = wanted.map(|invariant| invariant.clauses.clone());
             facts.iter().cloned().chain(handled.clone()).chain(wanted).collect()
         };
-        let with_all = Question { facts: with(|_| true), ..Question::default() };
-        let with_few = with(|origin| origin == Origin::Silence);
-        Ok(self.is_refuted(&with_all, Effort::GLANCE)?
+        let with_all = Query { facts: with(|_| true), ..Query::default() };
+        let with_few = with(|origin| origin == Origin::NeverSent);
+        Ok(self.is_refuted(&with_all, Effort::RELEVANCY_SHORT)?
             || group.has_assumptions && self.is_contradictory(with_few, self.assumes_events())?
-            || self.is_idle(Condition::Step(step), group)?)
+            || self.is_vacuous(Condition::Consecution(step), group)?)
     }
 
     /// Whether some facts contradict each other and the axioms.
-    fn is_contradictory(&mut self, mut facts: Vec<Term>, uses_models: bool) -> io::Result<bool> {
-        for kind in [Costly::Sizes, Costly::Subsets] {
-            facts.extend(self.theory.script.symbols.costly_in(kind, &facts));
+    fn is_contradictory(&mut self, mut facts: Vec<Term>, uses_mbqi: bool) -> io::Result<bool> {
+        for kind in [AxiomGroup::Sizes, AxiomGroup::Subsets] {
+            facts.extend(self.theory.context.symbols.optional_axioms_in(kind, &facts));
         }
-        let question = Question { facts, ..Question::default() };
-        Ok(self.is_refuted(&question, Effort::QUICK)?
-            || uses_models && self.is_refuted(&question, Effort::MODELS)?)
+        let query = Query { facts, ..Query::default() };
+        Ok(self.is_refuted(&query, Effort::QUICK)?
+            || uses_mbqi && self.is_refuted(&query, Effort::MBQI)?)
     }
 
-    /// Whether a question that has shown a condition is contradictory without its goal.
-    fn is_idle(&mut self, condition: Condition, group: &Group<'_>) -> io::Result<bool> {
+    /// Whether the premises that proved this condition, for some claim of the group, contradict
+    /// each other.
+    fn is_vacuous(&mut self, condition: Condition, group: &ClaimGroup<'_>) -> io::Result<bool> {
         for number in self.invariants.clone() {
             let candidate = &self.candidates[number];
-            let Some(Shown { attempt, needed, needs_goal: false }) =
-                self.shown.get(&(number, condition)).cloned()
+            let Some(Discharged { attempt, core, needs_goal: false }) =
+                self.discharged.get(&(number, condition)).cloned()
             else {
                 continue;
             };
             // A condition whose premises were dropped later is no part of the proof.
-            if !candidate.is_expected
+            if !candidate.is_required
                 || !(group.has)(candidate)
-                || !needed.is_subset(&self.invariants)
+                || !core.is_subset(&self.invariants)
             {
                 continue;
             }
-            let question = self.question(number, condition, &needed, attempt, true);
-            if self.is_refuted(&question, attempt.effort)? {
+            let query = self.query(number, condition, &core, attempt, true);
+            if self.is_refuted(&query, attempt.effort)? {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    fn is_refuted(&mut self, question: &Question, effort: Effort) -> io::Result<bool> {
-        let answer = question.ask(self.solver, &self.theory.script.symbols, effort)?;
-        Ok(matches!(answer, Answer::Contradiction(_)))
+    fn is_refuted(&mut self, query: &Query, effort: Effort) -> io::Result<bool> {
+        let answer = query.ask(self.solver, &self.theory.context.symbols, effort)?;
+        Ok(matches!(answer, Answer::Unsat(_)))
     }
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use evc_ir::{Expr, LocalId, MessageId, Pat, Ty};
 
+use crate::context::{Context, Interpretation};
 use crate::counting::{count, group_size};
-use crate::script::{Meaning, Script};
 use crate::term::{Term, Variable, names};
 
 /// The values of local variables.
@@ -29,8 +29,8 @@ pub(crate) enum Form<'a> {
     Elements(Vec<Generator<'a>>),
     Message(MessageId, Rc<Value<'a>>),
     Closure(&'a Pat, &'a Expr, Rc<Locals<'a>>),
-    /// A function of the theory with its first arguments.
-    Partial(Meaning, Vec<Term>),
+    /// An intrinsic that is applied to its first arguments.
+    Partial(Interpretation, Vec<Term>),
 }
 
 /// Elements of a list or bag: one for each value of some variables for which a guard holds. Without
@@ -56,9 +56,9 @@ impl Value<'_> {
     }
 }
 
-/// Converts values, inside some quantifiers.
+/// The context and the bound variables, with which values are converted to terms and back.
 pub(crate) struct Scope<'s, 'a> {
-    pub(crate) script: &'s mut Script<'a>,
+    pub(crate) context: &'s mut Context<'a>,
     /// The variables of the quantifiers.
     pub(crate) bound: Vec<Variable>,
 }
@@ -66,27 +66,27 @@ pub(crate) struct Scope<'s, 'a> {
 impl<'a> Scope<'_, 'a> {
     /// The value of a term, which gets a name if it is long.
     pub(crate) fn value(&mut self, ty: &Ty, term: Term) -> Value<'a> {
-        Value::term(ty, self.script.named(&self.bound, ty, term))
+        Value::term(ty, self.context.named(&self.bound, ty, term))
     }
 
     pub(crate) fn unknown(&mut self, ty: &Ty) -> Value<'a> {
-        Value::term(ty, self.script.unknown(&self.bound, ty))
+        Value::term(ty, self.context.unknown(&self.bound, ty))
     }
 
-    /// The result of an operation of which only its name is known.
+    /// The result of an uninterpreted operation.
     pub(crate) fn opaque(&mut self, name: &str, args: &[Value<'a>], ty: &Ty) -> Term {
         let terms: Vec<Term> = args.iter().map(|arg| self.term(arg)).collect();
         let types: Vec<&Ty> = args.iter().map(|arg| &arg.ty).collect();
-        Term::apply(self.script.operation(name, &types, ty), &terms)
+        Term::apply(self.context.operation(name, &types, ty), &terms)
     }
 
     /// The value of the parameter with this index.
     pub(crate) fn parameter(&mut self, index: usize, ty: &Ty) -> Term {
         let term = self.opaque(&format!("parameter {index}"), &[], ty);
         if ty.element() == Some(&Ty::Loc) {
-            self.script.groups.insert(term.clone());
+            self.context.groups.insert(term.clone());
         } else if ty.element().is_some() {
-            self.script.collections.insert(term.clone());
+            self.context.collections.insert(term.clone());
         }
         term
     }
@@ -97,13 +97,13 @@ impl<'a> Scope<'_, 'a> {
             Form::Term(term) => term.clone(),
             Form::Tuple(parts) => {
                 let parts: Vec<Term> = parts.iter().map(|part| self.term(part)).collect();
-                self.script.constructors(&value.ty)[0].build(&parts)
+                self.context.constructors(&value.ty)[0].build(&parts)
             }
             Form::Elements(all) if all.iter().all(|generator| generator.variables.is_empty()) => {
-                let [nil, cons] = self.script.list(&value.ty);
+                let [nil, cons] = self.context.list(&value.ty);
                 all.iter().rev().fold(nil.build([]), |rest, generator| {
                     let longer = cons.build([&self.term(&generator.element), &rest]);
-                    self.script.named(
+                    self.context.named(
                         &self.bound,
                         &value.ty,
                         generator.guard.choose(&longer, &rest),
@@ -111,23 +111,25 @@ impl<'a> Scope<'_, 'a> {
                 })
             }
             Form::Elements(_) => {
-                let symbol = self.script.skolem("elements", &self.bound, &value.ty);
+                let symbol = self.context.skolem("elements", &self.bound, &value.ty);
                 let whole = Term::apply(&symbol, names(&self.bound));
                 let element = value.ty.element().expect("only lists and bags have elements");
-                let sought = self.script.variable("sought", element);
-                let member = self.script.member(&value.ty, &whole, &sought.name);
+                let sought = self.context.variable("sought", element);
+                let member = self.context.member(&value.ty, &whole, &sought.name);
                 self.bound.push(sought.clone());
                 let fact = member.equals(&self.contains(value, &sought.name));
-                self.script.symbols.axiom(&symbol, Term::triggered(&self.bound, &[&member], &fact));
+                self.context
+                    .symbols
+                    .axiom(&symbol, Term::triggered(&self.bound, &[&member], &fact));
                 self.bound.pop();
                 whole
             }
-            Form::Message(id, body) if let Some(constructor) = self.script.message(*id) => {
-                let signature = self.script.unknown(&self.bound, &Ty::Int);
+            Form::Message(id, body) if let Some(constructor) = self.context.message(*id) => {
+                let signature = self.context.unknown(&self.bound, &Ty::Int);
                 constructor.build([&self.term(body), &signature])
             }
             Form::Message(..) | Form::Closure(..) | Form::Partial(..) => {
-                self.script.unknown(&self.bound, &value.ty)
+                self.context.unknown(&self.bound, &value.ty)
             }
         }
     }
@@ -138,7 +140,7 @@ impl<'a> Scope<'_, 'a> {
             return parts.clone();
         }
         let whole = self.term(value);
-        let tuple = &self.script.constructors(&value.ty)[0];
+        let tuple = &self.context.constructors(&value.ty)[0];
         let fields = tuple.fields.iter().enumerate();
         fields.map(|(at, ty)| Value::term(ty, tuple.field(at, &whole))).collect()
     }
@@ -154,10 +156,10 @@ impl<'a> Scope<'_, 'a> {
             return all.clone();
         }
         let ty = value.ty.element().expect("only lists and bags have elements");
-        let element = self.script.variable("element", ty);
+        let element = self.context.variable("element", ty);
         let guard = match &value.form {
-            // The inner quantifiers hide the variables of the same name, and the definitions that
-            // their bodies use take each variable once.
+            // The generators' variables shadow those in scope that have the same names. The outer
+            // ones are removed here, so that no definition gets the same parameter twice.
             Form::Elements(all) => {
                 let outer = self.bound.clone();
                 let hidden =
@@ -169,7 +171,7 @@ impl<'a> Scope<'_, 'a> {
             }
             _ => {
                 let whole = self.term(value);
-                self.script.member(&value.ty, &whole, &element.name)
+                self.context.member(&value.ty, &whole, &element.name)
             }
         };
         vec![Generator {
@@ -184,14 +186,14 @@ impl<'a> Scope<'_, 'a> {
     /// action would happen twice for such a value.
     fn is_distinct(&self, value: &Value<'a>) -> bool {
         let is_parameter =
-            matches!(&value.form, Form::Term(term) if self.script.collections.contains(term));
-        is_parameter && self.script.has_refinement()
+            matches!(&value.form, Form::Term(term) if self.context.collections.contains(term));
+        is_parameter && self.context.has_refinement()
     }
 
-    /// The term of a value that is a parameter with locations.
+    /// The term of a value, if it is a group.
     fn group<'v>(&self, value: &'v Value<'a>) -> Option<&'v Term> {
         match &value.form {
-            Form::Term(term) if self.script.groups.contains(term) => Some(term),
+            Form::Term(term) if self.context.groups.contains(term) => Some(term),
             _ => None,
         }
     }
@@ -199,7 +201,7 @@ impl<'a> Scope<'_, 'a> {
     /// The number of the elements of a list or bag.
     pub(crate) fn length(&mut self, value: &Value<'a>) -> Term {
         if let Some(group) = self.group(value) {
-            return group_size(self.script, &value.ty, group);
+            return group_size(self.context, &value.ty, group);
         }
         let generators = self.generators(value);
         if generators.iter().any(|generator| !generator.is_once || generator.variables.len() > 1) {
@@ -208,7 +210,7 @@ impl<'a> Scope<'_, 'a> {
         }
         let lengths = generators.iter().map(|generator| match &generator.variables[..] {
             [] => generator.guard.choose(&Term::int(1), &Term::int(0)),
-            [variable, ..] => count(self.script, &self.bound, variable, &generator.guard, None),
+            [variable, ..] => count(self.context, &self.bound, variable, &generator.guard, None),
         });
         lengths.reduce(|sum, next| sum.plus(&next)).unwrap_or_else(|| Term::int(0))
     }
@@ -216,7 +218,7 @@ impl<'a> Scope<'_, 'a> {
     /// Whether a list or bag has an element that is identical to a term.
     pub(crate) fn contains(&mut self, value: &Value<'a>, sought: &Term) -> Term {
         if let Form::Term(whole) = &value.form {
-            return self.script.member(&value.ty, whole, sought);
+            return self.context.member(&value.ty, whole, sought);
         }
         let mut ways = Vec::new();
         for Generator { variables, guard, element, .. } in self.generators(value) {
@@ -233,7 +235,7 @@ impl<'a> Scope<'_, 'a> {
         let one = Value::term(&one.ty, self.term(one));
         let other = Value::term(&other.ty, self.term(other));
         let identical = self.term(&one).equals(&self.term(&other));
-        match self.script.is_exact(&one.ty) {
+        match self.context.equality_is_identity(&one.ty) {
             true => identical,
             false => identical.or(&self.opaque("equal", &[one, other], &Ty::Bool)),
         }
@@ -281,19 +283,19 @@ pub(crate) struct Part {
 }
 
 /// The parts of a value that have the `wanted` type, outside of collections.
-pub(crate) fn parts(script: &mut Script<'_>, ty: &Ty, whole: &Term, wanted: &Ty) -> Vec<Part> {
+pub(crate) fn parts(context: &mut Context<'_>, ty: &Ty, whole: &Term, wanted: &Ty) -> Vec<Part> {
     if ty == wanted {
         return vec![Part { guard: Term::new(true), term: whole.clone() }];
     }
     if ty.element().is_some() {
         return Vec::new();
     }
-    let constructors = script.constructors(ty);
+    let constructors = context.constructors(ty);
     let mut found = Vec::new();
     for constructor in &constructors {
         let test = if constructors.len() == 1 { Term::new(true) } else { constructor.test(whole) };
         for (at, ty) in constructor.fields.iter().enumerate() {
-            let inner = parts(script, ty, &constructor.field(at, whole), wanted).into_iter();
+            let inner = parts(context, ty, &constructor.field(at, whole), wanted).into_iter();
             found.extend(inner.map(|part| Part { guard: test.and(&part.guard), ..part }));
         }
     }

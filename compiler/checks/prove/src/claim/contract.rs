@@ -5,11 +5,11 @@ use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, name, reduced, resolved};
 use evc_hir::{Expr, ExprKind, LocalId, Quantifier};
 
-use super::{Atom, Built, Formula, Translation, refuse};
+use super::{Atom, Formula, Translated, Translation, refuse};
 
-/// The statement that a formula holds of the arguments and the result of each call that returns.
+/// A translated `ensures`: `body` holds of the arguments and the result of each call that returns.
 #[derive(Clone)]
-pub(crate) struct Postcondition {
+pub(crate) struct EnsuresClause {
     pub(crate) arguments: Vec<LocalId>,
     /// The index of the function that makes the call.
     pub(crate) call: usize,
@@ -50,10 +50,10 @@ impl Translation {
         })
     }
 
-    /// The postcondition that a contract states.
-    pub(crate) fn postcondition(&mut self, expr: &Expr) -> Built<Postcondition> {
+    /// Translates a contract.
+    pub(crate) fn ensures(&mut self, expr: &Expr) -> Translated<EnsuresClause> {
         let (variables, [call, condition]) = self.contract_parts(expr).expect("it is a contract");
-        if !self.is_timeless(expr) {
+        if !self.is_rigid(expr) {
             return refuse(
                 expr.span,
                 "a contract speaks of values alone: leave out the words of proofs",
@@ -79,7 +79,7 @@ impl Translation {
         if !self.is_about_values(&body) {
             return refuse(condition.span, "a contract speaks of values alone: leave out events");
         }
-        Ok(Postcondition {
+        Ok(EnsuresClause {
             arguments,
             call: self.function(&resolved(&call, &scope))?,
             result,

@@ -12,7 +12,7 @@ pub(crate) enum Formula {
     Exists(Vec<LocalId>, Box<Formula>),
 }
 
-/// An atomic statement. Each value is given as the index of the function that computes it.
+/// An atomic formula. Each value is given as the index of the function that computes it.
 #[derive(Clone, Debug)]
 pub(crate) enum Atom {
     Holds(usize),
@@ -36,18 +36,19 @@ pub(crate) enum Atom {
     },
     /// The first event is earlier in the run.
     Earlier(LocalId, LocalId),
-    Together(LocalId, LocalId),
+    SameLocation(LocalId, LocalId),
     Same(LocalId, LocalId),
 }
 
-/// The place of a claim in the order of an argument.
+/// The section of a claim. A proof file is divided wherever a lemma is the first to use a stable
+/// predicate, and many attempts assume only the lemmas up to the end of the current section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Section {
-    /// Among the lemmas before the first use of a stable predicate.
+    /// The lemmas before the first use of a stable predicate.
     Plain,
-    /// Among the lemmas up to which a proof has used this number of stable predicates.
+    /// The lemmas at which the proof has used this number of stable predicates so far.
     Stable(usize),
-    /// After all lemmas.
+    /// The claims of the specification, which follow all lemmas.
     Claims,
 }
 
@@ -57,11 +58,11 @@ pub(crate) struct Claim {
     pub(crate) variables: Vec<LocalId>,
     pub(crate) body: Formula,
     /// The negation of its assumptions.
-    pub(crate) excuse: Formula,
+    pub(crate) negated_assumptions: Formula,
     /// Those of its assumptions that can be stated.
     pub(crate) assumed: Vec<Expr>,
     pub(crate) section: Section,
-    /// The indices of the predicates that its conclusion suggests.
+    /// The indices of the predicates that are made from its conclusion.
     pub(crate) conclusions: Vec<usize>,
 }
 
@@ -96,13 +97,14 @@ impl Formula {
 }
 
 impl Claim {
-    /// The claim that is true of each moment, as a refinement is. It is about the steps.
+    /// The claim `true`, which stands for a refinement: that has a goal for each step, and none for
+    /// states.
     pub(crate) fn of_steps() -> Self {
-        let excuse = Formula::Any(Vec::new());
+        let negated_assumptions = Formula::Any(Vec::new());
         Self {
             variables: Vec::new(),
             body: Formula::All(Vec::new()),
-            excuse,
+            negated_assumptions,
             assumed: Vec::new(),
             section: Section::Claims,
             conclusions: Vec::new(),
@@ -111,12 +113,12 @@ impl Claim {
 
     /// The formula that an assumption is false, or the body holds.
     pub(crate) fn matrix(&self) -> Formula {
-        Formula::Any(vec![self.excuse.clone(), self.body.clone()])
+        Formula::Any(vec![self.negated_assumptions.clone(), self.body.clone()])
     }
 
     /// The same claim without assumptions.
     pub(crate) fn unconditional(&self) -> Self {
-        Self { excuse: Formula::Any(Vec::new()), assumed: Vec::new(), ..self.clone() }
+        Self { negated_assumptions: Formula::Any(Vec::new()), assumed: Vec::new(), ..self.clone() }
     }
 }
 
@@ -129,8 +131,9 @@ pub(super) fn join(is_all: bool, parts: Vec<Formula>) -> Formula {
     }
 }
 
-/// Whether one event is before another at the same location, or its negation.
+/// The formula that `first` is before `second` at the same location; its negation if `truth` is
+/// false.
 pub(super) fn locally_before(first: LocalId, second: LocalId, truth: bool) -> Formula {
-    let atoms = [Atom::Earlier(first, second), Atom::Together(first, second)];
+    let atoms = [Atom::Earlier(first, second), Atom::SameLocation(first, second)];
     join(truth, atoms.map(|atom| Formula::Literal(atom, truth)).into())
 }

@@ -1,7 +1,7 @@
-//! The locations at which the main class handles a message.
+//! The hosts of a message: the locations at which the main class handles it.
 //!
-//! In the theory, every location can receive every input. But if the locations that handle an input
-//! cannot receive it, then it never happens.
+//! In the theory, every location can receive every input. The vacuity check reports that an input
+//! never happens if none of its hosts can receive it.
 
 use std::collections::BTreeMap;
 
@@ -9,17 +9,17 @@ use evc_hir::scope::{Scope, name, reduced, resolved};
 use evc_hir::ty::Con;
 use evc_hir::{Expr, ExprKind, Hir, LocalId, MessageId};
 
-use super::{Atom, Built, Formula, Translation};
-use crate::heard::mentioned;
+use super::{Atom, Formula, Translated, Translation};
+use crate::base_classes::base_messages;
 
-/// For some messages, the formula that a location handles them.
+/// For each message that the main class handles, the formula that `location` is one of its hosts.
 pub(crate) struct Hosts {
     /// The variable for the location.
     pub(crate) location: LocalId,
     pub(crate) formulas: BTreeMap<MessageId, Formula>,
 }
 
-/// A part of the main class.
+/// A parallel component of the main class.
 struct Role {
     class: Expr,
     /// Its locations; `None` if it runs at all nodes.
@@ -28,7 +28,7 @@ struct Role {
 
 impl Translation {
     /// The hosts of the messages that a main class handles.
-    pub(crate) fn hosts(&mut self, main: &Expr) -> Built<Hosts> {
+    pub(crate) fn hosts(&mut self, main: &Expr) -> Translated<Hosts> {
         let ty = self.hir.types.atom(Con::Loc);
         let location = self.new_value(ty, main.span, &mut Vec::new())?;
         let mut cases: BTreeMap<MessageId, Vec<Formula>> = BTreeMap::new();
@@ -39,7 +39,7 @@ impl Translation {
                 let list = self.function(&locations)?;
                 is_host = Formula::Literal(Atom::Member { value, list }, true);
             }
-            for message in mentioned(&self.hir, &class) {
+            for message in base_messages(&self.hir, &class) {
                 cases.entry(message).or_default().push(is_host.clone());
             }
         }

@@ -1,7 +1,7 @@
 //! The properties of one class as claims.
 //!
-//! All their events and values are universal, so a claim is a list of the negated hypotheses of
-//! [`evc_hir::meaning`] and the body.
+//! All their events and values are universal, so a claim is one clause: the negated hypotheses of
+//! [`evc_hir::meaning`], and the body.
 
 use std::collections::BTreeMap;
 
@@ -11,9 +11,9 @@ use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind};
 use evc_hir::{Expr, ExprKind, LocalId, Property};
 
-use super::{Atom, Built, Claim, Formula, Translation, locally_before, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, locally_before, refuse};
 
-/// A property in translation.
+/// The clause of a property, under construction.
 #[derive(Default)]
 struct Clause {
     /// The negations of its hypotheses.
@@ -25,7 +25,7 @@ struct Clause {
 
 impl Translation {
     /// The claim of a property under some assumptions.
-    pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Built<Claim> {
+    pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Translated<Claim> {
         let Some(hypotheses) = property.hypotheses() else {
             return refuse(property.span, "it is about the end of a run");
         };
@@ -44,7 +44,7 @@ impl Translation {
         hypotheses: &[Hypothesis<'_>],
         span: Span,
         clause: &mut Clause,
-    ) -> Built<()> {
+    ) -> Translated<()> {
         for hypothesis in hypotheses {
             let events = &mut clause.events;
             let negation = match hypothesis {
@@ -79,19 +79,24 @@ impl Translation {
         Ok(())
     }
 
-    /// The atom that says that a class produces a new value, which a pattern takes apart.
-    fn observation(&mut self, observation: &Observation<'_>, clause: &mut Clause) -> Built<Atom> {
+    /// The atom that a class produces the value of a new variable. The pattern of the observation
+    /// is bound to that variable.
+    fn observation(
+        &mut self,
+        observation: &Observation<'_>,
+        clause: &mut Clause,
+    ) -> Translated<Atom> {
         let Observation { class, pattern, event, is_before, .. } = *observation;
         let ty = self.hir.value_type(class);
         let span = class.span;
         let class = self.class(class, is_before, false)?;
-        self.classes[class].has_past = true;
+        self.classes[class].has_history = true;
         let variable = self.new_value(ty, span, &mut clause.variables)?;
         if let Some(pattern) = pattern {
             let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };
             bind(&self.hir, pattern, value, &mut clause.scope);
         }
-        let value = self.signatures[&variable];
+        let value = self.identities[&variable];
         Ok(Atom::Observes { class, value, event: clause.events[&event], is_identical: true })
     }
 }

@@ -1,5 +1,5 @@
-//! The stable predicates of claims: those that a proof defines, and those that a conclusion
-//! suggests.
+//! The stable predicates of claims: those that a proof defines, and those that the prover makes
+//! from conclusions.
 
 use std::collections::BTreeSet;
 
@@ -7,9 +7,9 @@ use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind, name, resolved};
 use evc_hir::{DefId, Expr, ExprKind, LocalId, Pat};
 
-use super::{Atom, Built, Claim, Formula, Translation, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, refuse};
 
-/// A formula with parameters, which stays an atom in lemmas.
+/// A formula with parameters. Lemmas use it as an atom, without unfolding it.
 #[derive(Clone)]
 pub(crate) struct Predicate {
     pub(crate) name: String,
@@ -21,20 +21,21 @@ pub(crate) struct Predicate {
 /// The text that a predicate comes from.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Source {
-    /// This definition, whose body is `stable`.
+    /// This definition, whose body is `stable (…)`.
     Definition(DefId),
-    /// The conclusion of a claim about this event, which counts as later than all others.
+    /// The conclusion of a claim about this event. The predicate takes the event to be later than
+    /// all others.
     Conclusion(LocalId),
 }
 
 impl Translation {
     /// The atom for an application, if it applies a stable predicate.
-    pub(super) fn stable_atom(&mut self, expr: &Expr, scope: &Scope) -> Built<Option<Atom>> {
+    pub(super) fn stable_atom(&mut self, expr: &Expr, scope: &Scope) -> Translated<Option<Atom>> {
         let (head, args) = expr.spine();
         let ExprKind::Global(id, _) = head.kind else { return Ok(None) };
         let definition = self.hir[id].body.clone();
         let Some((patterns, body)) = self.stable_parts(&definition) else { return Ok(None) };
-        // In an assumption, the word means nothing.
+        // Outside of lemmas, `stable (P)` is just `P`.
         if !self.is_lemma || patterns.len() != args.len() {
             return Ok(None);
         }
@@ -44,7 +45,7 @@ impl Translation {
             None => self.define_predicate(id, &patterns, body)?,
         };
         let args = args.iter().map(|arg| self.function(&resolved(arg, scope)));
-        Ok(Some(Atom::Stable { predicate, args: args.collect::<Built<_>>()? }))
+        Ok(Some(Atom::Stable { predicate, args: args.collect::<Translated<_>>()? }))
     }
 
     /// The parameters and the proposition of a function whose body is `stable`.
@@ -54,12 +55,12 @@ impl Translation {
             patterns.push(&**pat);
             expr = body;
         }
-        let ExprKind::Apply(word, body) = &expr.kind else { return None };
-        matches!(word.kind, ExprKind::Global(id, _) if self.stable.contains(&id))
+        let ExprKind::Apply(function, body) = &expr.kind else { return None };
+        matches!(function.kind, ExprKind::Global(id, _) if self.stable.contains(&id))
             .then_some((patterns, body))
     }
 
-    fn define_predicate(&mut self, id: DefId, patterns: &[&Pat], body: &Expr) -> Built<usize> {
+    fn define_predicate(&mut self, id: DefId, patterns: &[&Pat], body: &Expr) -> Translated<usize> {
         if !self.hir[id].scheme.generics.is_empty() {
             return refuse(body.span, "this predicate has a generic type: annotate its parameters");
         }
@@ -76,7 +77,7 @@ impl Translation {
         }
         let was_nested = std::mem::replace(&mut self.is_nested, true);
         let parts = std::mem::take(&mut self.parts);
-        // Lemmas use the atom with both truth values, so its negation needs its witnesses, too.
+        // Lemmas use the atom with both truth values, so the negated body must be translatable too.
         self.proposition(body, false, &scope)?;
         let body = self.proposition(body, true, &scope)?;
         self.is_nested = was_nested;
@@ -86,8 +87,8 @@ impl Translation {
         Ok(self.predicates.len() - 1)
     }
 
-    /// Makes a predicate of each part of the conclusion of a claim about one event, if the
-    /// conclusion needs another event. Returns their indices.
+    /// Makes a predicate of each conjunct of the conclusion, if the claim is about one event and
+    /// its conclusion mentions another. Returns the indices of these predicates.
     pub(super) fn conclusions(&mut self, claim: &Claim) -> Vec<usize> {
         let [event] = self.events(&claim.variables)[..] else { return Vec::new() };
         let is_premise = |part: &&Formula| {
@@ -130,7 +131,7 @@ impl Translation {
                     [read(value), vec![*event, self.locations[event]]].concat()
                 }
                 Atom::Earlier(a, b) | Atom::Same(a, b) => vec![*a, *b],
-                Atom::Together(a, b) => vec![self.locations[a], self.locations[b]],
+                Atom::SameLocation(a, b) => vec![self.locations[a], self.locations[b]],
             });
         }
         found.into_iter().collect()

@@ -4,9 +4,9 @@
 use evc_ir::{Expr, ExprKind, FunctionId, LocalId, Ty};
 
 use super::Evaluation;
-use crate::promise::Promise;
-use crate::script::Recursive;
-use crate::symbols::Costly;
+use crate::context::Recursive;
+use crate::postcondition::Postcondition;
+use crate::symbols::AxiomGroup;
 use crate::term::{Term, Variable, names};
 use crate::triggers;
 use crate::value::{Form, Locals, Scope, Value};
@@ -14,25 +14,26 @@ use crate::value::{Form, Locals, Scope, Value};
 /// The maximum number of calls that one evaluation replaces by the bodies of their functions.
 const CALLS_MAX: usize = 2000;
 
-/// A recursive function whose body is being evaluated for all arguments.
+/// A recursive function whose body is being evaluated on symbolic parameters.
 #[derive(Clone)]
 pub(super) struct Equation {
     function: FunctionId,
     params: Vec<Variable>,
-    /// The symbols for the calls whose natural number is smaller, and for the others.
+    /// The symbols for its recursive calls: the first for calls that decrease a natural number, and
+    /// the second for all others.
     symbols: [String; 2],
 }
 
 impl<'a> Evaluation<'_, 'a> {
     /// The result of a function of the system.
     pub(crate) fn invoke(&mut self, id: FunctionId, args: Vec<Value<'a>>) -> Value<'a> {
-        let system = self.scope.script.system;
+        let system = self.scope.context.system;
         let body = &system[id].body;
         self.calls += 1;
         if self.calls > CALLS_MAX {
-            return self.unexplained(body);
+            return self.abstracted(body);
         }
-        if !self.scope.script.recursion.recurs(id) {
+        if !self.scope.context.recursion.recurs(id) {
             return self.with((0..).map(LocalId).zip(args).collect(), body);
         }
         let args: Vec<Term> = args.iter().map(|arg| self.scope.term(arg)).collect();
@@ -54,20 +55,20 @@ impl<'a> Evaluation<'_, 'a> {
     /// calls the function itself only where a natural number gets smaller, and an unknown function
     /// elsewhere.
     fn recursive(&mut self, id: FunctionId) -> String {
-        let script = &mut *self.scope.script;
-        if let Some(known) = script.recursive.get(&id) {
+        let context = &mut *self.scope.context;
+        if let Some(known) = context.recursive.get(&id) {
             return known.symbol.clone();
         }
-        let function = &script.system[id];
+        let function = &context.system[id];
         let result = &function.body.ty;
         let locals = function.locals[..function.params].iter();
         let params: Vec<Variable> =
-            locals.map(|local| script.variable("param", &local.ty)).collect();
+            locals.map(|local| context.variable("param", &local.ty)).collect();
         let [symbol, other, inner] =
-            [(); 3].map(|()| script.skolem(&function.name, &params, result));
-        let momentary_uses = script.momentary_uses;
+            [(); 3].map(|()| context.skolem(&function.name, &params, result));
+        let state_reads = context.state_reads;
         let (body, is_closed) = self.body(id, &params, [inner.clone(), inner.clone()]);
-        let has_equation = is_closed && (*result == Ty::Bool || self.scope.script.has_all_code);
+        let has_equation = is_closed && (*result == Ty::Bool || self.scope.context.has_all_code);
         let call = Term::apply(&symbol, names(&params));
         let equation = has_equation.then(|| {
             let (unfolded, _) = self.body(id, &params, [symbol.clone(), other.clone()]);
@@ -77,63 +78,66 @@ impl<'a> Evaluation<'_, 'a> {
             }
             call.equals(&unfolded)
         });
-        let script = &mut *self.scope.script;
+        let context = &mut *self.scope.context;
         if !has_equation {
-            script.symbols.unexplained(&symbol, function.span);
+            context.symbols.abstracted(&symbol, function.span);
         }
-        if script.momentary_uses == momentary_uses && is_closed {
+        if context.state_reads == state_reads && is_closed {
             let same = params.iter().find(|param| param.ty == *result);
             let recursive = Recursive {
                 name: function.name.clone(),
                 symbol: symbol.clone(),
-                default: same.map_or_else(|| script.empty(result), |param| param.name.clone()),
+                default: same.map_or_else(|| context.empty(result), |param| param.name.clone()),
                 params,
                 result: result.clone(),
                 inner,
                 body,
                 equation,
             };
-            // A number is often searched upward from an argument, or counted from 0.
+            // A likely contract: an integer result is at least the first integer argument, or else
+            // 0. Many functions search upward from an argument, or count.
             if *result == Ty::Int {
-                let value = script.variable("result", result);
+                let value = context.variable("result", result);
                 let grows = recursive.default.at_most(&value.name);
-                let contract = Promise::plain(value, grows).by_calls(script, &recursive);
-                script.contracts.push(contract);
+                let contract = Postcondition::plain(value, grows).by_recursion(context, &recursive);
+                context.contracts.push(contract);
             }
-            script.recursive.insert(id, recursive);
+            context.recursive.insert(id, recursive);
         }
         symbol
     }
 
-    /// Adds the equation of a recursive predicate, for each of the two kinds of triggers.
+    /// Adds the equation of a recursive predicate twice: with the call as its only trigger, and as
+    /// clauses with explicit triggers.
     fn define_predicate(&mut self, symbol: &str, params: &[Variable], body: &Term) {
-        let script = &mut *self.scope.script;
+        let context = &mut *self.scope.context;
         let call = Term::apply(symbol, names(params));
         let equation = Term::triggered(params, &[&call], &call.equals(body));
-        script.symbols.costly(symbol, Costly::Equation, equation);
-        let clauses = triggers::definition(script, params, &call, body);
-        script.symbols.costly(symbol, Costly::Clauses, clauses);
+        context.symbols.optional_axiom(symbol, AxiomGroup::Equation, equation);
+        let clauses = triggers::definition(context, params, &call, body);
+        context.symbols.optional_axiom(symbol, AxiomGroup::Clauses, clauses);
     }
 
-    /// Adds the equation of another function. Its body calls a synonym, so the solver unfolds each
-    /// call once (Amin, Leino and Rompf 2014, "Computing with an SMT solver").
+    /// Adds the equation of a recursive function that is no predicate. The body calls a synonym
+    /// without an equation, so the solver unfolds each call once (Amin, Leino and Rompf 2014,
+    /// "Computing with an SMT solver").
     fn define_once(&mut self, id: FunctionId, symbol: &str, params: &[Variable], other: String) {
-        let function = &self.scope.script.system[id];
-        let synonym = self.scope.script.skolem(&function.name, params, &function.body.ty);
+        let function = &self.scope.context.system[id];
+        let synonym = self.scope.context.skolem(&function.name, params, &function.body.ty);
         let [call, same] = [symbol, &synonym].map(|it| Term::apply(it, names(params)));
         let (body, _) = self.body(id, params, [synonym, other]);
         let equation =
             Term::triggered(params, &[&call], &call.equals(&same).and(&call.equals(&body)));
-        self.scope.script.symbols.costly(symbol, Costly::Unfolding, equation);
+        self.scope.context.symbols.optional_axiom(symbol, AxiomGroup::Unfolding, equation);
     }
 
     /// The body of a recursive function, with the [symbols](Equation::symbols) for its own calls.
-    /// Also returns whether it is closed: in a mutual recursion, it has the variables of the outer
-    /// function.
+    /// Also returns whether the body is closed. In a mutual recursion it is not: it has the
+    /// variables of the outer function.
     fn body(&mut self, id: FunctionId, params: &[Variable], symbols: [String; 2]) -> (Term, bool) {
-        let script = &mut *self.scope.script;
-        let function = &script.system[id];
-        let mut inner = Evaluation::new(Scope { script, bound: params.to_vec() }, None);
+        let context = &mut *self.scope.context;
+        let function = &context.system[id];
+        let mut inner = Evaluation::new(Scope { context, bound: params.to_vec() }, None);
         inner.equations.clone_from(&self.equations);
         inner.equations.push(Equation { function: id, params: params.to_vec(), symbols });
         let args = params.iter().map(|param| Value::term(&param.ty, param.name.clone()));
@@ -145,21 +149,21 @@ impl<'a> Evaluation<'_, 'a> {
         (body, is_closed)
     }
 
-    /// The result of a function that is a value.
+    /// Evaluates the call of a function value.
     pub(super) fn call(&mut self, whole: &'a Expr, function: &'a Expr, arg: &'a Expr) -> Value<'a> {
         let function = self.expr(function);
         let arg = self.expr(arg);
         self.apply(whole, function, arg)
     }
 
-    /// The result of a function for an argument, in an expression.
+    /// Applies a function value to an argument. `whole` is the expression of the call.
     pub(super) fn apply(&mut self, whole: &Expr, function: Value<'a>, arg: Value<'a>) -> Value<'a> {
         let Ty::Function(_, ty) = function.ty.clone() else { panic!("only functions are applied") };
         let ty = &*ty;
         self.calls += 1;
         let term = match &function.form {
             Form::Closure(..) if self.calls > CALLS_MAX => {
-                return self.unexplained(&Expr::new(ExprKind::Unit, ty.clone(), whole.span));
+                return self.abstracted(&Expr::new(ExprKind::Unit, ty.clone(), whole.span));
             }
             Form::Closure(pat, body, locals) => {
                 let outer = std::mem::replace(&mut self.locals, (**locals).clone());
@@ -167,9 +171,9 @@ impl<'a> Evaluation<'_, 'a> {
                 let locals = std::mem::replace(&mut self.locals, outer);
                 return self.with(locals, body);
             }
-            Form::Partial(meaning, earlier) => {
+            Form::Partial(interpretation, earlier) => {
                 let args = [&earlier[..], &[self.scope.term(&arg)]].concat();
-                return self.word(meaning.clone(), args, ty);
+                return self.intrinsic(interpretation.clone(), args, ty);
             }
             _ => self.scope.opaque("apply", &[function, arg], ty),
         };

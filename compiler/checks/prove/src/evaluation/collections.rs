@@ -5,12 +5,12 @@ use std::slice::from_ref;
 use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty};
 
 use super::Evaluation;
+use crate::context::{Constructor, entry};
 use crate::counting::count;
-use crate::script::{Constructor, entry};
 use crate::term::Term;
 use crate::value::{Form, Generator, Value};
 
-/// The vocabulary of a type of maps, which are arrays of optional values.
+/// The encoding of a map type as an SMT array of optional values.
 pub(super) struct Array {
     ty: Ty,
     pub(super) key: Ty,
@@ -39,7 +39,7 @@ impl<'a> Evaluation<'_, 'a> {
             args.iter().zip(&terms).map(|(arg, term)| Value::term(&arg.ty, term.clone())).collect();
         // The map is the last argument, or else the result.
         let map = match args.last().map_or(ty, |last| &last.ty) {
-            whole @ Ty::Map(key, value) if self.scope.script.is_exact(key) => {
+            whole @ Ty::Map(key, value) if self.scope.context.equality_is_identity(key) => {
                 Some(self.map(whole, key, value))
             }
             _ => None,
@@ -57,9 +57,9 @@ impl<'a> Evaluation<'_, 'a> {
             (Primitive::MapSize, Some(map), [whole]) => self.size(&map, whole),
             (Primitive::MapEntries, Some(map), [whole]) => return self.entries(&map, whole, ty),
             (Primitive::FromUpto, _, [from, upto]) => {
-                let number = self.scope.script.variable("number", &Ty::Int);
+                let number = self.scope.context.variable("number", &Ty::Int);
                 let guard =
-                    self.scope.script.offered(&number.name).and(&from.at_most(&number.name));
+                    self.scope.context.trigger_term(&number.name).and(&from.at_most(&number.name));
                 let guard = guard.and(&Term::apply("<", [&number.name, upto]));
                 let element = Value::term(&Ty::Int, number.name.clone());
                 let form = Form::Elements(vec![Generator {
@@ -72,8 +72,8 @@ impl<'a> Evaluation<'_, 'a> {
             }
             _ => {
                 let types: Vec<&Ty> = args.iter().map(|arg| &arg.ty).collect();
-                let symbol = self.scope.script.operation(primitive.name(), &types, ty);
-                self.scope.script.symbols.unexplained(&symbol, whole.span);
+                let symbol = self.scope.context.operation(primitive.name(), &types, ty);
+                self.scope.context.symbols.abstracted(&symbol, whole.span);
                 Term::apply(symbol, &terms)
             }
         };
@@ -81,21 +81,21 @@ impl<'a> Evaluation<'_, 'a> {
     }
 
     pub(super) fn map(&mut self, whole: &Ty, key: &Ty, value: &Ty) -> Array {
-        let script = &mut self.scope.script;
-        let options = script.constructors(&entry(value));
-        let absent = options[1].build([&script.constructors(&Ty::Unit)[0].build([])]);
-        let empty = script.empty(whole);
+        let context = &mut self.scope.context;
+        let options = context.constructors(&entry(value));
+        let absent = options[1].build([&context.constructors(&Ty::Unit)[0].build([])]);
+        let empty = context.empty(whole);
         Array { ty: whole.clone(), key: key.clone(), found: options[0].clone(), absent, empty }
     }
 
     /// The number of the keys of a map.
     fn size(&mut self, map: &Array, whole: &Term) -> Term {
-        let key = self.scope.script.variable("key", &map.key);
+        let key = self.scope.context.variable("key", &map.key);
         let is_key = map.found.test(&Term::apply("select", [whole, &key.name]));
-        let script = &mut *self.scope.script;
-        let sort = script.sort(&map.ty);
-        let any = script.variable("map", &map.ty);
-        let keys = script.symbols.share(&format!("keys {sort}"), |symbols| {
+        let context = &mut *self.scope.context;
+        let sort = context.sort(&map.ty);
+        let any = context.variable("map", &map.ty);
+        let keys = context.symbols.share(&format!("keys {sort}"), |symbols| {
             let symbol = symbols.function("keys", [&sort], &Term::new("Int"));
             let number = Term::apply(&symbol, [&any.name]);
             let fact = Term::int(0).less(&number).or(&any.name.equals(&map.empty));
@@ -103,16 +103,17 @@ impl<'a> Evaluation<'_, 'a> {
             symbol
         });
         let number = Term::apply(keys, [whole]);
-        count(self.scope.script, &self.scope.bound, &key, &is_key, Some(&number))
+        count(self.scope.context, &self.scope.bound, &key, &is_key, Some(&number))
     }
 
-    /// The value of an expression to which a number is added, if it is the size of a map.
+    /// Evaluates the left operand of `+` if it is the size of a map, and records the map's key
+    /// type.
     pub(super) fn incremented_size(&mut self, expr: &'a Expr) -> Option<Value<'a>> {
         let ExprKind::Primitive(Primitive::MapSize, args) = &expr.kind else { return None };
         let whole = &args[0];
         let Ty::Map(key, value) = &whole.ty else { panic!("only maps have a `map-size`") };
-        self.scope.script.is_exact(key).then(|| {
-            self.scope.script.incremented.insert((**key).clone());
+        self.scope.context.equality_is_identity(key).then(|| {
+            self.scope.context.incremented.insert((**key).clone());
             let map = self.map(&whole.ty, key, value);
             let whole = self.term(whole);
             Value::term(&Ty::Int, self.size(&map, &whole))
@@ -121,7 +122,7 @@ impl<'a> Evaluation<'_, 'a> {
 
     /// The list of the entries of a map.
     fn entries(&mut self, map: &Array, whole: &Term, ty: &Ty) -> Value<'a> {
-        let key = self.scope.script.variable("key", &map.key);
+        let key = self.scope.context.variable("key", &map.key);
         let entry = Term::apply("select", [whole, &key.name]);
         let value = Value::term(&map.found.fields[0], map.found.field(0, &entry));
         let mut parts = vec![Value::term(&map.key, key.name.clone())];

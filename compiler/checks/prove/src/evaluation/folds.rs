@@ -7,8 +7,8 @@ use std::slice::from_ref;
 use evc_ir::{Expr, ExprKind, Fold, FoldKind, LocalId, Pat, Primitive, Ty, visit};
 
 use super::Evaluation;
+use crate::context::{Contract, ListFold, Loop};
 use crate::counting::Sets;
-use crate::script::{Contract, ListFold, Loop};
 use crate::term::{Term, Variable, binders, names};
 use crate::tree::Tree;
 use crate::value::{Form, Generator, Value};
@@ -23,7 +23,7 @@ pub(super) struct Quantifier {
 impl<'a> Evaluation<'_, 'a> {
     pub(super) fn fold(&mut self, whole: &Expr, fold: &'a Fold) -> Value<'a> {
         if fold.kind != FoldKind::Forward {
-            return self.unexplained(whole);
+            return self.abstracted(whole);
         }
         let list = self.expr(&fold.list);
         let mut state = self.expr(&fold.start);
@@ -52,11 +52,11 @@ impl<'a> Evaluation<'_, 'a> {
             let result = self.list_fold(whole, fold).of(&start, list);
             return self.scope.value(&whole.ty, result);
         }
-        let symbol = self.unexplained_symbol(whole);
+        let symbol = self.abstracted_symbol(whole);
         if let [generator] = &generators[..] {
             self.propose_majority(fold, &symbol, &state, generator);
         }
-        if self.scope.script.is_concluded(&whole.ty) {
+        if self.scope.context.contains_conclusion_types(&whole.ty) {
             self.record_loop(fold, &symbol, start, &generators);
         }
         Value::term(&whole.ty, Term::apply(symbol, names(&self.scope.bound)))
@@ -66,10 +66,10 @@ impl<'a> Evaluation<'_, 'a> {
     /// of a proof applies to the fold in the code.
     fn list_fold(&mut self, whole: &Expr, fold: &'a Fold) -> ListFold {
         let outer = self.scope.bound.clone();
-        let script = &mut *self.scope.script;
-        let state = script.variable("state", &whole.ty);
-        let list = script.variable("list", &fold.list.ty);
-        let element = script.variable("element", list.ty.element().expect("a fold has a list"));
+        let context = &mut *self.scope.context;
+        let state = context.variable("state", &whole.ty);
+        let list = context.variable("list", &fold.list.ty);
+        let element = context.variable("element", list.ty.element().expect("a fold has a list"));
         self.scope.bound.extend([state.clone(), element.clone()]);
         self.bind(&fold.state, Value::term(&state.ty, state.name.clone()));
         self.bind(&fold.element, Value::term(&element.ty, element.name.clone()));
@@ -82,16 +82,16 @@ impl<'a> Evaluation<'_, 'a> {
         let mut fold = ListFold { symbol: String::new(), free, state, list, element, next };
         let variables = [fold.params(), vec![fold.element.clone()]].concat();
         let description = format!("fold {} {}", binders(&variables), fold.next);
-        let script = &mut *self.scope.script;
-        if let Some(symbol) = script.symbols.shared(&description) {
+        let context = &mut *self.scope.context;
+        if let Some(symbol) = context.symbols.shared(&description) {
             return ListFold { symbol, ..fold };
         }
-        fold.symbol = script.skolem("fold", &fold.params(), &whole.ty);
-        script.symbols.share(&description, |_| fold.symbol.clone());
-        script.symbols.unexplained(&fold.symbol, whole.span);
-        if script.is_concluded(&whole.ty) {
-            let guard = script.member(&fold.list.ty, &fold.list.name, &fold.element.name);
-            script.loops.push(Loop {
+        fold.symbol = context.skolem("fold", &fold.params(), &whole.ty);
+        context.symbols.share(&description, |_| fold.symbol.clone());
+        context.symbols.abstracted(&fold.symbol, whole.span);
+        if context.contains_conclusion_types(&whole.ty) {
+            let guard = context.member(&fold.list.ty, &fold.list.name, &fold.element.name);
+            context.loops.push(Loop {
                 symbol: fold.symbol.clone(),
                 outer: fold.params(),
                 start: fold.state.name.clone(),
@@ -99,7 +99,7 @@ impl<'a> Evaluation<'_, 'a> {
                 steps: vec![(vec![fold.element.clone()], guard, fold.next.clone())],
             });
         }
-        script.list_folds.push(fold.clone());
+        context.list_folds.push(fold.clone());
         fold
     }
 
@@ -112,7 +112,7 @@ impl<'a> Evaluation<'_, 'a> {
         generators: &[Generator<'a>],
     ) {
         let outer = self.scope.bound.clone();
-        let state = self.scope.script.variable("state", &fold.start.ty);
+        let state = self.scope.context.variable("state", &fold.start.ty);
         let mut steps = Vec::new();
         for Generator { variables, guard, element, .. } in generators {
             self.scope.bound.extend(variables.iter().chain([&state]).cloned());
@@ -121,7 +121,7 @@ impl<'a> Evaluation<'_, 'a> {
             steps.push((variables.clone(), guard.clone(), self.term(&fold.step)));
             self.scope.bound.truncate(outer.len());
         }
-        self.scope.script.loops.push(Loop {
+        self.scope.context.loops.push(Loop {
             symbol: symbol.to_owned(),
             outer,
             start,
@@ -145,33 +145,34 @@ impl<'a> Evaluation<'_, 'a> {
         let (Ty::Map(keys, _), [key], Pat::Local(state)) = (ty, &variables[..], &fold.state) else {
             return None;
         };
-        (self.scope.script.is_exact(keys) && key.ty == **keys).then_some(())?;
+        (self.scope.context.equality_is_identity(keys) && key.ty == **keys).then_some(())?;
         let outer = self.scope.bound.clone();
         self.scope.bound.push(key.clone());
         self.bind(&fold.state, Value::term(ty, start.clone()));
         self.bind(&fold.element, element.clone());
-        let mut place = Place { state: *state, keys: BTreeSet::new() };
+        let mut accesses = MapAccesses { state: *state, keys: BTreeSet::new() };
         let mut visited = BTreeSet::new();
         visit::bound(&fold.element, &mut |id| {
             visited.extend(
                 matches!(&self.locals[&id].form, Form::Term(own) if *own == key.name).then_some(id),
             );
         });
-        let is_local = place.is_changed_by(&fold.step) && place.keys.is_subset(&visited);
+        let is_local = accesses.is_changed_by(&fold.step) && accesses.keys.is_subset(&visited);
         let next = is_local.then(|| self.term(&fold.step));
         self.scope.bound.pop();
 
         let entry = |map: &Term| Term::apply("select", [map, &key.name]);
-        // A changed map for each key would give the solver ever more keys at which maps differ.
-        let changed = Tree::of(&next?).entry(&Tree::of(&key.name), &mut self.scope.script.symbols);
+        // The axiom gives the entry directly. With a `store` term for each key, extensionality
+        // would keep producing new keys at which two arrays differ.
+        let changed = Tree::of(&next?).entry(&Tree::of(&key.name), &mut self.scope.context.symbols);
         let found = guard.choose(&Term::new(changed), &entry(start));
-        // A fold over a parameter may be assumed to visit each location once.
-        self.scope.script.has_counted |= key.ty == Ty::Loc;
+        // A fold over a group visits each location once only if the group has no duplicates.
+        self.scope.context.has_counted |= key.ty == Ty::Loc;
         let params = found.occurring(&outer);
         let variables = [&params[..], from_ref(key)].concat();
-        let sort = self.scope.script.sort(ty);
+        let sort = self.scope.context.sort(ty);
         let description = format!("folded {} {found}", binders(&variables));
-        let symbol = self.scope.script.symbols.share(&description, |symbols| {
+        let symbol = self.scope.context.symbols.share(&description, |symbols| {
             let symbol = symbols.function("folded", params.iter().map(|param| &param.sort), &sort);
             let entry = entry(&Term::apply(&symbol, names(&params)));
             symbols.axiom(&symbol, Term::triggered(&variables, &[&entry], &entry.equals(&found)));
@@ -180,10 +181,10 @@ impl<'a> Evaluation<'_, 'a> {
         Some(Term::apply(symbol, names(&params)))
     }
 
-    /// Proposes the contract of the majority vote of Boyer and Moore (1991) for a fold whose state
-    /// is a number and a candidate: the result is the first candidate or an element, and it is the
-    /// value that more than half of the elements have, if there is one. Each element is that of a
-    /// location.
+    /// Proposes the contract of the majority vote of Boyer and Moore (1991), for a fold whose state
+    /// is a counter and a candidate, and which has one element for each of some locations. The
+    /// contract says that the result is the first candidate or an element, and that it is the
+    /// majority value if there is one.
     fn propose_majority(
         &mut self,
         fold: &'a Fold,
@@ -196,23 +197,23 @@ impl<'a> Evaluation<'_, 'a> {
             return;
         }
         let outer = self.scope.bound.clone();
-        let script = &mut *self.scope.script;
-        let state = script.variable("state", &start.ty);
-        let [next, sought] = ["next", "sought"].map(|hint| script.variable(hint, ty));
-        let [seen, times] = ["seen", "times"].map(|hint| script.variable(hint, &Ty::Int));
-        let pair = script.constructors(&start.ty).remove(0);
+        let context = &mut *self.scope.context;
+        let state = context.variable("state", &start.ty);
+        let [next, sought] = ["next", "sought"].map(|hint| context.variable(hint, ty));
+        let [seen, times] = ["seen", "times"].map(|hint| context.variable(hint, &Ty::Int));
+        let pair = context.constructors(&start.ty).remove(0);
         self.scope.bound.extend([state.clone(), next.clone()]);
         self.bind(&fold.state, Value::term(&start.ty, state.name.clone()));
         self.bind(&fold.element, Value::term(ty, next.name.clone()));
         let after = self.term(&fold.step);
         self.scope.bound.truncate(outer.len());
 
-        // The invariant, if `sought` occurs so many times among the elements that were seen.
+        // The loop invariant, if `sought` occurs `times` times among the first `seen` elements.
         let invariant = |state: &Term, seen: &Term, times: &Term| {
-            let lead = pair.field(0, state);
+            let margin = pair.field(0, state);
             let is_ahead = pair.field(1, state).equals(&sought.name);
-            let bound = seen.plus(&is_ahead.choose(&lead, &Term::apply("-", [&lead])));
-            Term::int(0).at_most(&lead).and(&times.plus(times).at_most(&bound))
+            let bound = seen.plus(&is_ahead.choose(&margin, &Term::apply("-", [&margin])));
+            Term::int(0).at_most(&margin).and(&times.plus(times).at_most(&bound))
         };
         let first = self.scope.term(start);
         let more =
@@ -235,32 +236,34 @@ impl<'a> Evaluation<'_, 'a> {
         let result = pair.field(1, &whole);
         let is_element = Term::exists(variables, &guard.and(&element.equals(&result)));
         let has_origin = result.equals(&pair.field(1, &first)).or(&is_element);
-        let script = &mut *self.scope.script;
-        script.has_counted = true;
-        let sets = Sets::of(script, loc);
-        let heard = sets.comprehension(script, &guard.occurring(&outer), guard, None);
-        let part = sets.variable(&mut script.symbols);
+        let context = &mut *self.scope.context;
+        context.has_counted = true;
+        let sets = Sets::of(context, loc);
+        let voters = sets.comprehension(context, &guard.occurring(&outer), guard, None);
+        let part = sets.variable(&mut context.symbols);
         let inner = [&outer[..], from_ref(&part)].concat();
-        let value = |place: &Term| element.with(variables, from_ref(place));
+        let value = |voter: &Term| element.with(variables, from_ref(voter));
         let common = value(&sets.member(&part.name));
-        let odd = Term::apply(
-            script.symbols.function("odd", inner.iter().map(|it| &it.sort), &loc.sort),
+        let dissenter = Term::apply(
+            context.symbols.function("odd", inner.iter().map(|it| &it.sort), &loc.sort),
             names(&inner),
         );
-        let fits = sets.has(&heard, &odd).and(&value(&odd).equals(&common));
+        let fits = sets.has(&voters, &dissenter).and(&value(&dissenter).equals(&common));
         let size = sets.size(&part.name);
-        let is_majority = sets.size(&heard).less(&size.plus(&size));
-        let wins = is_majority
-            .implies(&result.equals(&common).or(&sets.has(&part.name, &odd).and(&fits.not())));
+        let is_majority = sets.size(&voters).less(&size.plus(&size));
+        let wins = is_majority.implies(
+            &result.equals(&common).or(&sets.has(&part.name, &dissenter).and(&fits.not())),
+        );
         let trigger: &[&Term] = if outer.is_empty() { &[&size] } else { &[&whole, &size] };
         let fact = Term::triggered(&outer, &[&whole], &has_origin)
             .and(&Term::triggered(&inner, trigger, &wins));
         let constants = [outer, vec![state, next, sought, seen, times]].concat();
         let facts = vec![(symbol.to_owned(), fact)];
-        script.contracts.push(Contract { constants, condition, facts });
+        context.contracts.push(Contract { constants, condition, facts });
     }
 
-    /// The result of a fold that keeps one truth value once it has it.
+    /// The result of a boolean fold as a quantifier: universal if the step keeps `false`, and
+    /// existential if it keeps `true`.
     fn quantifier(
         &mut self,
         fold: &'a Fold,
@@ -290,8 +293,8 @@ impl<'a> Evaluation<'_, 'a> {
         Some(if is_all { Term::all(parts) } else { Term::any(parts) })
     }
 
-    /// Whether a condition holds for all elements of a generator, or for some. Quantifiers that
-    /// follow each other become one, because the outer one alone may have no trigger.
+    /// The formula that a condition holds for all elements of a generator, or for some. Nested
+    /// quantifiers are merged, because the outer one alone may have no trigger.
     fn quantified(&mut self, is_all: bool, generator: &Generator<'a>, condition: &Term) -> Term {
         let mut variables = generator.variables.clone();
         let mut condition = condition.clone();
@@ -309,7 +312,7 @@ impl<'a> Evaluation<'_, 'a> {
         let body = if is_all { guard.implies(&condition) } else { guard.and(&condition) };
         let whole =
             if is_all { Term::forall(&variables, &body) } else { Term::exists(&variables, &body) };
-        let whole = self.scope.script.named(&self.scope.bound, &Ty::Bool, whole);
+        let whole = self.scope.context.named(&self.scope.bound, &Ty::Bool, whole);
         self.quantifiers.insert(whole.clone(), Quantifier { is_all, variables, body });
         whole
     }
@@ -322,24 +325,24 @@ impl<'a> Evaluation<'_, 'a> {
         };
         let ExprKind::Primitive(Primitive::MapPut, args) = &fold.step.kind else { return None };
         let [key, value, set] = &args[..] else { panic!("`map-put` has three arguments") };
-        let is_set = value.ty == Ty::Unit && self.scope.script.is_exact(&key.ty);
+        let is_set = value.ty == Ty::Unit && self.scope.context.equality_is_identity(&key.ty);
         if !is_set || !is_bound_by(key, &fold.element) || !is_bound_by(set, &fold.state) {
             return None;
         }
         let map = self.map(&set.ty, &key.ty, &Ty::Unit);
         let outer = self.scope.bound.clone();
-        let key = self.scope.script.variable("key", &map.key);
+        let key = self.scope.context.variable("key", &map.key);
         let entry = |set: &Term| Term::apply("select", [set, &key.name]);
         self.scope.bound.push(key.clone());
         let has = map.found.test(&entry(start)).or(&self.scope.contains(list, &key.name));
         self.scope.bound.pop();
 
-        let script = &mut *self.scope.script;
-        let sort = script.sort(&set.ty);
+        let context = &mut *self.scope.context;
+        let sort = context.sort(&set.ty);
         let params = has.occurring(&outer);
         let variables = [&params[..], std::slice::from_ref(&key)].concat();
         let description = format!("collection {} {has}", binders(&variables));
-        let symbol = script.symbols.share(&description, |symbols| {
+        let symbol = context.symbols.share(&description, |symbols| {
             let symbol =
                 symbols.function("collection", params.iter().map(|param| &param.sort), &sort);
             let entry = entry(&Term::apply(&symbol, names(&params)));
@@ -351,16 +354,16 @@ impl<'a> Evaluation<'_, 'a> {
     }
 }
 
-/// The places at which the step of a fold reads and writes its state, a map.
-struct Place {
+/// The keys at which the step of a fold reads and writes its state, which is a map.
+struct MapAccesses {
     state: LocalId,
     /// The locals that serve as keys.
     keys: BTreeSet<LocalId>,
 }
 
-impl Place {
-    /// Whether an expression is the state with changes at such keys, and only reads it at such
-    /// keys.
+impl MapAccesses {
+    /// Whether an expression is the state with updates, and reads and writes it only at keys that
+    /// are locals. Records these keys.
     fn is_changed_by(&mut self, expr: &Expr) -> bool {
         match &expr.kind {
             ExprKind::Local(id) => *id == self.state,
@@ -382,7 +385,8 @@ impl Place {
         }
     }
 
-    /// Whether an expression uses the state only to find such keys in it.
+    /// Whether an expression uses the state only to look up keys that are locals. Records these
+    /// keys.
     fn is_read_by(&mut self, expr: &Expr) -> bool {
         let state = ExprKind::Local(self.state);
         let mut uses = 0;

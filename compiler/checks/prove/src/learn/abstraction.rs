@@ -1,4 +1,4 @@
-//! The transition system of a specification, with the terms of its predicates at each moment.
+//! The transition system of a specification, with the terms of its predicates in each state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -9,28 +9,28 @@ use evc_ir::Ty;
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
 use crate::attempts;
-use crate::candidates::{Candidate, Generator};
+use crate::candidates::{Candidate, CandidateGenerator};
 use crate::claim::Claim;
 use crate::induction::Induction;
-use crate::moment::When;
-use crate::problem::{Goal, Problem};
+use crate::problem::{Conjecture, Problem};
 use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
-use crate::symbols::{Costly, Declared};
+use crate::state::When;
+use crate::symbols::{AxiomGroup, Declared};
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
 use crate::value::parts;
 
-/// Something at each moment.
+/// A value for the initial state, the pre-state and each post-state.
 #[derive(Clone)]
-pub(super) struct Timed<T> {
+pub(super) struct PerState<T> {
     pub(super) start: T,
     pub(super) before: T,
     /// The value after each step.
     pub(super) after: Vec<T>,
 }
 
-impl<T> Timed<T> {
+impl<T> PerState<T> {
     pub(super) fn at(&self, when: When) -> &T {
         match when {
             When::Start => &self.start,
@@ -51,7 +51,7 @@ pub(super) struct Element {
 pub(super) struct Transition {
     /// The index of its message; `None` for the boot message.
     message: Option<usize>,
-    /// Whether it needs no message of a process.
+    /// Whether the step can happen although no process has sent its message.
     pub(super) is_spontaneous: bool,
     /// The condition under which it can happen.
     pub(super) guard: Term,
@@ -62,7 +62,7 @@ pub(super) struct Transition {
 }
 
 impl Transition {
-    /// Whether the predicates of a kind say that its message was sent.
+    /// Whether `kind` is that of the `was-sent` predicates for the step's message.
     pub(super) fn receives(&self, kind: &Kind) -> bool {
         matches!(kind, Kind::Sent(message) if self.message == Some(*message))
     }
@@ -82,14 +82,14 @@ pub(super) struct Target {
     /// The variables of a cube by their indices, or the values and locations in a claim.
     pub(super) elements: Vec<Element>,
     /// The formula about the constants.
-    pub(super) formula: Timed<Term>,
+    pub(super) formula: PerState<Term>,
     /// The cube, if it is one.
     pub(super) cube: Option<Cube>,
 }
 
-/// All that a search knows of a specification.
+/// The predicate abstraction of a specification: the input of a search.
 pub(super) struct Abstraction {
-    /// The commands that declare the symbols, and assert what is known of any moment.
+    /// The commands that declare the symbols, and assert the known invariants of the pre-state.
     pub(super) background: String,
     /// The assumptions at the start.
     pub(super) assumed_at_start: Term,
@@ -99,14 +99,14 @@ pub(super) struct Abstraction {
     /// The parameters of each predicate.
     pub(super) params: Vec<Vec<Variable>>,
     /// The symbols of each predicate.
-    symbols: Vec<Timed<String>>,
+    symbols: Vec<PerState<String>>,
     pub(super) claims: Vec<NamedTarget>,
 }
 
 impl Abstraction {
-    /// The abstraction of a problem whose last lemmas state some predicates, for the claims with
-    /// some names. It assumes the claims with the names `proved`. `None` if a class in a predicate
-    /// is not a state.
+    /// The abstraction for the `claims` of a problem. The last lemmas of the problem state the
+    /// `predicates`, and the `proved` claims are assumed. Returns `None` if a predicate applies
+    /// `value-at` to a class that is not a state.
     pub(super) fn new(
         problem: &Problem,
         predicates: &[Predicate],
@@ -114,15 +114,15 @@ impl Abstraction {
         proved: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
-        let Problem { system, goals, .. } = problem;
-        let vocabulary = problem.vocabulary();
+        let Problem { system, conjectures, .. } = problem;
+        let lowered = problem.lowered();
         let theory = &mut problem.theory();
-        let (runs, _) = &problem.runs(theory);
-        if check_states(problem, runs).is_err() {
+        let (transitions, _) = &problem.transitions(theory);
+        if check_states(problem, transitions).is_err() {
             return Ok(None);
         }
-        let assumptions = &assumptions(theory, vocabulary, runs, &problem.excuse);
-        let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
+        let assumptions = &assumptions(theory, lowered, transitions, &problem.negated_assumptions);
+        let mut generator = CandidateGenerator { theory, lowered, transitions, made: Vec::new() };
         generator.states();
         generator.locations();
         generator.receipts();
@@ -137,11 +137,14 @@ impl Abstraction {
             symbols: Vec::new(),
             claims: Vec::new(),
         };
-        let lemmas: Vec<&Goal> = goals.iter().filter(|goal| goal.is_lemma).collect();
-        for (goal, predicate) in lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates) {
+        let lemmas: Vec<&Conjecture> =
+            conjectures.iter().filter(|conjecture| conjecture.is_lemma).collect();
+        for (conjecture, predicate) in
+            lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates)
+        {
             // A predicate that the theory cannot state is left out. At worst, the search then fails
             // sooner.
-            if let Ok(claim) = &goal.claim {
+            if let Ok(claim) = &conjecture.claim {
                 // The variables of a claim are numbered in the order of the text.
                 let mut claim = claim.unconditional();
                 claim.variables.sort();
@@ -149,16 +152,17 @@ impl Abstraction {
                 this.add_predicate(generator.theory, predicate, candidate);
             }
         }
-        for goal in goals.iter().filter(|goal| claims.contains(&goal.name)) {
-            if let Ok(claim) = &goal.claim {
+        for conjecture in conjectures.iter().filter(|conjecture| claims.contains(&conjecture.name))
+        {
+            if let Ok(claim) = &conjecture.claim {
                 let target = this.negation(&mut generator, claim);
-                this.claims.push(NamedTarget { name: goal.name.clone(), target });
+                this.claims.push(NamedTarget { name: conjecture.name.clone(), target });
             }
         }
-        let proved = goals.iter().filter(|goal| proved.contains(&goal.name));
-        let proved = proved.filter_map(|goal| goal.claim.as_ref().ok());
+        let proved = conjectures.iter().filter(|conjecture| proved.contains(&conjecture.name));
+        let proved = proved.filter_map(|conjecture| conjecture.claim.as_ref().ok());
         let proved: Vec<Candidate> = proved.map(|claim| stated(&mut generator, claim)).collect();
-        for (step, assumed) in runs.steps.iter().zip(&assumptions.after) {
+        for (step, assumed) in transitions.steps.iter().zip(&assumptions.after) {
             let mut elements = this.elements(theory, &Ty::Loc, &step.loc);
             if let Some((id, body)) = step.message.zip(step.body.as_ref()) {
                 elements.extend(this.elements(theory, &system[id].ty, body));
@@ -172,16 +176,19 @@ impl Abstraction {
             });
         }
 
-        let mut induction = Induction::new(theory, runs, assumptions, guesses, solver);
+        let mut induction = Induction::new(theory, transitions, assumptions, guesses, solver);
         induction.extend(&(0..guesses.len()).collect(), &|_| &attempts::SELECTION, false)?;
         let known = induction.invariants.iter().map(|number| &guesses[*number]).chain(&proved);
         let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
         let terms = this.terms();
-        let sizes = theory.script.symbols.costly_in(Costly::Sizes, terms.iter().chain([&known]));
+        let sizes = theory
+            .context
+            .symbols
+            .optional_axioms_in(AxiomGroup::Sizes, terms.iter().chain([&known]));
         let known = known.and(&Term::all(sizes));
         let commands =
-            theory.script.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
+            theory.context.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
         this.background = format!("{commands}(assert {known})\n");
         Ok(Some(this))
     }
@@ -193,8 +200,8 @@ impl Abstraction {
         candidate: Candidate,
     ) {
         let Candidate { variables, start, before, after, .. } = candidate;
-        let mut define = |term| theory.script.define("predicate", &variables, &Ty::Bool, term);
-        let symbols = Timed {
+        let mut define = |term| theory.context.define("predicate", &variables, &Ty::Bool, term);
+        let symbols = PerState {
             start: define(&start),
             before: define(&before),
             after: after.iter().map(define).collect(),
@@ -211,26 +218,26 @@ impl Abstraction {
         let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|param| &param.ty).collect();
         let mut found = Vec::new();
         for wanted in types {
-            let parts = parts(&mut theory.script, ty, whole, wanted).into_iter();
+            let parts = parts(&mut theory.context, ty, whole, wanted).into_iter();
             found.extend(parts.map(|part| Element { ty: wanted.clone(), term: part.term }));
         }
         found
     }
 
-    fn negation(&self, generator: &mut Generator<'_, '_>, claim: &Claim) -> Target {
+    fn negation(&self, generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Target {
         let Candidate { variables, start, before, after, .. } = stated(generator, claim);
-        let Generator { theory, vocabulary, .. } = generator;
-        let ids = vocabulary.variables(theory, &claim.variables, &BTreeMap::new());
+        let CandidateGenerator { theory, lowered, .. } = generator;
+        let ids = lowered.variables(theory, &claim.variables, &BTreeMap::new());
         let mut elements = Vec::new();
         for ((id, _), variable) in ids.iter().zip(&variables) {
-            if vocabulary.translation.locations.contains_key(id) {
+            if lowered.translation.locations.contains_key(id) {
                 let location = theory.location(&variable.name);
                 elements.extend(self.elements(theory, &Ty::Loc, &location));
             } else {
                 elements.extend(self.elements(theory, &variable.ty, &variable.name));
             }
         }
-        let formula = Timed {
+        let formula = PerState {
             start: start.not(),
             before: before.not(),
             after: after.iter().map(Term::not).collect(),
@@ -238,10 +245,10 @@ impl Abstraction {
         Target { constants: variables, elements, formula, cube: None }
     }
 
-    /// Terms that reach all symbols of the questions of a search.
+    /// Terms that together depend on all symbols that the queries of a search need.
     fn terms(&self) -> Vec<Term> {
         let mut terms = vec![self.assumed_at_start.clone()];
-        for Timed { start, before, after } in &self.symbols {
+        for PerState { start, before, after } in &self.symbols {
             terms.extend([start, before].into_iter().chain(after).map(Term::new));
         }
         for Transition { guard, event, elements, .. } in &self.transitions {
@@ -251,7 +258,7 @@ impl Abstraction {
         for Target { constants, elements, formula, .. } in
             self.claims.iter().map(|claim| &claim.target)
         {
-            let Timed { start, before, after } = formula;
+            let PerState { start, before, after } = formula;
             terms.extend([start, before].into_iter().chain(after).cloned());
             terms.extend(constants.iter().map(|constant| constant.sort.clone()));
             terms.extend(elements.iter().map(|element| element.term.clone()));
@@ -310,13 +317,13 @@ impl Abstraction {
         let elements: Vec<Element> = constants.iter().map(element).collect();
         let at = |when| Term::all(cube.0.iter().map(|literal| self.term(literal, when, &elements)));
         let after = (0..self.transitions.len()).map(When::After).map(at).collect();
-        let formula = Timed { start: at(When::Start), before: at(When::Before), after };
+        let formula = PerState { start: at(When::Start), before: at(When::Before), after };
         Target { constants, elements, formula, cube: Some(cube.clone()) }
     }
 }
 
-/// The terms of a claim about past events.
-fn stated(generator: &mut Generator<'_, '_>, claim: &Claim) -> Candidate {
+/// The candidate for a claim, with all its events in the past.
+fn stated(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Candidate {
     generator.claim(0, claim);
     generator.made.pop().expect("the claim itself follows its other views")
 }

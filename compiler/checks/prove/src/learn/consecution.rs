@@ -1,4 +1,4 @@
-//! The questions whether the start is outside a target, and whether a step stays outside it.
+//! The initiation and consecution queries for a target.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -7,34 +7,35 @@ use super::abstraction::{Abstraction, Element, Target};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
 use super::session::{Answer, Session, assertion};
-use crate::moment::When;
+use crate::state::When;
 use crate::term::{Term, Variable};
 
 /// The maximum number of atoms of a counterexample.
 const ATOMS_MAX: usize = 2000;
 
-/// The answer to a question.
+/// The answer to a query.
 pub(super) enum Outcome {
-    /// The target is not reached, because of the lemmas with these numbers.
+    /// The target is not reached. The unsat core has the lemmas with these numbers.
     Refuted(BTreeSet<usize>),
     /// A counterexample to induction.
     Reached {
-        /// The diagram of the state before the step, beginning with the literals that lemmas
-        /// prefer. `None` for the start.
+        /// The diagram of the state before the step, with the preferred literals first. `None` for
+        /// initiation.
         before: Option<Cube>,
         /// The sample for the state in the target.
         after: Cube,
     },
-    /// The question is too hard.
+    /// The query is too hard.
     Unknown,
 }
 
-/// The question whether a target is reached at a moment, if some lemmas hold before the step.
+/// The query whether a step can enter a target from a state in which `lemmas` hold, or whether the
+/// initial state is in the target.
 #[derive(Clone, Copy)]
 pub(super) struct Consecution<'c> {
     pub(super) abstraction: &'c Abstraction,
     pub(super) target: &'c Target,
-    /// The step; `None` for the start.
+    /// The step; `None` for initiation.
     pub(super) step: Option<usize>,
     pub(super) lemmas: &'c BTreeSet<usize>,
 }
@@ -52,8 +53,9 @@ impl Consecution<'_> {
     pub(super) fn ask(&self, session: &mut Session<'_>) -> io::Result<Outcome> {
         let Self { abstraction, target, step, lemmas } = *self;
         let commands = self.commands();
-        // Most questions are refuted without the terms of all atoms, and much faster.
-        if let Answer::Refuted(core) = session.ask(&commands, lemmas, &[])? {
+        // Most queries are unsatisfiable, and the solver sees that much faster if no values are
+        // requested.
+        if let Answer::Unsat(core) = session.ask(&commands, lemmas, &[])? {
             return Ok(Outcome::Refuted(core));
         }
         let mut elements = target.elements.clone();
@@ -66,13 +68,13 @@ impl Consecution<'_> {
         let changes =
             |atom: &&Literal| step.is_some_and(|step| abstraction.changes(atom.predicate, step));
         let first = if step.is_some() { When::Before } else { When::Start };
-        let mut shown: Vec<Term> =
+        let mut requested: Vec<Term> =
             atoms.iter().map(|atom| abstraction.term(atom, first, &elements)).collect();
-        shown.extend(
+        requested.extend(
             atoms.iter().filter(changes).map(|atom| abstraction.term(atom, self.when(), &elements)),
         );
-        let mut truths = match session.ask(&commands, lemmas, &shown)? {
-            Answer::Refuted(core) => return Ok(Outcome::Refuted(core)),
+        let mut truths = match session.ask(&commands, lemmas, &requested)? {
+            Answer::Unsat(core) => return Ok(Outcome::Refuted(core)),
             Answer::Unknown => return Ok(Outcome::Unknown),
             Answer::Model(truths) => truths.into_iter(),
         };
@@ -104,8 +106,9 @@ impl Consecution<'_> {
         constants.iter().map(declare).collect::<String>() + &assertion(&Term::all(facts))
     }
 
-    /// The atoms of a counterexample. Of the messages and observations, it has only those that the
-    /// target or the step may need: others disable no step.
+    /// The atoms to evaluate in a counterexample. Atoms about messages and observations are
+    /// included only if the target or the step may need them, because further messages disable no
+    /// step.
     fn atoms(&self, elements: &[Element]) -> Vec<Literal> {
         let Self { abstraction, target, step, .. } = *self;
         let kept = target.cube.iter().flat_map(|cube| &cube.0);

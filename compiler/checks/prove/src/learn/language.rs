@@ -132,7 +132,8 @@ impl<'c> Collector<'c> {
         found
     }
 
-    /// The texts with a value for each of some types, each after its prefix.
+    /// All texts that have one value for each of `parts`. Each value follows the prefix of its
+    /// part.
     fn sequences(
         &self,
         parts: impl Iterator<Item = (String, TyId)>,
@@ -191,7 +192,7 @@ impl<'c> Collector<'c> {
         def.include.is_none() && def.scheme.generics.is_empty()
     }
 
-    /// Adds the shapes of a definition, if it is a state.
+    /// Adds the predicates about a definition, if it is a state.
     fn state(&mut self, def: &Def) {
         if let ExprKind::State(..) = def.body.kind
             && let View::Con(Con::Class, [ty]) = self.hir.types.view(def.scheme.ty)

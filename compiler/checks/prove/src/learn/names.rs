@@ -14,7 +14,7 @@ impl Names {
         Self(words.map(str::to_owned).collect())
     }
 
-    /// The new name with an index, among those that are a stem and a number from 1 on.
+    /// The name with this index among the unused ones of `stem1`, `stem2` and so on.
     pub(super) fn fresh(&self, stem: &str, index: usize) -> String {
         let names = (1..).map(|number| format!("{stem}{number}"));
         names.filter(|name| !self.0.contains(name)).nth(index).expect("numbers do not end")

@@ -23,7 +23,7 @@ pub(super) enum Kind {
     Successor,
     /// It is any other predicate that never changes.
     Property,
-    /// It is one of the cases for a part of the state of its first parameter.
+    /// It tests a part of the state of the process that is its first parameter.
     Shape,
     /// The message with this index was sent.
     Sent(usize),

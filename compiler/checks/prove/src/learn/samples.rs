@@ -88,7 +88,8 @@ impl Samples {
         self.progress.insert(Literal { args: Vec::new(), ..*literal });
     }
 
-    /// Adds the state in which some literals hold. Their variables are its values.
+    /// Adds a state, given as the literals that hold in it. Their variables stand for concrete
+    /// values.
     pub(super) fn add(&mut self, state: &Cube) {
         if self.blocks.last().is_none_or(|last| last.size == Bits::BITS) {
             let entries = (0..self.predicates).map(|_| [Vec::new(), Vec::new()]).collect();

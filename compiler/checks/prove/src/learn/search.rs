@@ -1,10 +1,10 @@
 //! Backward reachability with guesses that samples check (Conchon and others 2013, "Invariants for
 //! finite instances and beyond").
 //!
-//! A counterexample to the induction of a claim or a lemma has a state before its step. The search
-//! guesses the shortest lemma that excludes that state and no sample. If there is none, the state
-//! counts as reachable: the state after the step becomes a sample, and the lemmas that it refutes
-//! are withdrawn. The search ends when all lemmas that the claim needs are inductive together.
+//! Given a counterexample to the induction of a claim or a lemma, the search guesses the shortest
+//! lemma that excludes its pre-state and no sample. If there is none, the pre-state counts as
+//! reachable: the post-state becomes a sample, and the lemmas that it refutes are withdrawn. The
+//! search ends when all lemmas that the claim needs are inductive together.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -13,7 +13,7 @@ use super::abstraction::{Abstraction, Target};
 use super::consecution::{Consecution, Outcome};
 use super::cube::Cube;
 use super::samples::Samples;
-use super::session::{Session, switch};
+use super::session::{Session, activation};
 use crate::term::Term;
 
 /// The work of looking at one part of a diagram, in the units of z3.
@@ -28,11 +28,11 @@ enum Statement {
     Lemma(usize),
 }
 
-/// A condition for a statement.
+/// A proof obligation: initiation or consecution of a statement.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Obligation {
     statement: Statement,
-    /// The step that has to keep it; `None` if it has to hold at the start.
+    /// The step that has to preserve the statement; `None` for initiation.
     step: Option<usize>,
 }
 
@@ -50,8 +50,8 @@ pub(super) struct Search<'s, 'z> {
     lemmas: Vec<Lemma>,
     /// The numbers of the lemmas that have not been withdrawn.
     alive: BTreeSet<usize>,
-    /// The obligations that were shown, each with the lemmas that it needs.
-    shown: BTreeMap<Obligation, BTreeSet<usize>>,
+    /// The obligations that were discharged, each with the lemmas in its unsat core.
+    discharged: BTreeMap<Obligation, BTreeSet<usize>>,
     /// The number of the parts of diagrams that were looked at.
     nodes: usize,
     /// The maximum work of all searches.
@@ -71,7 +71,7 @@ impl<'s, 'z> Search<'s, 'z> {
             samples,
             lemmas: Vec::new(),
             alive: BTreeSet::new(),
-            shown: BTreeMap::new(),
+            discharged: BTreeMap::new(),
             nodes: 0,
             work_max,
         }
@@ -96,8 +96,8 @@ impl<'s, 'z> Search<'s, 'z> {
                 .and_then(|diagram| self.samples.separating(diagram, &mut self.nodes));
             let guess = guess.map(Cube::normalised);
             match (guess, obligation.statement) {
-                // A model violates a lemma for which the solver has no trigger. Its cube counts as
-                // reachable, or the model would recur forever.
+                // The model violates an existing lemma, because no trigger has instantiated it. The
+                // lemma's cube now counts as reachable, or the same model would recur forever.
                 (Some(cube), _)
                     if self.alive.iter().any(|lemma| self.lemmas[*lemma].cube == cube) =>
                 {
@@ -120,7 +120,7 @@ impl<'s, 'z> Search<'s, 'z> {
         let target = self.abstraction.target(&cube);
         let number = self.lemmas.len();
         let formula = Term::forall(&target.constants, &target.formula.before.not());
-        self.session.tell(&switch(number, &formula))?;
+        self.session.tell(&activation(number, &formula))?;
         self.lemmas.push(Lemma { cube, target });
         self.alive.insert(number);
         Ok(())
@@ -165,7 +165,7 @@ impl<'s, 'z> Search<'s, 'z> {
     }
 
     /// The subset of `lemmas` that `claims` need, directly or indirectly. The error is an
-    /// obligation that has not been shown from these lemmas.
+    /// obligation that has not been discharged from these lemmas.
     fn needed(
         &self,
         claims: &[usize],
@@ -179,7 +179,7 @@ impl<'s, 'z> Search<'s, 'z> {
                 (0..formula.after.len()).filter(|step| formula.after[*step] != formula.before);
             for step in [None].into_iter().chain(steps.map(Some)) {
                 let obligation = Obligation { statement, step };
-                let core = self.shown.get(&obligation).filter(|core| core.is_subset(lemmas));
+                let core = self.discharged.get(&obligation).filter(|core| core.is_subset(lemmas));
                 let new = core.ok_or(obligation)?.iter().filter(|lemma| needed.insert(**lemma));
                 left.extend(new.copied().map(Statement::Lemma));
             }
@@ -194,7 +194,7 @@ impl<'s, 'z> Search<'s, 'z> {
         }
     }
 
-    /// Tries to show an obligation from some lemmas.
+    /// Tries to discharge an obligation from `lemmas`.
     fn ask(&mut self, obligation: Obligation, lemmas: &BTreeSet<usize>) -> io::Result<Outcome> {
         let Obligation { statement, step } = obligation;
         let target = &self.target(statement).clone();
@@ -202,7 +202,7 @@ impl<'s, 'z> Search<'s, 'z> {
         let outcome = Consecution { abstraction: self.abstraction, target, step, lemmas }
             .ask(self.session)?;
         if let Outcome::Refuted(core) = &outcome {
-            self.shown.insert(obligation, core.clone());
+            self.discharged.insert(obligation, core.clone());
         }
         Ok(outcome)
     }

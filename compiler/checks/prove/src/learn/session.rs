@@ -1,53 +1,54 @@
-//! A dialogue with z3 that keeps the theory between questions, and counts the work.
+//! An incremental session with z3, which keeps the theory between queries and counts the work.
 //!
-//! The solver instantiates quantifiers only with terms that occur. So a refutation is certain, but
-//! a model may violate a quantified fact.
+//! The solver instantiates quantifiers only by E-matching. So `unsat` is certain, but a model may
+//! violate a quantified fact.
 
 use std::collections::BTreeSet;
 use std::io;
 
 use crate::process::Solver;
-use crate::reply::{Printed, Satisfiability};
+use crate::reply::{SExpr, Satisfiability};
 use crate::term::Term;
 
-/// The maximum work for one question, in the units of z3.
-const QUESTION_WORK_MAX: u64 = 2_000_000;
+/// The maximum work for one query, in the units of z3.
+const QUERY_WORK_MAX: u64 = 2_000_000;
 
-/// The work that a question costs besides that which z3 counts.
-const QUESTION_WORK: u64 = 5_000;
+/// The work that a query costs besides that which z3 counts.
+const QUERY_WORK: u64 = 5_000;
 
 const OPTIONS: &str = "(reset)\n(set-option :produce-unsat-cores true)\n\
     (set-option :produce-models true)\n(set-option :smt.auto_config false)\n\
     (set-option :smt.mbqi false)\n";
 
-/// The command after which z3 seeks no key at which two different maps differ. Each such key would
-/// be a new term for the instances of all lemmas. Refutations stay valid without it.
+/// The command that turns off the extensionality of arrays. With it on, z3 invents a key at which
+/// two different maps differ, and instantiates all lemmas with each such key. `unsat` stays sound
+/// without extensionality.
 const WITHOUT_EXTENSIONALITY: &str = "(set-option :smt.array.extensional false)\n";
 
 /// The command that turns extensionality on again. `(reset)` does not do that.
 const WITH_EXTENSIONALITY: &str = "(set-option :smt.array.extensional true)\n";
 
-/// The answer to a question.
+/// The answer to a query.
 pub(super) enum Answer {
-    /// The facts contradict the switches with these numbers.
-    Refuted(BTreeSet<usize>),
-    /// The truth values of the terms that were to be shown, in a model.
+    /// The query is unsatisfiable. The core has the activation literals with these numbers.
+    Unsat(BTreeSet<usize>),
+    /// The truth values of the requested terms in a model.
     Model(Vec<bool>),
     /// The solver has reached its limit.
     Unknown,
 }
 
-/// A solver that knows a theory.
+/// A solver with a theory loaded.
 pub(super) struct Session<'s> {
     solver: &'s mut Solver,
     /// The work that z3 had counted after its last answer.
     counted: u64,
-    /// The work of the questions so far.
+    /// The work of the queries so far.
     pub(super) work: u64,
 }
 
 impl<'s> Session<'s> {
-    /// Replaces all that a solver knows by the commands of a theory.
+    /// Resets the solver, and sends it the commands of a theory.
     pub(super) fn open(
         solver: &'s mut Solver,
         theory: &str,
@@ -61,7 +62,7 @@ impl<'s> Session<'s> {
         Ok(Self { solver, counted, work: 0 })
     }
 
-    /// Leaves the solver as other questions expect it.
+    /// Resets the solver for queries outside of a session.
     pub(super) fn close(mut self) -> io::Result<()> {
         self.tell(&format!("(reset)\n{WITH_EXTENSIONALITY}"))
     }
@@ -71,37 +72,40 @@ impl<'s> Session<'s> {
         self.solver.exchange(commands)?.nothing()
     }
 
-    /// Asks whether the facts of some commands contradict the switches with some numbers. The
-    /// solver forgets the commands afterwards.
+    /// Checks the assertions in `commands`, assuming the activation literals with the given
+    /// numbers. The solver forgets the commands afterwards.
     pub(super) fn ask(
         &mut self,
         commands: &str,
-        switches: &BTreeSet<usize>,
-        shown: &[Term],
+        activations: &BTreeSet<usize>,
+        requested: &[Term],
     ) -> io::Result<Answer> {
         let mut text = format!("(push 1)\n{commands}");
         let mut names = String::new();
-        // A name makes a term occur, and gives it a value even if it has a quantifier.
-        for (at, term) in shown.iter().enumerate() {
+        // Naming a term makes it available to triggers, and gives it a value even if it has a
+        // quantifier.
+        for (at, term) in requested.iter().enumerate() {
             text += &format!("(declare-const shown{at} Bool)(assert (= shown{at} {term}))\n");
             names += &format!(" shown{at}");
         }
-        let assumed: String = switches.iter().map(|number| format!(" switch{number}")).collect();
+        let assumed: String = activations.iter().map(|number| format!(" switch{number}")).collect();
         text += &format!(
-            "(set-option :rlimit {QUESTION_WORK_MAX})\n(check-sat-assuming ({assumed}))\n\
+            "(set-option :rlimit {QUERY_WORK_MAX})\n(check-sat-assuming ({assumed}))\n\
              (set-option :rlimit 0)\n(get-info :rlimit)\n"
         );
-        let [result, work] = self.solver.solve(&text, QUESTION_WORK_MAX)?.split();
+        let [result, work] = self.solver.solve(&text, QUERY_WORK_MAX)?.split();
         let result = result.satisfiability()?;
         let spent = work.work()?.checked_sub(self.counted);
         let spent = spent.ok_or_else(|| work.unexpected("a count that grows"))?;
         self.counted += spent;
-        self.work += spent + QUESTION_WORK;
+        self.work += spent + QUERY_WORK;
         if result == Satisfiability::Unsat {
             let reply = self.solver.exchange("(get-unsat-core)\n(pop 1)\n")?;
-            return Ok(Answer::Refuted(reply.core("switch", |number| switches.contains(&number))?));
+            return Ok(Answer::Unsat(
+                reply.core("switch", |number| activations.contains(&number))?,
+            ));
         }
-        if shown.is_empty() {
+        if requested.is_empty() {
             return self.tell("(pop 1)\n").map(|()| Answer::Model(Vec::new()));
         }
         let reply = self.solver.exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?;
@@ -110,13 +114,13 @@ impl<'s> Session<'s> {
             return Ok(Answer::Unknown);
         }
         let mut truths = Vec::new();
-        for value in reply.values(shown.len())? {
+        for value in reply.values(requested.len())? {
             match value {
-                Printed::Atom(word) => {
-                    truths.push(word.parse().map_err(|_| reply.unexpected("truth values"))?);
+                SExpr::Atom(token) => {
+                    truths.push(token.parse().map_err(|_| reply.unexpected("truth values"))?);
                 }
                 // z3 answers with a formula if it cannot evaluate a quantifier.
-                Printed::List(_) => return Ok(Answer::Unknown),
+                SExpr::List(_) => return Ok(Answer::Unknown),
             }
         }
         Ok(Answer::Model(truths))
@@ -128,7 +132,8 @@ pub(super) fn assertion(formula: &Term) -> String {
     format!("(assert {formula})\n")
 }
 
-/// The commands for a switch: a formula that only holds for the questions that name its number.
-pub(super) fn switch(number: usize, formula: &Term) -> String {
+/// The commands that guard a formula by an activation literal. The formula holds only in the
+/// queries that assume the literal's number.
+pub(super) fn activation(number: usize, formula: &Term) -> String {
     format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
 }

@@ -1,4 +1,4 @@
-//! Random runs of small instances, which give the first samples.
+//! Random runs of small finite instances, which give the first samples.
 //!
 //! A state is the set of the atoms that hold of a few values. The solver chooses parameters that
 //! meet their constraints, and computes each step.
@@ -12,9 +12,9 @@ use super::abstraction::{Abstraction, Element};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
 use super::samples::Samples;
-use super::session::{Answer, Session, assertion, switch};
-use crate::moment::When;
+use super::session::{Answer, Session, activation, assertion};
 use crate::process::Solver;
+use crate::state::When;
 use crate::term::Term;
 
 /// The number of locations of an instance. A ring has one more, so that orders can differ.
@@ -28,13 +28,13 @@ const RUNS: usize = 60;
 /// The number of steps that a run tries.
 const STEPS: usize = 24;
 
-/// The states of some random runs. No further run begins after some work.
+/// The states of some random runs. No run starts once the work has reached `work_max`.
 pub(super) fn simulate(
     abstraction: &Abstraction,
     work_max: u64,
     solver: &mut Solver,
 ) -> io::Result<Samples> {
-    let Instance { theory, elements } = Instance::of(abstraction);
+    let FiniteInstance { theory, elements } = FiniteInstance::of(abstraction);
     let predicates = 0..abstraction.predicates.len();
     let atoms = predicates
         .flat_map(|index| abstraction.atoms(index, &elements, 0..elements.len()))
@@ -59,14 +59,14 @@ pub(super) fn simulate(
     Ok(simulation.samples)
 }
 
-/// A specification with few values.
-struct Instance {
+/// A finite instance of a specification: each sort has a few values.
+struct FiniteInstance {
     /// The commands that declare it.
     theory: String,
     elements: Vec<Element>,
 }
 
-impl Instance {
+impl FiniteInstance {
     fn of(abstraction: &Abstraction) -> Self {
         let Abstraction { background, predicates, params, assumed_at_start, .. } = abstraction;
         let mut theory = format!("{background}{}", assertion(assumed_at_start));
@@ -211,13 +211,13 @@ impl<'s> Simulation<'s> {
 
     /// The first state for random parameters. Choices that contradict a constraint are withdrawn.
     fn start(&mut self) -> io::Result<Option<Vec<bool>>> {
-        let mut wishes = Vec::new();
+        let mut preferences = Vec::new();
         let mut functions: BTreeMap<Literal, Vec<Term>> = BTreeMap::new();
         for (at, atom) in self.atoms.iter().enumerate() {
             match self.kind(at) {
                 Kind::Property => {
                     let truth = self.random.below(4) > 0;
-                    wishes.push(self.term(at, truth, When::Start));
+                    preferences.push(self.term(at, truth, When::Start));
                 }
                 Kind::Definition(_) | Kind::Successor => {
                     let application = Literal { args: atom.args[1..].to_vec(), ..atom.clone() };
@@ -234,23 +234,25 @@ impl<'s> Simulation<'s> {
         for (application, values) in functions {
             // A constant may also have none of the values.
             let is_total = !application.args.is_empty();
-            wishes.extend(
+            preferences.extend(
                 values.get(self.random.below(values.len() + usize::from(!is_total))).cloned(),
             );
             if is_total {
                 commands += &assertion(&Term::any(values));
             }
         }
-        commands.extend(wishes.iter().enumerate().map(|(at, wish)| switch(at, wish)));
-        let mut switches = (0..wishes.len()).collect();
-        let shown: Vec<Term> =
+        commands.extend(
+            preferences.iter().enumerate().map(|(at, preference)| activation(at, preference)),
+        );
+        let mut activations = (0..preferences.len()).collect();
+        let requested: Vec<Term> =
             (0..self.atoms.len()).map(|atom| self.term(atom, true, When::Start)).collect();
         loop {
-            match self.session.ask(&commands, &switches, &shown)? {
+            match self.session.ask(&commands, &activations, &requested)? {
                 Answer::Model(state) => return Ok(Some(state)),
-                Answer::Refuted(core) => {
+                Answer::Unsat(core) => {
                     let Some(last) = core.last() else { return Ok(None) };
-                    switches.remove(last);
+                    activations.remove(last);
                 }
                 Answer::Unknown => return Ok(None),
             }
@@ -294,10 +296,10 @@ impl<'s> Simulation<'s> {
         if changing.is_empty() {
             return Ok(());
         }
-        let shown: Vec<Term> =
+        let requested: Vec<Term> =
             changing.iter().map(|atom| self.term(*atom, true, When::After(step))).collect();
         if let Answer::Model(truths) =
-            self.session.ask(&assertion(&Term::all(facts)), &BTreeSet::new(), &shown)?
+            self.session.ask(&assertion(&Term::all(facts)), &BTreeSet::new(), &requested)?
         {
             changing.into_iter().zip(truths).for_each(|(atom, truth)| state[atom] = truth);
         }

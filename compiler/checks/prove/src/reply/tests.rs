@@ -1,4 +1,4 @@
-use super::{Printed, Reply, Satisfiability};
+use super::{Reply, SExpr, Satisfiability};
 
 fn reply(text: &str) -> Reply {
     Reply(text.to_owned())
@@ -29,7 +29,7 @@ fn a_core_is_one_list_of_the_names_of_the_question() {
 #[test]
 fn each_term_has_one_value() {
     let values = reply("((a 1)\n ((f |x )|) \"(\"\"\"))").values(2).unwrap();
-    assert_eq!(values, ["1", "\"(\"\"\""].map(|text| Printed::Atom(text.to_owned())));
+    assert_eq!(values, ["1", "\"(\"\"\""].map(|text| SExpr::Atom(text.to_owned())));
     let deep = format!("((a 1) (b {}{}))", "(".repeat(100_000), ")".repeat(100_000));
     for text in ["", "()", "((a 1))", "((a 1) (b))", "((a 1) b)", "((a 1) (b 2) (c 3))", &deep] {
         assert!(reply(text).values(2).is_err(), "{text}");

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use evc_ir::{Action, Shape, Stmt, StmtKind, Ty};
 
-use crate::claim::{Built, refuse};
+use crate::claim::{Translated, refuse};
 use crate::same::frame::Frame;
 use crate::same::symbolic::{Encoder, Function, Value};
 use crate::term::Term;
@@ -28,7 +28,7 @@ impl<'a> Execution<'a> {
         encoder: &mut Encoder<'a>,
         action: &'a Action,
         body: Option<Value<'a>>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         assert!(encoder.path.is(true), "the path condition is the guard of each update");
         if let Some((_, key)) = action.key.first() {
             return refuse(key.span, "an action of the installed machine has a key");
@@ -47,17 +47,19 @@ impl<'a> Execution<'a> {
         encoder: &mut Encoder<'a>,
         condition: &Term,
         stmts: &'a [Stmt],
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         encoder.branch(condition, |encoder| self.block(encoder, stmts), |_| Ok(Value::empty()))
     }
 
-    fn block(&mut self, encoder: &mut Encoder<'a>, stmts: &'a [Stmt]) -> Built<Value<'a>> {
-        Ok(Value::Joined(stmts.iter().map(|stmt| self.stmt(encoder, stmt)).collect::<Built<_>>()?))
+    fn block(&mut self, encoder: &mut Encoder<'a>, stmts: &'a [Stmt]) -> Translated<Value<'a>> {
+        Ok(Value::Joined(
+            stmts.iter().map(|stmt| self.stmt(encoder, stmt)).collect::<Translated<_>>()?,
+        ))
     }
 
     /// Executes a statement, and returns its instructions.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn stmt(&mut self, encoder: &mut Encoder<'a>, stmt: &'a Stmt) -> Built<Value<'a>> {
+    fn stmt(&mut self, encoder: &mut Encoder<'a>, stmt: &'a Stmt) -> Translated<Value<'a>> {
         Ok(match &stmt.kind {
             StmtKind::Let(pat, value) => {
                 let value = self.frame.expr(encoder, value)?;
@@ -120,7 +122,7 @@ impl<'a> Execution<'a> {
         ty: &Ty,
         whole: &Term,
         arms: &'a [(Shape, Vec<Stmt>)],
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let ((shape, body), later) = arms.split_first().expect("each type has a shape");
         let test = self.frame.matches(encoder, shape, ty, whole);
         if later.is_empty() {

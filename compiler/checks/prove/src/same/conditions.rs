@@ -1,9 +1,9 @@
 //! The verification conditions of a comparison.
 //!
-//! Before a step, the memory of each class is the value of its variable. After it, that must hold
-//! again for each class that is still live. The other classes never become live again, and have no
-//! effect. Liveness depends on the flags, so a flag must agree with its class while the class is
-//! live. After that, a flag that is set must stay set.
+//! The induction hypothesis is that the memory of each class equals its variable. After a step,
+//! that must hold again for each class that is still live. The other classes never become live
+//! again, and have no effect. The flags determine which classes are live, so a flag must agree with
+//! its class while the class is live. After that, a flag that is set must stay set.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use std::rc::Rc;
 use evc_base::Span;
 use evc_ir::{FunctionId, Machine, MessageId, StmtKind, Trigger, Ty, VarId, visit};
 
-use crate::claim::{Built, refuse};
+use crate::claim::{Translated, refuse};
 use crate::same::action::Execution;
 use crate::same::equations::{Classes, Memories, Received};
 use crate::same::frame::{Code, Event, Frame};
@@ -21,7 +21,7 @@ use crate::same::outcome::Aspect;
 use crate::same::symbolic::{Encoder, Loop, Value};
 use crate::term::Term;
 
-/// A part of the induction.
+/// A case of the induction.
 #[derive(Clone, Copy)]
 pub(super) enum Case {
     /// A recursive function, in the system of the classes and in the compiled one.
@@ -35,7 +35,7 @@ pub(super) enum Case {
     Offers,
 }
 
-/// A formula that has to be valid.
+/// A verification condition: a formula that has to be valid.
 pub(super) struct Condition {
     pub(super) aspect: Aspect,
     pub(super) span: Span,
@@ -53,7 +53,8 @@ pub(super) struct Conditions {
 }
 
 impl Conditions {
-    /// Whether the classes that share a variable are alike. Otherwise the mapping may be wrong.
+    /// Whether all classes that share a variable give it the same term. Otherwise the mapping may
+    /// be wrong.
     pub(super) fn is_consistent(&self) -> bool {
         self.memories.values().all(|terms| terms.len() == 1)
     }
@@ -102,7 +103,11 @@ impl<'a> Sides<'a> {
         element(memory, self.defined.system, self.functions)
     }
 
-    pub(super) fn conditions(&self, encoder: &mut Encoder<'a>, case: Case) -> Built<Conditions> {
+    pub(super) fn conditions(
+        &self,
+        encoder: &mut Encoder<'a>,
+        case: Case,
+    ) -> Translated<Conditions> {
         let is_first = match case {
             Case::Start => Term::new(true),
             _ => encoder.constant("first", &Ty::Bool),
@@ -128,18 +133,21 @@ impl<'a> Sides<'a> {
 }
 
 impl<'a> Encoding<'_, 'a> {
-    /// Evaluates something of the classes.
+    /// Runs an evaluation on the side of the classes, and records its loops.
     fn defined<T>(
         &mut self,
-        run: impl FnOnce(&Classes<'a>, &mut Encoder<'a>) -> Built<T>,
-    ) -> Built<T> {
+        run: impl FnOnce(&Classes<'a>, &mut Encoder<'a>) -> Translated<T>,
+    ) -> Translated<T> {
         let result = run(&self.classes, self.encoder);
         self.conditions.defined.append(&mut self.encoder.loops);
         result
     }
 
-    /// Evaluates something of the IR.
-    fn compiled<T>(&mut self, run: impl FnOnce(&mut Encoder<'a>) -> Built<T>) -> Built<T> {
+    /// Runs an evaluation on the side of the IR, and records its loops.
+    fn compiled<T>(
+        &mut self,
+        run: impl FnOnce(&mut Encoder<'a>) -> Translated<T>,
+    ) -> Translated<T> {
         let result = run(self.encoder);
         self.conditions.compiled.append(&mut self.encoder.loops);
         result
@@ -153,8 +161,8 @@ impl<'a> Encoding<'_, 'a> {
         self.sides.graph.nodes[self.sides.graph.main].span
     }
 
-    /// Demands that two values of a type are identical if a premise holds.
-    fn demand(
+    /// Adds the condition that two values are identical if `premise` holds.
+    fn require(
         &mut self,
         aspect: Aspect,
         span: Span,
@@ -162,7 +170,7 @@ impl<'a> Encoding<'_, 'a> {
         ty: &Ty,
         defined: &Value<'a>,
         compiled: &Value<'a>,
-    ) -> Built<()> {
+    ) -> Translated<()> {
         let term = |encoder: &mut Encoder<'a>, value| {
             encoder.under(premise, |encoder| encoder.term(value, ty))
         };
@@ -173,8 +181,9 @@ impl<'a> Encoding<'_, 'a> {
         Ok(())
     }
 
-    /// Demands that a recursive function has equal bodies, given that its calls are equal.
-    fn function(&mut self, defined: FunctionId, compiled: FunctionId) -> Built<()> {
+    /// Adds the condition that a recursive function has equal bodies, given that its recursive
+    /// calls are equal.
+    fn function(&mut self, defined: FunctionId, compiled: FunctionId) -> Translated<()> {
         let function = &self.sides.compiled.system[compiled];
         let mut args = Vec::new();
         for (at, local) in function.locals[..function.params].iter().enumerate() {
@@ -186,11 +195,11 @@ impl<'a> Encoding<'_, 'a> {
             self.defined(|classes, encoder| classes.frame.unfold(encoder, defined, args.clone()))?;
         let compiled = self.compiled(|encoder| frame.unfold(encoder, compiled, args))?;
         let always = Term::new(true);
-        self.demand(Aspect::Result, function.span, &always, &function.body.ty, &defined, &compiled)
+        self.require(Aspect::Result, function.span, &always, &function.body.ty, &defined, &compiled)
     }
 
     /// The state variables: any values for the `arbitrary` ones, and first values for the others.
-    fn state(&mut self, arbitrary: &BTreeSet<VarId>) -> Built<Vec<Value<'a>>> {
+    fn state(&mut self, arbitrary: &BTreeSet<VarId>) -> Translated<Vec<Value<'a>>> {
         let mut first_values = Vec::new();
         let mut state = Vec::new();
         for (id, var) in (0..).map(VarId).zip(&self.sides.machine().vars) {
@@ -246,14 +255,15 @@ impl<'a> Encoding<'_, 'a> {
         self.sides.element(id).map_or(Ty::Bool, |element| Ty::Bag(element.clone().into()))
     }
 
-    /// Demands that a state gives a class a memory if a premise holds.
-    fn demand_memory(
+    /// Adds the condition that the variable of a class holds `memory` in `state`, if `premise`
+    /// holds.
+    fn require_memory(
         &mut self,
         id: NodeId,
         premise: &Term,
         memory: &Value<'a>,
         state: &[Value<'a>],
-    ) -> Built<()> {
+    ) -> Translated<()> {
         let Some(compiled) = self.memory(id, state) else { return Ok(()) };
         let node = &self.sides.graph.nodes[id];
         let aspect = Aspect::State(node.name.to_string());
@@ -263,10 +273,10 @@ impl<'a> Encoding<'_, 'a> {
         if let Some(var) = self.sides.mapping[&id] {
             self.conditions.memories.entry(var).or_default().insert(term.clone());
         }
-        self.demand(aspect, node.span, premise, &ty, &Value::Term(ty.clone(), term), &compiled)
+        self.require(aspect, node.span, premise, &ty, &Value::Term(ty.clone(), term), &compiled)
     }
 
-    fn start(&mut self) -> Built<()> {
+    fn start(&mut self) -> Translated<()> {
         let always = Term::new(true);
         let ids = self.sides.mapping.keys().copied();
         let memories: Memories<'a> = self.defined(|classes, encoder| {
@@ -279,15 +289,22 @@ impl<'a> Encoding<'_, 'a> {
         let placement = &self.sides.machine().placement;
         let is_placed = self.compiled(|encoder| frame.expr(encoder, placement))?;
         let defined = Value::bool(exists.clone());
-        self.demand(Aspect::Placement, self.main_span(), &always, &Ty::Bool, &defined, &is_placed)?;
+        self.require(
+            Aspect::Placement,
+            self.main_span(),
+            &always,
+            &Ty::Bool,
+            &defined,
+            &is_placed,
+        )?;
         let state = self.state(&BTreeSet::new())?;
         for (id, memory) in &memories {
-            self.demand_memory(*id, &status.live[*id], memory, &state)?;
+            self.require_memory(*id, &status.live[*id], memory, &state)?;
         }
         Ok(())
     }
 
-    fn event(&mut self, message: Option<MessageId>) -> Built<()> {
+    fn event(&mut self, message: Option<MessageId>) -> Translated<()> {
         let machine = self.sides.machine();
         let main = self.sides.graph.main;
         let state = self.state(&self.sides.updated())?;
@@ -317,10 +334,17 @@ impl<'a> Encoding<'_, 'a> {
 
         let always = Term::new(true);
         let span = self.main_span();
-        self.demand(Aspect::Messages, span, &always, &instructions(), &reaction.bags[main], &sent)?;
+        self.require(
+            Aspect::Messages,
+            span,
+            &always,
+            &instructions(),
+            &reaction.bags[main],
+            &sent,
+        )?;
         let halts = Value::bool(after.halted[main].clone());
         let stops = Value::bool(execution.stops.clone());
-        self.demand(Aspect::Halting, span, &always, &Ty::Bool, &halts, &stops)?;
+        self.require(Aspect::Halting, span, &always, &Ty::Bool, &halts, &stops)?;
         for (id, memory) in &reaction.memories {
             let matters = match self.sides.element(*id) {
                 Some(_) => after.live[*id].clone(),
@@ -329,12 +353,12 @@ impl<'a> Encoding<'_, 'a> {
                     after.live[main].and(&before.live[*id].or(&was_set))
                 }
             };
-            self.demand_memory(*id, &matters, memory, &execution.frame.after)?;
+            self.require_memory(*id, &matters, memory, &execution.frame.after)?;
         }
         Ok(())
     }
 
-    fn offers(&mut self) -> Built<()> {
+    fn offers(&mut self) -> Translated<()> {
         let state = self.state(&self.sides.updated())?;
         let memories = self.memories(&state);
         let is_first = self.event.is_first.clone();
@@ -352,7 +376,7 @@ impl<'a> Encoding<'_, 'a> {
             None => Ok(Value::empty()),
         })?;
         let always = Term::new(true);
-        self.demand(
+        self.require(
             Aspect::Actions,
             self.main_span(),
             &always,

@@ -6,36 +6,36 @@
 
 use std::io;
 
-use crate::dialogue::{Answer, Effort, Question};
 use crate::process::Solver;
+use crate::query::{Answer, Effort, Query};
 use crate::same::conditions::{Condition, Conditions};
 use crate::same::symbolic::{Encoder, Loop};
 use crate::symbols::Symbols;
 use crate::term::Term;
 
 /// The effort for a condition. Conditions have no quantifiers.
-const EFFORT: Effort = Effort { work: 3_000_000, ..Effort::MODELS };
+const EFFORT: Effort = Effort { work: 3_000_000, ..Effort::MBQI };
 
-/// What is known about the terms of an encoder.
-struct Context<'c> {
+/// A solver with the symbols and facts of one case.
+struct Prover<'c> {
     solver: &'c mut Solver,
     symbols: &'c Symbols,
     facts: Vec<Term>,
 }
 
-impl<'c> Context<'c> {
+impl<'c> Prover<'c> {
     fn new(solver: &'c mut Solver, encoder: &'c Encoder<'_>) -> Self {
-        Self { solver, symbols: &encoder.script.symbols, facts: encoder.assumptions.clone() }
+        Self { solver, symbols: &encoder.context.symbols, facts: encoder.assumptions.clone() }
     }
 
     /// Asks whether a formula can be false.
     fn ask(&mut self, formula: &Term) -> io::Result<Answer> {
         let facts = [&self.facts[..], &[formula.not()]].concat();
-        Question { facts, ..Question::default() }.ask(self.solver, self.symbols, EFFORT)
+        Query { facts, ..Query::default() }.ask(self.solver, self.symbols, EFFORT)
     }
 
     fn follows(&mut self, formula: &Term) -> io::Result<bool> {
-        Ok(formula.is(true) || matches!(self.ask(formula)?, Answer::Contradiction(_)))
+        Ok(formula.is(true) || matches!(self.ask(formula)?, Answer::Unsat(_)))
     }
 }
 
@@ -45,18 +45,18 @@ pub(super) fn unproved<'c>(
     encoder: &Encoder<'_>,
     conditions: &'c Conditions,
 ) -> io::Result<Option<&'c Condition>> {
-    let mut context = Context::new(solver, encoder);
+    let mut prover = Prover::new(solver, encoder);
     let mut is_swept = false;
     for condition in &conditions.all {
-        if context.follows(&condition.formula)? {
+        if prover.follows(&condition.formula)? {
             continue;
         }
         if is_swept {
             return Ok(Some(condition));
         }
         is_swept = true;
-        sweep(&mut context, &conditions.defined, &conditions.compiled)?;
-        if !context.follows(&condition.formula)? {
+        sweep(&mut prover, &conditions.defined, &conditions.compiled)?;
+        if !prover.follows(&condition.formula)? {
             return Ok(Some(condition));
         }
     }
@@ -69,9 +69,9 @@ pub(super) fn refuted<'c>(
     encoder: &Encoder<'_>,
     conditions: &'c Conditions,
 ) -> io::Result<Option<&'c Condition>> {
-    let mut context = Context::new(solver, encoder);
+    let mut prover = Prover::new(solver, encoder);
     for condition in &conditions.all {
-        if let Answer::Model { is_certain: true, .. } = context.ask(&condition.formula)? {
+        if let Answer::Model { is_certain: true, .. } = prover.ask(&condition.formula)? {
             return Ok(Some(condition));
         }
     }
@@ -82,15 +82,15 @@ pub(super) fn refuted<'c>(
 ///
 /// The variables of a loop occur neither in its path condition nor in an assumption, and the lemmas
 /// about inner loops hold for all their values. So the bodies are equal for all these values.
-fn sweep(context: &mut Context<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Result<()> {
+fn sweep(prover: &mut Prover<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Result<()> {
     for one in defined {
         for other in compiled {
             if one.depth != other.depth || one.ty != other.ty || one.step == other.step {
                 continue;
             }
             let both = one.path.and(&other.path);
-            if context.follows(&both.implies(&one.body.equals(&other.body)))? {
-                context.facts.push(both.implies(&one.step.equals(&other.step)));
+            if prover.follows(&both.implies(&one.body.equals(&other.body)))? {
+                prover.facts.push(both.implies(&one.step.equals(&other.step)));
             }
         }
     }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use evc_hir::StateKind;
 use evc_ir::{FunctionId, MessageId, Ty};
 
-use crate::claim::Built;
+use crate::claim::Translated;
 use crate::same::frame::Frame;
 use crate::same::graph::{Form, Graph, NodeId, Pure};
 use crate::same::operations::Operand;
@@ -35,7 +35,7 @@ pub(super) struct Status {
     pub(super) live: Vec<Term>,
 }
 
-/// What the classes do at an event.
+/// The outputs and the next memories of the classes at an event.
 pub(super) struct Reaction<'a> {
     /// The bag of each class.
     pub(super) bags: Vec<Value<'a>>,
@@ -58,12 +58,21 @@ impl<'a> Classes<'a> {
     }
 
     /// `f loc(e) x1 … xn`
-    fn apply(&self, encoder: &mut Encoder<'a>, pure: Pure, args: &[Value<'a>]) -> Built<Value<'a>> {
+    fn apply(
+        &self,
+        encoder: &mut Encoder<'a>,
+        pure: Pure,
+        args: &[Value<'a>],
+    ) -> Translated<Value<'a>> {
         self.frame.invoke(encoder, self.functions[pure.0], [&[self.loc()], args].concat())
     }
 
     /// The memory of a class before the first event.
-    pub(super) fn first_memory(&self, encoder: &mut Encoder<'a>, id: NodeId) -> Built<Value<'a>> {
+    pub(super) fn first_memory(
+        &self,
+        encoder: &mut Encoder<'a>,
+        id: NodeId,
+    ) -> Translated<Value<'a>> {
         Ok(match self.graph.nodes[id].form {
             Form::State { init, .. } => Value::one(self.apply(encoder, init, &[])?),
             Form::Feedback { .. } | Form::Prior => Value::empty(),
@@ -78,7 +87,7 @@ impl<'a> Classes<'a> {
         encoder: &mut Encoder<'a>,
         memories: &Memories<'a>,
         is_first: &Term,
-    ) -> Built<Status> {
+    ) -> Translated<Status> {
         let mut halted: Vec<Term> = Vec::new();
         for (id, node) in self.graph.nodes.iter().enumerate() {
             let inputs: Vec<Term> = node.inputs.iter().map(|id| halted[*id].clone()).collect();
@@ -130,7 +139,7 @@ impl<'a> Classes<'a> {
         before: &Memories<'a>,
         status: &Status,
         received: Option<&Received<'a>>,
-    ) -> Built<Reaction<'a>> {
+    ) -> Translated<Reaction<'a>> {
         let mut reaction = Reaction { bags: Vec::new(), memories: before.clone() };
         for (id, node) in self.graph.nodes.iter().enumerate() {
             let inputs: Vec<_> = node.inputs.iter().map(|id| reaction.bags[*id].clone()).collect();
@@ -145,13 +154,17 @@ impl<'a> Classes<'a> {
     }
 
     /// The instructions for the actions that the classes offer at an event without a message.
-    pub(super) fn offers(&self, encoder: &mut Encoder<'a>, bags: &[Value<'a>]) -> Built<Value<'a>> {
+    pub(super) fn offers(
+        &self,
+        encoder: &mut Encoder<'a>,
+        bags: &[Value<'a>],
+    ) -> Translated<Value<'a>> {
         let mut all = Vec::new();
         for offer in &self.graph.offers {
             let this = self.clone();
             let instruction: Function<'a> = Rc::new(move |encoder, body| {
                 let paces = offer.paces.iter().map(|pace| this.apply(encoder, *pace, &[]));
-                let paces = paces.collect::<Built<Vec<_>>>()?;
+                let paces = paces.collect::<Translated<Vec<_>>>()?;
                 let message = encoder.message(offer.action, &body, false)?;
                 let offered =
                     |pace| Value::one(Value::Tuple([pace, this.loc(), message.clone()].into()));
@@ -173,7 +186,7 @@ impl<'a> Classes<'a> {
         form: &Form,
         inputs: Vec<Value<'a>>,
         received: Option<&Received<'a>>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let base = |message: MessageId| match received {
             Some(received) if received.message == message => Value::one(received.body.clone()),
             _ => Value::empty(),
@@ -207,7 +220,7 @@ impl<'a> Classes<'a> {
         form: &Form,
         mut inputs: Vec<Value<'a>>,
         memory: &mut Value<'a>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let before = memory.clone();
         match form {
             Form::State { kind, transitions, .. } => {
@@ -260,7 +273,7 @@ impl<'a> Classes<'a> {
         function: Pure,
         bags: &[Value<'a>],
         chosen: Vec<Value<'a>>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let Some((first, later)) = bags.split_first() else {
             return self.apply(encoder, function, &chosen);
         };
@@ -277,8 +290,8 @@ impl<'a> Classes<'a> {
 fn otherwise<'a>(
     encoder: &mut Encoder<'a>,
     bag: &Value<'a>,
-    other: impl FnOnce(&mut Encoder<'a>) -> Built<Value<'a>>,
-) -> Built<Value<'a>> {
+    other: impl FnOnce(&mut Encoder<'a>) -> Translated<Value<'a>>,
+) -> Translated<Value<'a>> {
     let is_empty = encoder.is_empty(bag)?;
     encoder.branch(&is_empty, other, |_| Ok(bag.clone()))
 }

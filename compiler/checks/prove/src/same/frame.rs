@@ -7,12 +7,12 @@ use evc_ir::{
     Expr, ExprKind, Fold, FoldKind, FunctionId, LocalId, Pat, Shape, System, Ty, TypeKind,
 };
 
-use crate::claim::{Built, refuse};
+use crate::claim::{Translated, refuse};
 use crate::same::operations::Operand;
 use crate::same::symbolic::{Direction, Encoder, Function, Value};
 use crate::term::Term;
 
-/// A system with the recursion of its functions.
+/// A system, with the analysis of which of its functions are recursive.
 pub(super) struct Code<'a> {
     pub(super) system: &'a System,
     pub(super) recursion: Recursion,
@@ -40,7 +40,7 @@ struct Binding<'a> {
     outer: Option<Rc<Binding<'a>>>,
 }
 
-/// The values that an expression can read.
+/// A stack frame: the values that an expression can read.
 #[derive(Clone)]
 pub(super) struct Frame<'a> {
     code: &'a Code<'a>,
@@ -97,7 +97,7 @@ impl<'a> Frame<'a> {
             Shape::Cons(..) => "cons",
             Shape::Data(label, _) => label,
         };
-        let constructors = encoder.script.constructors(ty);
+        let constructors = encoder.context.constructors(ty);
         if let Some(constructor) = constructors.iter().find(|known| known.label == label) {
             for (at, (pat, ty)) in shape.pats().into_iter().zip(&constructor.fields).enumerate() {
                 let part = encoder.value(ty, constructor.field(at, whole));
@@ -122,21 +122,21 @@ impl<'a> Frame<'a> {
         found.expect("a constructor is one of its type")
     }
 
-    pub(super) fn term(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Built<Term> {
+    pub(super) fn term(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Term> {
         let value = self.expr(encoder, expr)?;
         encoder.term(&value, &expr.ty)
     }
 
-    fn operand(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Built<Operand<'a, 'a>> {
+    fn operand(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Operand<'a, 'a>> {
         Ok(Operand { ty: &expr.ty, value: self.expr(encoder, expr)? })
     }
 
-    fn values(&self, encoder: &mut Encoder<'a>, exprs: &'a [Expr]) -> Built<Vec<Value<'a>>> {
+    fn values(&self, encoder: &mut Encoder<'a>, exprs: &'a [Expr]) -> Translated<Vec<Value<'a>>> {
         exprs.iter().map(|expr| self.expr(encoder, expr)).collect()
     }
 
     #[deny(clippy::wildcard_enum_match_arm)]
-    pub(super) fn expr(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Built<Value<'a>> {
+    pub(super) fn expr(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Value<'a>> {
         encoder.span = expr.span;
         encoder.visit()?;
         let ty = &expr.ty;
@@ -146,7 +146,7 @@ impl<'a> Frame<'a> {
             ExprKind::Bool(value) => of(Term::new(value)),
             ExprKind::Int(value) => of(Term::int(*value)),
             ExprKind::Real(digits) => encoder.named(&format!("real {digits}"), &[], ty)?,
-            ExprKind::Str(text) | ExprKind::Tok(text) => of(encoder.script.text(text)),
+            ExprKind::Str(text) | ExprKind::Tok(text) => of(encoder.context.text(text)),
             ExprKind::SelfLoc => of(self.event.loc.clone()),
             ExprKind::First => of(self.event.is_first.clone()),
             ExprKind::Authentic => of(self.event.is_authentic.clone()),
@@ -202,7 +202,7 @@ impl<'a> Frame<'a> {
             }
             ExprKind::Primitive(primitive, args) => {
                 let args = args.iter().map(|arg| self.operand(encoder, arg));
-                let args = args.collect::<Built<Vec<_>>>()?;
+                let args = args.collect::<Translated<Vec<_>>>()?;
                 encoder.primitive(*primitive, &args, ty)?
             }
             ExprKind::Each(pat, source, body) => {
@@ -240,9 +240,9 @@ impl<'a> Frame<'a> {
         ty: &Ty,
         label: &str,
         inner: &'a Expr,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let args = [self.operand(encoder, inner)?];
-        match encoder.script.constructors(ty).iter().find(|known| known.label == label) {
+        match encoder.context.constructors(ty).iter().find(|known| known.label == label) {
             Some(constructor) => {
                 let built = constructor.build(&encoder.terms(&args)?);
                 Ok(encoder.value(ty, built))
@@ -257,7 +257,7 @@ impl<'a> Frame<'a> {
         ty: &Ty,
         whole: &Term,
         arms: &'a [(Shape, Expr)],
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let ((shape, body), later) = arms.split_first().expect("each type has a shape");
         let mut frame = self.clone();
         let test = frame.matches(encoder, shape, ty, whole);
@@ -272,7 +272,7 @@ impl<'a> Frame<'a> {
     }
 
     /// A fold. The list that it writes, or the tail that it reads, is a second part of its state.
-    fn fold(&self, encoder: &mut Encoder<'a>, fold: &'a Fold, ty: &Ty) -> Built<Value<'a>> {
+    fn fold(&self, encoder: &mut Encoder<'a>, fold: &'a Fold, ty: &Ty) -> Translated<Value<'a>> {
         let list = self.expr(encoder, &fold.list)?;
         let start = self.expr(encoder, &fold.start)?;
         let step = |frame: &Self, encoder: &mut Encoder<'a>, element, state| {
@@ -319,7 +319,7 @@ impl<'a> Frame<'a> {
         encoder: &mut Encoder<'a>,
         id: FunctionId,
         args: Vec<Value<'a>>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         if !self.code.recursion.recurs(id) {
             return self.unfold(encoder, id, args);
         }
@@ -335,7 +335,7 @@ impl<'a> Frame<'a> {
         encoder: &mut Encoder<'a>,
         id: FunctionId,
         args: Vec<Value<'a>>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let function = &self.code.system[id];
         assert_eq!(args.len(), function.params, "a function gets all its arguments");
         let mut frame = Self { locals: None, ..self.clone() };

@@ -16,7 +16,7 @@ use evc_ir::MessageId;
 use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
-use crate::claim::{Built, refuse};
+use crate::claim::{Translated, refuse};
 use crate::same::substitution::{Environment, instance};
 
 /// The maximum number of classes in a graph.
@@ -64,7 +64,7 @@ pub(super) enum Form {
     Output(Pure),
 }
 
-/// What a class remembers of earlier events.
+/// The kind of state that a class keeps between events.
 #[derive(Clone, Copy)]
 pub(super) enum Memory {
     /// Whether it has ended.
@@ -88,7 +88,7 @@ pub(super) struct Offer {
     pub(super) action: MessageId,
     pub(super) class: NodeId,
     pub(super) paces: Vec<Pure>,
-    /// Whether its pace follows `within`.
+    /// Whether its delay is a deadline, written with `within`.
     pub(super) is_deadline: bool,
 }
 
@@ -98,13 +98,14 @@ pub(super) struct Graph {
     pub(super) main: NodeId,
     pub(super) offers: Vec<Offer>,
     pub(super) functions: Vec<Function>,
-    /// The tree of the functions. Its main class is `Null`, so lowering meets no other class.
+    /// The specification in which the functions are lowered. Its main class is `Null`, so lowering
+    /// meets no other class.
     pub(super) hir: Hir,
 }
 
 impl Graph {
     /// The graph of a specification with this main class.
-    pub(super) fn of(hir: &Hir, main: &Expr) -> Built<Self> {
+    pub(super) fn of(hir: &Hir, main: &Expr) -> Translated<Self> {
         let mut copy = hir.clone();
         copy.main = Some(Expr { kind: ExprKind::Null, ty: main.ty, span: main.span });
         copy.enables.clear();
@@ -154,8 +155,9 @@ struct Builder {
 }
 
 impl Builder {
-    /// The class of an expression that is applied to closed arguments, the last one first.
-    fn class(&mut self, expr: &Expr, env: &Environment, mut args: Vec<Expr>) -> Built<NodeId> {
+    /// The class of an expression that is applied to `args`. These are closed, and in reverse
+    /// order.
+    fn class(&mut self, expr: &Expr, env: &Environment, mut args: Vec<Expr>) -> Translated<NodeId> {
         match &expr.kind {
             ExprKind::Apply(function, arg) => {
                 args.push(env.close(arg));
@@ -206,7 +208,7 @@ impl Builder {
         instances: &[TyId],
         args: Vec<Expr>,
         span: Span,
-    ) -> Built<NodeId> {
+    ) -> Translated<NodeId> {
         let is_shared = args.is_empty() && instances.is_empty();
         if is_shared && let Some(known) = self.shared.get(&id) {
             return Ok(*known);
@@ -229,7 +231,7 @@ impl Builder {
     }
 
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn combinator(&mut self, expr: &Expr, env: &Environment) -> Built<NodeId> {
+    fn combinator(&mut self, expr: &Expr, env: &Environment) -> Translated<NodeId> {
         let mut inputs: Vec<&Expr> = Vec::new();
         let form = match &expr.kind {
             ExprKind::Null => Form::Null,
@@ -338,7 +340,7 @@ impl Builder {
             }
         };
         let inputs = inputs.into_iter().map(|input| self.class(input, env, Vec::new()));
-        let inputs = inputs.collect::<Built<_>>()?;
+        let inputs = inputs.collect::<Translated<_>>()?;
         let memory = match form {
             Form::Until | Form::Once => Some(Memory::Flag),
             Form::State { .. } | Form::Feedback { .. } | Form::Prior => {
@@ -366,7 +368,7 @@ impl Builder {
         inputs: Vec<NodeId>,
         memory: Option<Memory>,
         expr: &Expr,
-    ) -> Built<NodeId> {
+    ) -> Translated<NodeId> {
         if self.nodes.len() == NODES_MAX {
             return refuse(expr.span, "it has too many classes");
         }
@@ -388,7 +390,7 @@ impl Builder {
         self.pure(vec![self.loc], env.close(expr))
     }
 
-    /// A function that is applied to the location and to this number of further arguments.
+    /// The pure function that applies `function` to the location and to `further` more arguments.
     fn applied(&mut self, function: &Expr, env: &Environment, further: usize) -> Pure {
         let span = function.span;
         let mut body = env.close(function);

@@ -1,6 +1,6 @@
 //! Refinement mappings: which state variable holds the memory of each class.
 //!
-//! They are guessed from places, names and types. The solver checks the guess, so a wrong one can
+//! They are guessed from spans, names and types. The solver checks the guess, so a wrong one can
 //! only make a comparison fail.
 
 use std::collections::BTreeMap;
@@ -62,7 +62,8 @@ pub(super) fn mappings(
     mappings
 }
 
-/// The plausible variables for a bag of elements of a type, or else for a flag.
+/// The plausible variables for the memory of a class: a bag of `element`, or a flag if that is
+/// `None`.
 fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Option<VarId>> {
     let fits = |var: &StateVar| match element {
         Some(element) => singletons(element, &var.ty).is_some(),
@@ -72,9 +73,9 @@ fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Optio
         let vars = (0..).map(VarId).zip(&machine.vars);
         vars.filter(|(_, var)| fits(var) && is_likely(var)).map(|(id, _)| Some(id)).collect()
     };
-    let by_place = select(&|var| var.span == node.span);
-    if !by_place.is_empty() {
-        return by_place;
+    let by_span = select(&|var| var.span == node.span);
+    if !by_span.is_empty() {
+        return by_span;
     }
     let by_name = select(&|var| var.name == node.name);
     if !by_name.is_empty() && element.is_some() {

@@ -4,9 +4,9 @@
 
 use evc_ir::{Binary, MessageId, Primitive, Ty, Unary};
 
-use crate::claim::Built;
+use crate::claim::Translated;
+use crate::context::entry;
 use crate::same::symbolic::{Approximation, Direction, Encoder, UNROLLED, Value};
-use crate::script::entry;
 use crate::term::Term;
 
 /// An argument of an operation.
@@ -17,28 +17,28 @@ pub(super) struct Operand<'t, 'a> {
 
 impl<'a> Encoder<'a> {
     pub(super) fn unit(&mut self) -> Term {
-        self.script.constructors(&Ty::Unit)[0].build([])
+        self.context.constructors(&Ty::Unit)[0].build([])
     }
 
     /// The terms of some arguments.
-    pub(super) fn terms(&mut self, args: &[Operand<'_, 'a>]) -> Built<Vec<Term>> {
+    pub(super) fn terms(&mut self, args: &[Operand<'_, 'a>]) -> Translated<Vec<Term>> {
         args.iter().map(|arg| self.term(&arg.value, arg.ty)).collect()
     }
 
-    /// The result of an operation of which only its name is known.
+    /// The result of an uninterpreted operation.
     pub(super) fn named(
         &mut self,
         name: &str,
         args: &[Operand<'_, 'a>],
         ty: &Ty,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let terms = self.terms(args)?;
         let typed: Vec<(&Ty, &Term)> = args.iter().map(|arg| arg.ty).zip(&terms).collect();
         Ok(Value::Term(ty.clone(), self.uninterpreted(name, &typed, ty)))
     }
 
     /// A function applied to an argument.
-    pub(super) fn call(&mut self, function: &Value<'a>, arg: &Value<'a>) -> Built<Value<'a>> {
+    pub(super) fn call(&mut self, function: &Value<'a>, arg: &Value<'a>) -> Translated<Value<'a>> {
         match function {
             Value::Function(function) => function(self, arg.clone()),
             Value::Choice(condition, yes, no) => {
@@ -59,22 +59,22 @@ impl<'a> Encoder<'a> {
         id: MessageId,
         body: &Value<'a>,
         is_signed: bool,
-    ) -> Built<Value<'a>> {
-        let ty = &self.script.system[id].ty;
+    ) -> Translated<Value<'a>> {
+        let ty = &self.context.system[id].ty;
         let body = self.term(body, ty)?;
         let name = format!("message {} {is_signed}", id.index());
         Ok(Value::Term(Ty::Msg, self.function(&name, &[(ty, &body)], &Ty::Msg)))
     }
 
     /// Whether a sequence has no elements.
-    pub(super) fn is_empty(&mut self, sequence: &Value<'a>) -> Built<Term> {
+    pub(super) fn is_empty(&mut self, sequence: &Value<'a>) -> Translated<Term> {
         self.visit()?;
         let is_empty = match sequence {
             Value::Term(ty, term) => self.sequence(ty)[0].test(term),
             Value::One(_) => Term::new(false),
-            Value::Joined(parts) => {
-                Term::all(parts.iter().map(|part| self.is_empty(part)).collect::<Built<Vec<_>>>()?)
-            }
+            Value::Joined(parts) => Term::all(
+                parts.iter().map(|part| self.is_empty(part)).collect::<Translated<Vec<_>>>()?,
+            ),
             Value::Choice(condition, yes, no) => {
                 let yes = self.under(condition, |this| this.is_empty(yes))?;
                 let no = self.under(&condition.not(), |this| this.is_empty(no))?;
@@ -97,10 +97,10 @@ impl<'a> Encoder<'a> {
         &mut self,
         sequence: &Value<'a>,
         sought: &Operand<'_, 'a>,
-    ) -> Built<Term> {
+    ) -> Translated<Term> {
         if let Value::Joined(parts) = sequence {
             let parts = parts.iter().map(|part| self.contains(part, sought));
-            return Ok(Term::any(parts.collect::<Built<Vec<_>>>()?));
+            return Ok(Term::any(parts.collect::<Translated<Vec<_>>>()?));
         }
         let ty = sought.ty;
         let sought = self.term(&sought.value, ty)?;
@@ -121,19 +121,19 @@ impl<'a> Encoder<'a> {
 
     fn equal(&mut self, ty: &Ty, one: &Term, other: &Term) -> Term {
         let identical = one.equals(other);
-        if self.script.is_exact(ty) {
+        if self.context.equality_is_identity(ty) {
             return identical;
         }
         identical.or(&self.uninterpreted("equal", &[(ty, one), (ty, other)], &Ty::Bool))
     }
 
-    pub(super) fn unary(&mut self, operator: Unary, arg: Operand<'_, 'a>) -> Built<Value<'a>> {
+    pub(super) fn unary(&mut self, operator: Unary, arg: Operand<'_, 'a>) -> Translated<Value<'a>> {
         Ok(match operator {
             Unary::Not => Value::bool(self.truth(&arg.value)?.not()),
             Unary::Negate => Value::int(Term::apply("-", [&self.term(&arg.value, arg.ty)?])),
             Unary::IsLeft => {
                 let whole = self.term(&arg.value, arg.ty)?;
-                Value::bool(self.script.constructors(arg.ty)[0].test(&whole))
+                Value::bool(self.context.constructors(arg.ty)[0].test(&whole))
             }
             Unary::IsEmpty => Value::bool(self.is_empty(&arg.value)?),
             // The type of a sequence matters only for its term.
@@ -147,7 +147,7 @@ impl<'a> Encoder<'a> {
         operator: Binary,
         args: [Operand<'_, 'a>; 2],
         ty: &Ty,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let [left, right] = &args;
         let term = match operator {
             Binary::Add
@@ -186,14 +186,14 @@ impl<'a> Encoder<'a> {
         primitive: Primitive,
         args: &[Operand<'_, 'a>],
         ty: &Ty,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         // The map is the last argument, or else the result.
         let map = args.last().map_or(ty, |last| last.ty);
         match (primitive, map) {
             (Primitive::Length, _) => self.length(&args[0].value),
             (Primitive::Identical, _) => {
                 // Different messages may have the same term in a model.
-                self.restrict(&Term::new(self.script.is_exact(args[0].ty)));
+                self.restrict(&Term::new(self.context.equality_is_identity(args[0].ty)));
                 let terms = self.terms(args)?;
                 Ok(self.value(ty, terms[0].equals(&terms[1])))
             }
@@ -209,12 +209,14 @@ impl<'a> Encoder<'a> {
                 | Primitive::MapSize
                 | Primitive::MapEntries,
                 Ty::Map(key, value),
-            ) if self.script.is_exact(key) => self.on_array(primitive, args, key, value, ty),
+            ) if self.context.equality_is_identity(key) => {
+                self.on_array(primitive, args, key, value, ty)
+            }
             _ => self.named(primitive.name(), args, ty),
         }
     }
 
-    fn length(&mut self, sequence: &Value<'a>) -> Built<Value<'a>> {
+    fn length(&mut self, sequence: &Value<'a>) -> Translated<Value<'a>> {
         if let Value::Term(ty, term) = sequence
             && self.approximation == Approximation::Over
         {
@@ -254,13 +256,13 @@ impl<'a> Encoder<'a> {
         key_ty: &Ty,
         value_ty: &Ty,
         ty: &Ty,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         let map_ty = Ty::Map(key_ty.clone().into(), value_ty.clone().into());
-        let options = self.script.constructors(&entry(value_ty));
+        let options = self.context.constructors(&entry(value_ty));
         let found = &options[0];
         let absent = options[1].build([&self.unit()]);
         let empty =
-            Term::apply(format_args!("(as const {})", self.script.sort(&map_ty)), [&absent]);
+            Term::apply(format_args!("(as const {})", self.context.sort(&map_ty)), [&absent]);
         let term = match (primitive, &self.terms(args)?[..]) {
             (Primitive::MapEmpty, []) => empty,
             (Primitive::MapFind, [key, map]) => Term::apply("select", [map, key]),

@@ -6,12 +6,13 @@ use evc_base::Span;
 
 use crate::claim::Refusal;
 
-/// The result of comparing a system with the classes of its specification.
+/// The result of translation validation: the comparison of a system with the classes of its
+/// specification.
 #[derive(Clone, Debug)]
 pub enum Sameness {
     /// They do the same in every history without a fault, for all parameters.
     Equal,
-    /// They differ for some parameters, state and message. No run need reach this state.
+    /// They differ for some parameters, state and message. That state may be unreachable.
     Differs(Mismatch),
     /// The solver has found neither a proof nor a real difference.
     Undecided(Mismatch),
@@ -19,18 +20,18 @@ pub enum Sameness {
     NotChecked(Refusal),
 }
 
-/// A condition of a comparison that is not proved.
+/// A verification condition of a comparison that is not proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mismatch {
-    /// When it has to hold.
+    /// The case of the induction that it belongs to.
     pub occasion: Occasion,
-    /// What it compares.
+    /// The aspect that it compares.
     pub aspect: Aspect,
     /// The class or function that it is about.
     pub span: Span,
 }
 
-/// When the classes and the system are compared.
+/// A case of the induction that compares the classes with the system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Occasion {
     /// Before the first event.
@@ -45,7 +46,7 @@ pub enum Occasion {
     Call(String),
 }
 
-/// What is compared.
+/// The aspects in which the classes and the system are compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Aspect {
     /// Whether a location has a process.

@@ -1,5 +1,4 @@
-//! Closes expressions of the typed tree: values replace their variables, and types their generic
-//! types.
+//! Substitution in the typed tree: of values for variables, and of types for generic types.
 
 use std::rc::Rc;
 
@@ -38,7 +37,7 @@ impl Environment {
         found.expect("a variable is bound before it is used")
     }
 
-    /// An expression inside a `let` for each binding that it uses.
+    /// The expression, wrapped in a `let` for each binding that it uses.
     pub(super) fn close(&self, expr: &Expr) -> Expr {
         let mut free = expr.free_variables();
         let mut closed = expr.clone();

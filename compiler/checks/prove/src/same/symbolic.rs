@@ -11,8 +11,8 @@ use std::rc::Rc;
 use evc_base::Span;
 use evc_ir::{System, Ty};
 
-use crate::claim::{Built, refuse};
-use crate::script::{Constructor, Script};
+use crate::claim::{Translated, refuse};
+use crate::context::{Constructor, Context};
 use crate::term::Term;
 
 /// The length from which a term gets a name.
@@ -28,11 +28,12 @@ const NAMES_MAX: usize = 2000;
 pub(super) const UNROLLED: usize = 2;
 
 /// A function of one argument.
-pub(super) type Function<'a> = Rc<dyn Fn(&mut Encoder<'a>, Value<'a>) -> Built<Value<'a>> + 'a>;
+pub(super) type Function<'a> =
+    Rc<dyn Fn(&mut Encoder<'a>, Value<'a>) -> Translated<Value<'a>> + 'a>;
 
 /// The step of a fold: the next state, for an element and a state.
 pub(super) type Step<'s, 'a> =
-    &'s dyn Fn(&mut Encoder<'a>, Value<'a>, Value<'a>) -> Built<Value<'a>>;
+    &'s dyn Fn(&mut Encoder<'a>, Value<'a>, Value<'a>) -> Translated<Value<'a>>;
 
 /// A value: a term, or its structure as far as that is known.
 #[derive(Clone)]
@@ -71,7 +72,7 @@ impl Value<'_> {
     }
 }
 
-/// The treatment of what the solver has no theory for.
+/// The approximation of operations that the solver has no theory for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Approximation {
     /// Such operations are uninterpreted. Each real step is a model, so proofs hold.
@@ -102,15 +103,15 @@ pub(super) struct Loop {
     pub(super) path: Term,
 }
 
-/// The maker of the terms of one case.
+/// The encoder of the terms of one case.
 pub(super) struct Encoder<'a> {
-    pub(super) script: Script<'a>,
+    pub(super) context: Context<'a>,
     pub(super) approximation: Approximation,
-    /// What holds in each model.
+    /// The formulas that every query of the case assumes.
     pub(super) assumptions: Vec<Term>,
     /// The path condition of the evaluation.
     pub(super) path: Term,
-    /// The place of the evaluation in the text.
+    /// The span of the expression that is being evaluated.
     pub(super) span: Span,
     /// The loops so far, each after those that it depends on.
     pub(super) loops: Vec<Loop>,
@@ -125,7 +126,7 @@ pub(super) struct Encoder<'a> {
 impl<'a> Encoder<'a> {
     pub(super) fn new(system: &'a System, approximation: Approximation, span: Span) -> Self {
         Self {
-            script: Script::new(system),
+            context: Context::new(system),
             approximation,
             assumptions: Vec::new(),
             path: Term::new(true),
@@ -139,7 +140,7 @@ impl<'a> Encoder<'a> {
 
     /// Counts a visit of an expression or of a part of a sequence. Sequences share their parts, so
     /// there can be far more visits than expressions.
-    pub(super) fn visit(&mut self) -> Built<()> {
+    pub(super) fn visit(&mut self) -> Translated<()> {
         self.visits += 1;
         if self.visits > VISITS_MAX || self.names.len() > NAMES_MAX {
             return refuse(self.span, "a step is too large");
@@ -147,12 +148,12 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    /// A short term for a long one.
+    /// The term itself if it is short, and otherwise a constant that is defined as it.
     pub(super) fn short(&mut self, ty: &Ty, term: Term) -> Term {
         if term.text().len() < SHORT {
             return term;
         }
-        let define = |term: &Term| Term::new(self.script.define("value", &[], ty, term));
+        let define = |term: &Term| Term::new(self.context.define("value", &[], ty, term));
         self.names.entry(term).or_insert_with_key(define).clone()
     }
 
@@ -162,13 +163,13 @@ impl<'a> Encoder<'a> {
 
     /// An arbitrary value. Equal names and types give the same one.
     pub(super) fn constant(&mut self, name: &str, ty: &Ty) -> Term {
-        Term::new(self.script.operation(name, &[], ty))
+        Term::new(self.context.operation(name, &[], ty))
     }
 
-    /// The result of an arbitrary function. Equal names and types give the same one.
+    /// The result of an uninterpreted function. Equal names and types give the same function.
     pub(super) fn function(&mut self, name: &str, args: &[(&Ty, &Term)], ty: &Ty) -> Term {
         let types: Vec<&Ty> = args.iter().map(|(ty, _)| *ty).collect();
-        let symbol = self.script.operation(name, &types, ty);
+        let symbol = self.context.operation(name, &types, ty);
         self.short(ty, Term::apply(symbol, args.iter().map(|(_, term)| *term)))
     }
 
@@ -186,7 +187,7 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// Evaluates something that is reached only if a condition holds.
+    /// Runs an evaluation with `condition` added to the path condition.
     pub(super) fn under<T>(&mut self, condition: &Term, run: impl FnOnce(&mut Self) -> T) -> T {
         let path = self.short(&Ty::Bool, self.path.and(condition));
         let outer = std::mem::replace(&mut self.path, path);
@@ -199,9 +200,9 @@ impl<'a> Encoder<'a> {
     pub(super) fn branch(
         &mut self,
         condition: &Term,
-        yes: impl FnOnce(&mut Self) -> Built<Value<'a>>,
-        no: impl FnOnce(&mut Self) -> Built<Value<'a>>,
-    ) -> Built<Value<'a>> {
+        yes: impl FnOnce(&mut Self) -> Translated<Value<'a>>,
+        no: impl FnOnce(&mut Self) -> Translated<Value<'a>>,
+    ) -> Translated<Value<'a>> {
         if condition.is(true) {
             return yes(self);
         }
@@ -238,7 +239,7 @@ impl<'a> Encoder<'a> {
         match value {
             Value::Tuple(parts) => parts.to_vec(),
             Value::Term(ty, whole) if ty.components().is_some() => {
-                let tuple = &self.script.constructors(ty)[0];
+                let tuple = &self.context.constructors(ty)[0];
                 let fields = tuple.fields.iter().enumerate();
                 fields.map(|(at, ty)| self.value(ty, tuple.field(at, whole))).collect()
             }
@@ -249,16 +250,16 @@ impl<'a> Encoder<'a> {
     /// The constructors of the empty sequence, and of one with a first element.
     pub(super) fn sequence(&mut self, ty: &Ty) -> [Constructor; 2] {
         assert!(ty.element().is_some(), "`{ty}` is no list or bag");
-        let constructors = self.script.constructors(ty).try_into();
+        let constructors = self.context.constructors(ty).try_into();
         constructors.ok().expect("a sequence has two constructors")
     }
 
-    pub(super) fn truth(&mut self, value: &Value<'a>) -> Built<Term> {
+    pub(super) fn truth(&mut self, value: &Value<'a>) -> Translated<Term> {
         self.term(value, &Ty::Bool)
     }
 
     /// The term of a value of a type.
-    pub(super) fn term(&mut self, value: &Value<'a>, ty: &Ty) -> Built<Term> {
+    pub(super) fn term(&mut self, value: &Value<'a>, ty: &Ty) -> Translated<Term> {
         let term = match value {
             Value::Term(actual, term) if actual == ty => return Ok(term.clone()),
             Value::Function(_) => return refuse(self.span, "it uses a function as data"),
@@ -266,8 +267,8 @@ impl<'a> Encoder<'a> {
                 let types = ty.components().expect("a tuple has the type of a tuple");
                 assert_eq!(parts.len(), types.len(), "a tuple has a part for each component");
                 let terms = parts.iter().zip(types).map(|(part, ty)| self.term(part, ty));
-                let terms = terms.collect::<Built<Vec<Term>>>()?;
-                self.script.constructors(ty)[0].build(&terms)
+                let terms = terms.collect::<Translated<Vec<Term>>>()?;
+                self.context.constructors(ty)[0].build(&terms)
             }
             Value::Choice(condition, yes, no) => {
                 let yes = self.under(condition, |this| this.term(yes, ty))?;
@@ -290,13 +291,17 @@ impl<'a> Encoder<'a> {
     }
 
     /// The concatenation of the results of a function for the elements of a sequence.
-    pub(super) fn each(&mut self, source: &Value<'a>, body: &Function<'a>) -> Built<Value<'a>> {
+    pub(super) fn each(
+        &mut self,
+        source: &Value<'a>,
+        body: &Function<'a>,
+    ) -> Translated<Value<'a>> {
         self.visit()?;
         Ok(match source {
             Value::One(element) => body(self, (**element).clone())?,
-            Value::Joined(parts) => {
-                Value::Joined(parts.iter().map(|part| self.each(part, body)).collect::<Built<_>>()?)
-            }
+            Value::Joined(parts) => Value::Joined(
+                parts.iter().map(|part| self.each(part, body)).collect::<Translated<_>>()?,
+            ),
             Value::Choice(condition, yes, no) => {
                 self.branch(condition, |this| this.each(yes, body), |this| this.each(no, body))?
             }
@@ -322,7 +327,7 @@ impl<'a> Encoder<'a> {
         ty: &Ty,
         start: Value<'a>,
         step: Step<'_, 'a>,
-    ) -> Built<Value<'a>> {
+    ) -> Translated<Value<'a>> {
         self.visit()?;
         match source {
             Value::One(element) => step(self, (**element).clone(), start),
@@ -381,7 +386,7 @@ impl<'a> Encoder<'a> {
         ty: &Ty,
         start: &Term,
         step: Step<'_, 'a>,
-    ) -> Built<Term> {
+    ) -> Translated<Term> {
         let [nil, cons] = self.sequence(source_ty);
         let element_ty = &cons.fields[0];
         let depth = self.depth;

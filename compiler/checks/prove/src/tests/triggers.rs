@@ -1,4 +1,4 @@
-//! Triggers by rule keep the meaning of random formulas. All sorts are finite here, so the solver
+//! Explicit triggers keep the meaning of random formulas. All sorts are finite here, so the solver
 //! can compare the two forms.
 
 use std::slice::from_ref;
@@ -8,8 +8,8 @@ use evc_runtime::rng::Rng;
 
 use super::kit::solver;
 use super::texts::Texts;
-use crate::dialogue::{Answer, Effort, Question};
-use crate::script::{Script, entry};
+use crate::context::{Context, entry};
+use crate::query::{Answer, Effort, Query};
 use crate::term::{Term, Variable, names};
 use crate::triggers::with_triggers;
 
@@ -17,7 +17,7 @@ const FORMULAS: u64 = 300;
 
 /// Draws terms with the variables in scope.
 struct Drawing<'d, 'a> {
-    script: &'d mut Script<'a>,
+    context: &'d mut Context<'a>,
     rng: Rng,
     bound: Vec<Variable>,
 }
@@ -40,27 +40,27 @@ impl Drawing<'_, '_> {
                 variables[self.rng.below(variables.len() as u64) as usize].name.clone()
             }
             (4, Ty::Bool) => {
-                self.script.constructors(&pair())[0].field(1, &self.value(&pair(), depth - 1))
+                self.context.constructors(&pair())[0].field(1, &self.value(&pair(), depth - 1))
             }
             (4 | 5, Ty::Tuple(_)) => {
                 let fields = [(); 2].map(|()| self.value(&Ty::Bool, depth - 1));
-                self.script.constructors(ty)[0].build(&fields)
+                self.context.constructors(ty)[0].build(&fields)
             }
             (4 | 5, Ty::Map(..)) => {
-                let entries = self.script.constructors(&entry(&Ty::Unit));
-                let entry = entries[kind as usize - 4].build([&self.script.empty(&Ty::Unit)]);
+                let entries = self.context.constructors(&entry(&Ty::Unit));
+                let entry = entries[kind as usize - 4].build([&self.context.empty(&Ty::Unit)]);
                 Term::apply(
                     "store",
                     [&self.value(ty, depth - 1), &self.value(&Ty::Bool, 0), &entry],
                 )
             }
             (5, _) => {
-                Term::apply(self.script.operation("next", &[ty], ty), [&self.value(ty, depth - 1)])
+                Term::apply(self.context.operation("next", &[ty], ty), [&self.value(ty, depth - 1)])
             }
             (6, _) => {
                 self.formula(0).choose(&self.value(ty, depth - 1), &self.value(ty, depth - 1))
             }
-            _ => Term::new(self.script.operation("constant", &[], ty)),
+            _ => Term::new(self.context.operation("constant", &[], ty)),
         };
         self.named(ty, term)
     }
@@ -71,7 +71,7 @@ impl Drawing<'_, '_> {
             return term;
         }
         let params = term.occurring(&self.bound);
-        Term::apply(self.script.define("value", &params, ty, &term), names(&params))
+        Term::apply(self.context.define("value", &params, ty, &term), names(&params))
     }
 
     fn formula(&mut self, depth: u32) -> Term {
@@ -79,7 +79,7 @@ impl Drawing<'_, '_> {
         let below = depth.min(1);
         let term = match self.rng.below(if depth == 0 { 3 } else { 13 }) {
             0 => Term::apply(
-                self.script.operation("holds", &[&ty], &Ty::Bool),
+                self.context.operation("holds", &[&ty], &Ty::Bool),
                 [&self.value(&ty, below)],
             ),
             1 => self.value(&ty, below).equals(&self.value(&ty, below)),
@@ -88,7 +88,7 @@ impl Drawing<'_, '_> {
                     "select",
                     [&self.value(&set(), 2 * below), &self.value(&Ty::Bool, 0)],
                 );
-                self.script.constructors(&entry(&Ty::Unit))[0].test(&entry_of)
+                self.context.constructors(&entry(&Ty::Unit))[0].test(&entry_of)
             }
             3 => self.formula(depth - 1).not(),
             4 | 5 => self.formula(depth - 1).and(&self.formula(depth - 1)),
@@ -104,7 +104,7 @@ impl Drawing<'_, '_> {
                 let outer = self.bound.clone();
                 let variable = match hidden {
                     Some(at) => self.bound.remove(at),
-                    None => self.script.variable("x", &ty),
+                    None => self.context.variable("x", &ty),
                 };
                 self.bound.push(variable.clone());
                 let body = self.formula(depth - 1);
@@ -128,16 +128,15 @@ fn a_formula_with_triggers_is_equivalent() {
     let mut decided = 0;
     let mut triggered = 0;
     for seed in 0..FORMULAS {
-        let script = &mut Script::new(&system);
-        let bound = vec![script.variable("x", &pair()), script.variable("y", &Ty::Bool)];
-        let body = Drawing { script, rng: Rng::new(seed), bound: bound.clone() }.formula(4);
+        let context = &mut Context::new(&system);
+        let bound = vec![context.variable("x", &pair()), context.variable("y", &Ty::Bool)];
+        let body = Drawing { context, rng: Rng::new(seed), bound: bound.clone() }.formula(4);
         let formula = Term::forall(&bound, &body);
-        let rewritten = with_triggers(script, &formula);
+        let rewritten = with_triggers(context, &formula);
         triggered += u64::from(rewritten.text().contains(":pattern"));
-        let question =
-            Question { facts: vec![formula.equals(&rewritten).not()], ..Question::default() };
-        match question.ask(solver, &script.symbols, Effort::MODELS).unwrap() {
-            Answer::Contradiction(_) => decided += 1,
+        let query = Query { facts: vec![formula.equals(&rewritten).not()], ..Query::default() };
+        match query.ask(solver, &context.symbols, Effort::MBQI).unwrap() {
+            Answer::Unsat(_) => decided += 1,
             Answer::Unknown => {}
             Answer::Model { .. } => panic!("seed {seed}: {formula}\nis not {rewritten}"),
         }

@@ -1,95 +1,95 @@
-//! Questions to an SMT solver.
+//! Queries to an SMT solver.
 //!
-//! Each question stands alone, and the solver's work is limited in its own units. So an answer
-//! depends neither on earlier questions nor on the speed of the machine.
+//! Each query stands alone, and the solver's work is limited in its own units. So an answer depends
+//! neither on earlier queries nor on the speed of the machine.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::io;
 
 use crate::process::{Program, Solver};
-use crate::reply::{Printed, Satisfiability};
+use crate::reply::{SExpr, Satisfiability};
 use crate::symbols::{Declared, Symbols};
 use crate::term::{Term, Variable};
 
-/// The number of the premise that denies the goal, if a question wants to know whether it is
-/// needed.
+/// The number that marks the negated goal among the premises. A query puts its goal there to learn
+/// whether the unsat core has it.
 pub(crate) const GOAL: usize = usize::MAX;
 
-/// The question whether some facts contradict each other.
+/// A query: whether the facts and premises are satisfiable together.
 #[derive(Clone, Default)]
-pub(crate) struct Question {
-    /// The free variables of the facts.
+pub(crate) struct Query {
+    /// The Skolem constants: the free variables of the facts.
     pub(crate) constants: Vec<Variable>,
     pub(crate) facts: Vec<Term>,
-    /// Further facts, with numbers. The answer says which of them it needs.
+    /// The named assertions, each with a number. The unsat core is a set of these numbers.
     pub(crate) premises: Vec<(usize, Term)>,
-    /// The terms whose values a model is asked for.
-    pub(crate) shown: Vec<Term>,
+    /// The terms to evaluate in a model.
+    pub(crate) requested: Vec<Term>,
 }
 
-/// The answer to a question.
+/// The answer to a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Answer {
-    /// The facts contradict each other, with the premises of these numbers.
-    Contradiction(BTreeSet<usize>),
-    /// The solver has a model, with these values of the terms that were to be shown. Unless
-    /// `is_certain`, the model may violate a fact with quantifiers.
-    Model { values: Vec<Printed>, is_certain: bool },
+    /// The query is unsatisfiable. The unsat core has the premises with these numbers.
+    Unsat(BTreeSet<usize>),
+    /// The solver has a model, with these values of the requested terms. Unless `is_certain`, it is
+    /// only a candidate model, which may violate a quantified fact.
+    Model { values: Vec<SExpr>, is_certain: bool },
     /// The solver has given up.
     Unknown,
 }
 
-/// How hard the solver tries.
+/// The resource limit and the heuristics of the solver for one query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Effort {
-    /// The work that it may spend. z3 does some million units in a second.
+    /// The work limit, z3's `rlimit`. z3 does a few million units in a second.
     pub(crate) work: u64,
-    /// Whether it instantiates quantifiers from models, besides the terms that occur.
-    pub(crate) uses_models: bool,
-    /// Whether it distinguishes cases in the order in which they become relevant, which suits
-    /// formulas with triggers.
-    pub(crate) is_directed: bool,
-    /// The length of the chains of instances that it follows at once.
+    /// Whether the solver uses model-based quantifier instantiation (MBQI) besides E-matching.
+    pub(crate) uses_mbqi: bool,
+    /// Whether the solver splits cases in the order in which they become relevant, which suits
+    /// formulas with explicit triggers.
+    pub(crate) splits_by_relevancy: bool,
+    /// The length of the chains of instantiations that the solver makes eagerly.
     pub(crate) depth: u32,
-    /// Whether it takes an equation for all arguments of a function as its definition.
-    pub(crate) finds_definitions: bool,
+    /// Whether the solver treats a universal equation for a function as a macro, and expands it.
+    pub(crate) finds_macros: bool,
 }
 
 impl Effort {
     pub(crate) const QUICK: Self = Self {
         work: 300_000,
-        uses_models: false,
-        is_directed: false,
+        uses_mbqi: false,
+        splits_by_relevancy: false,
         depth: 10,
-        finds_definitions: false,
+        finds_macros: false,
     };
     pub(crate) const MEDIUM: Self = Self { work: 1_000_000, ..Self::QUICK };
-    pub(crate) const MODELS: Self = Self { uses_models: true, ..Self::MEDIUM };
-    pub(crate) const DEFINITIONS: Self = Self { finds_definitions: true, ..Self::MODELS };
+    pub(crate) const MBQI: Self = Self { uses_mbqi: true, ..Self::MEDIUM };
+    pub(crate) const MACROS: Self = Self { finds_macros: true, ..Self::MBQI };
     pub(crate) const LONG: Self = Self { work: 5_000_000, ..Self::QUICK };
-    pub(crate) const GUESS: Self = Self { is_directed: true, ..Self::QUICK };
-    pub(crate) const GLANCE: Self = Self { work: 50_000, ..Self::GUESS };
-    pub(crate) const CLAUSES: Self = Self { is_directed: true, ..Self::LONG };
-    pub(crate) const DEEP: Self = Self { depth: 15, ..Self::CLAUSES };
+    pub(crate) const RELEVANCY_QUICK: Self = Self { splits_by_relevancy: true, ..Self::QUICK };
+    pub(crate) const RELEVANCY_SHORT: Self = Self { work: 50_000, ..Self::RELEVANCY_QUICK };
+    pub(crate) const RELEVANCY_LONG: Self = Self { splits_by_relevancy: true, ..Self::LONG };
+    pub(crate) const RELEVANCY_DEEP: Self = Self { depth: 15, ..Self::RELEVANCY_LONG };
 
-    /// The commands that prepare a solver for a question.
+    /// The commands that prepare a solver for a query.
     fn options(self, solver: &Solver) -> String {
-        let Self { work, uses_models, is_directed, depth, finds_definitions } = self;
-        let case_split = if is_directed { 3 } else { 1 };
+        let Self { work, uses_mbqi, splits_by_relevancy, depth, finds_macros } = self;
+        let case_split = if splits_by_relevancy { 3 } else { 1 };
         let seed = solver.seed;
         let specific = match solver.program() {
             Program::Z3 => format!(
                 "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n\
-                 (set-option :smt.mbqi {uses_models})\n(set-option :smt.case_split {case_split})\n\
-                 (set-option :smt.delay_units {is_directed})\n\
+                 (set-option :smt.mbqi {uses_mbqi})\n(set-option :smt.case_split {case_split})\n\
+                 (set-option :smt.delay_units {splits_by_relevancy})\n\
                  (set-option :smt.qi.eager_threshold {depth})\n\
-                 (set-option :smt.macro_finder {finds_definitions})\n\
+                 (set-option :smt.macro_finder {finds_macros})\n\
                  (set-option :smt.random_seed {seed})\n"
             ),
             // The empty map is a constant array, for which cvc5 needs `arrays-exp`.
             Program::Cvc5 => format!(
-                "(set-option :rlimit-per {})\n(set-option :enum-inst {uses_models})\n\
+                "(set-option :rlimit-per {})\n(set-option :enum-inst {uses_mbqi})\n\
                  (set-option :arrays-exp true)\n",
                 work / 10
             ),
@@ -111,8 +111,8 @@ impl Effort {
     }
 }
 
-impl Question {
-    /// The premise for its goal, unless that is among its facts.
+impl Query {
+    /// The negated goal, if the query has it as a premise and not as a fact.
     pub(crate) fn goal(&self) -> Option<&Term> {
         self.premises.iter().find(|(number, _)| *number == GOAL).map(|(_, goal)| goal)
     }
@@ -121,7 +121,7 @@ impl Question {
     pub(crate) fn terms(&self) -> impl Iterator<Item = &Term> {
         let sorts = self.constants.iter().map(|constant| &constant.sort);
         let premises = self.premises.iter().map(|(_, premise)| premise);
-        sorts.chain(&self.facts).chain(premises).chain(&self.shown)
+        sorts.chain(&self.facts).chain(premises).chain(&self.requested)
     }
 
     /// Asks a solver. A crash counts as giving up.
@@ -155,14 +155,12 @@ impl Question {
             Satisfiability::Unsat => {
                 let reply = solver.solve("(get-unsat-core)\n", effort.work)?;
                 let core = reply.core("premise", |at| at < self.premises.len())?;
-                return Ok(Answer::Contradiction(
-                    core.iter().map(|at| self.premises[*at].0).collect(),
-                ));
+                return Ok(Answer::Unsat(core.iter().map(|at| self.premises[*at].0).collect()));
             }
             Satisfiability::Sat => true,
             Satisfiability::Unknown => false,
         };
-        if self.shown.is_empty() {
+        if self.requested.is_empty() {
             let model = Answer::Model { values: Vec::new(), is_certain };
             return Ok(if is_certain { model } else { Answer::Unknown });
         }
@@ -171,12 +169,12 @@ impl Question {
         if !is_certain && reply.is_error() {
             return Ok(Answer::Unknown);
         }
-        Ok(Answer::Model { values: reply.values(self.shown.len())?, is_certain })
+        Ok(Answer::Model { values: reply.values(self.requested.len())?, is_certain })
     }
 
     /// The command that asks for the values.
     fn request(&self) -> String {
-        let terms: Vec<&str> = self.shown.iter().map(Term::text).collect();
+        let terms: Vec<&str> = self.requested.iter().map(Term::text).collect();
         format!("(get-value ({}))\n", terms.join(" "))
     }
 }

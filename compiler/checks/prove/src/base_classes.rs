@@ -1,11 +1,11 @@
-//! The messages that a class listens to.
+//! The base classes that a class depends on.
 
 use std::collections::BTreeSet;
 
 use evc_hir::{Component, Expr, ExprKind, Hir, MessageId};
 
 /// The messages whose base classes an expression uses, also through definitions.
-pub(crate) fn mentioned(hir: &Hir, expr: &Expr) -> BTreeSet<MessageId> {
+pub(crate) fn base_messages(hir: &Hir, expr: &Expr) -> BTreeSet<MessageId> {
     let mut messages = BTreeSet::new();
     let mut visited = BTreeSet::new();
     let mut left = vec![expr];

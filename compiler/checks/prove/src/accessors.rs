@@ -1,21 +1,22 @@
-//! The mentions of spawned machines and of a refined specification in a proof. They have the names
-//! and types of the IR.
+//! Name resolution and type checking for the intrinsics that read a spawned machine or a refined
+//! specification, such as `variable-at "M.v"`. They use the names and types of the IR.
 
 use evc_base::{Diagnostic, Span, alternatives, codes};
 use evc_ir::{FunctionId, Machine, MachineId, System, Ty};
 
 use crate::claim::InstanceAspect;
+use crate::context::{Context, InstanceSet, Interpretation};
 use crate::instances::{self, Instances, Key};
-use crate::script::{Meaning, Population, Script};
 use crate::term::{Term, names};
 use crate::value::{Form, Scope, Value};
 
-/// The fields that the record of each instance may have, unless its machine has these names.
+/// The built-in fields of the record of an instance. A variable of the machine hides a field with
+/// the same name.
 const OWN_FIELDS: [(&str, Field); 3] =
     [("at", Field::Location), ("copy", Field::Copy), ("halted", Field::Halted)];
 
-/// A word of a proof, applied to the name of a machine.
-pub(crate) struct Mention {
+/// An intrinsic that is applied to the name of a machine, as in `was-spawned "M"`.
+pub(crate) struct InstanceAccessor {
     pub(crate) machine: MachineId,
     subject: Subject,
 }
@@ -23,11 +24,12 @@ pub(crate) struct Mention {
 enum Subject {
     /// All instances, as records with these fields.
     All(Vec<Field>),
-    /// A field of the instance with a copy number. A value of this type has its arguments.
+    /// One field of the instance with this copy number. The proof passes the instance's arguments
+    /// as one value of the type `arguments`.
     One { field: Field, copy: i64, arguments: Ty },
 }
 
-/// Something that a proof can read of an instance.
+/// A field of an instance that a proof can read.
 #[derive(Clone, Copy)]
 enum Field {
     Location,
@@ -48,7 +50,7 @@ impl Field {
         }
     }
 
-    /// Its value for the instance with a location, arguments and a copy number.
+    /// The value of the field. `instance` has the location, the arguments and the copy number.
     fn of(self, instances: &Instances, instance: &[Term]) -> Term {
         let [loc, arguments @ .., copy] = instance else { panic!("an instance has a key") };
         match self {
@@ -64,8 +66,8 @@ impl Field {
     }
 }
 
-impl Mention {
-    /// Finds the machine with a name, and checks the type that the proof gives to the word.
+impl InstanceAccessor {
+    /// Finds the machine called `name`, and checks the type that the proof gives to the intrinsic.
     pub(crate) fn resolve(
         system: &System,
         name: &str,
@@ -73,7 +75,7 @@ impl Mention {
         ty: &Ty,
         span: Span,
     ) -> Result<Self, Box<Diagnostic>> {
-        if !instances::are_followed(system) {
+        if !instances::are_modelled(system) {
             let message = "a proof cannot name machines if the specification uses `Local`";
             let help = "state the lemma with `was-sent` or `was-observed` instead";
             return Err(Diagnostic::error(codes::NOT_YET, span, message).help(help).into());
@@ -98,8 +100,8 @@ impl Mention {
             ),
         };
 
-        let Ty::Function(_, rest) = ty else { panic!("each word takes a location") };
-        let Ty::Function(given, read) = &**rest else { panic!("each word takes arguments") };
+        let Ty::Function(_, rest) = ty else { panic!("each intrinsic takes a location") };
+        let Ty::Function(given, read) = &**rest else { panic!("each intrinsic takes arguments") };
         let types: Vec<Ty> = machine.vars[..count].iter().map(|it| it.ty.clone()).collect();
         // An abstract type at the end of a tuple is not flattened into the tuple.
         let is_nested = types.len() > 1 && given.components() == Some(&types);
@@ -116,27 +118,31 @@ impl Mention {
         })
     }
 
-    /// Its meaning at a moment.
-    pub(crate) fn meaning(&self, script: &mut Script<'_>, instances: &Instances) -> Meaning {
-        let machine = &script.system[self.machine];
-        let loc = script.variable("loc", &Ty::Loc);
+    /// The interpretation of the accessor in the state that `instances` belongs to.
+    pub(crate) fn interpretation(
+        &self,
+        context: &mut Context<'_>,
+        instances: &Instances,
+    ) -> Interpretation {
+        let machine = &context.system[self.machine];
+        let loc = context.variable("loc", &Ty::Loc);
         match &self.subject {
             Subject::All(fields) => {
-                let params = Key::new(script, machine).after(&loc);
+                let params = Key::new(context, machine).after(&loc);
                 let instance: Vec<Term> = names(&params).cloned().collect();
                 let symbol = |field: &Field| {
                     let value = field.of(instances, &instance);
-                    script.define("field", &params, field.ty(machine), &value)
+                    context.define("field", &params, field.ty(machine), &value)
                 };
-                Meaning::Instances(Population {
+                Interpretation::Instances(InstanceSet {
                     fields: fields.iter().map(symbol).collect(),
                     key: params.into_iter().map(|param| param.ty).collect(),
                     spawned: instances.spawned.clone(),
                 })
             }
             Subject::One { field, copy, arguments } => {
-                let params = [loc, script.variable("arguments", arguments)];
-                let mut scope = Scope { script, bound: params.to_vec() };
+                let params = [loc, context.variable("arguments", arguments)];
+                let mut scope = Scope { context, bound: params.to_vec() };
                 let whole = Value::term(arguments, params[1].name.clone());
                 let values = match &machine.vars[..machine.arguments()] {
                     [] => Vec::new(),
@@ -154,14 +160,14 @@ impl Mention {
                 instance.extend(values.iter().map(|value| scope.term(value)));
                 instance.push(Term::int(*copy));
                 let value = field.of(instances, &instance);
-                let symbol = script.define("mention", &params, field.ty(machine), &value);
-                Meaning::Momentary { symbol, arity: 2 }
+                let symbol = context.define("mention", &params, field.ty(machine), &value);
+                Interpretation::StateDependent { symbol, arity: 2 }
             }
         }
     }
 }
 
-/// The meanings of the fields of the records in a bag of instances.
+/// The fields of the record type that a proof declares for the elements of `instances "M"`.
 fn fields(machine: &Machine, bag: &Ty, span: Span) -> Result<Vec<Field>, Box<Diagnostic>> {
     let record = bag.element().expect("`instances` is a bag");
     let Ty::Record(names, types) = record else {
@@ -202,7 +208,8 @@ pub(crate) enum RefinedPart {
 }
 
 impl RefinedPart {
-    /// Finds the part with a name, and checks the type that the proof gives to it.
+    /// Finds the variable or function called `name`, and checks the type that the proof gives to
+    /// it.
     pub(crate) fn resolve(
         system: Option<&System>,
         name: &str,
@@ -244,7 +251,7 @@ impl RefinedPart {
     }
 }
 
-/// The index of a name among the known ones of a kind.
+/// The index of `name` in `known`. The error calls it an unknown `kind`.
 fn position(kind: &str, name: &str, known: &[&str], span: Span) -> Result<usize, Box<Diagnostic>> {
     known.iter().position(|other| *other == name).ok_or_else(|| {
         let help = alternatives(name, kind, &format!("{kind}s"), known);

@@ -1,4 +1,4 @@
-//! The question for a condition of a candidate: its facts, its premises and its axioms.
+//! The query for a verification condition: its goal, facts, premises and axioms.
 
 use std::collections::BTreeSet;
 use std::slice::from_ref;
@@ -9,36 +9,42 @@ use super::{Condition, Induction};
 use crate::attempts::{self, Attempt, Premises};
 use crate::candidates::{Candidate, Origin};
 use crate::claim::Section;
-use crate::dialogue::{GOAL, Question};
-use crate::symbols::Costly;
+use crate::query::{GOAL, Query};
+use crate::symbols::AxiomGroup;
 use crate::term::{Term, Variable};
 use crate::triggers::with_triggers;
 use crate::value::parts;
 
-/// The maximum number of instances of one premise for the constants of a question.
-const INSTANCES_MAX: usize = 100;
+/// The maximum number of instantiations of one premise for the constants of a query.
+const INSTANTIATIONS_MAX: usize = 100;
 
 impl Induction<'_, '_> {
-    /// The question whether the goal of a condition can have a truth value.
-    pub(crate) fn question(
+    /// The query that asserts the goal of a condition with the value `truth`: false to prove the
+    /// condition, and true to check for vacuity. The candidate's variables become Skolem constants.
+    pub(crate) fn query(
         &mut self,
         candidate: usize,
         condition: Condition,
         alive: &BTreeSet<usize>,
         attempt: Attempt,
         truth: bool,
-    ) -> Question {
+    ) -> Query {
         let subject = &self.candidates[candidate];
         let has_clauses = attempt.has_clauses();
-        let equations = if has_clauses { Costly::Clauses } else { Costly::Equation };
-        let mut facts = self.theory.script.symbols.costly_in(equations, [&subject.before]);
-        if subject.is_timeless() || condition == Condition::Start {
-            facts
-                .extend(self.theory.script.symbols.costly_in(Costly::Unfolding, [&subject.before]));
+        let equations = if has_clauses { AxiomGroup::Clauses } else { AxiomGroup::Equation };
+        let mut facts =
+            self.theory.context.symbols.optional_axioms_in(equations, [&subject.before]);
+        if subject.is_rigid() || condition == Condition::Initiation {
+            facts.extend(
+                self.theory
+                    .context
+                    .symbols
+                    .optional_axioms_in(AxiomGroup::Unfolding, [&subject.before]),
+            );
         }
         let mut values = Vec::new();
         let goal = match condition {
-            Condition::Start => {
+            Condition::Initiation => {
                 facts.push(self.assumptions.start.clone());
                 &subject.start
             }
@@ -48,14 +54,15 @@ impl Induction<'_, '_> {
                 facts.push(self.assumptions.before.clone());
                 &subject.before
             }
-            Condition::Step(index) => {
-                let step = &self.runs.steps[index];
+            Condition::Consecution(index) => {
+                let step = &self.transitions.steps[index];
                 facts.extend(self.step(index));
                 facts.extend((has_clauses || subject.needs_witness).then(|| step.values.clone()));
-                // The instance for the same values is the premise that a step needs most.
+                // The induction hypothesis at the same Skolem constants is the premise that a step
+                // needs most.
                 facts.push(self.stated(subject.before.clone(), attempt));
                 facts.push(subject.hints[index].clone());
-                let ty = step.message.map(|id| self.theory.script.system[id].ty.clone());
+                let ty = step.message.map(|id| self.theory.context.system[id].ty.clone());
                 values.extend(ty.zip(step.body.clone()));
                 values.push((Ty::Loc, step.loc.clone()));
                 &subject.after[index]
@@ -63,45 +70,46 @@ impl Induction<'_, '_> {
         };
         values.extend(subject.variables.iter().map(|it| (it.ty.clone(), it.name.clone())));
 
-        let mut question =
-            Question { constants: subject.variables.clone(), facts, ..Question::default() };
+        let mut query = Query { constants: subject.variables.clone(), facts, ..Query::default() };
         let goal = self.stated(if truth { goal.clone() } else { goal.not() }, attempt);
         if has_clauses {
-            question.premises.push((GOAL, goal));
-            let script = &mut self.theory.script;
+            query.premises.push((GOAL, goal));
+            let context = &mut self.theory.context;
             for (ty, value) in &values {
-                let numbers = parts(script, ty, value, &Ty::Int);
-                question.facts.push(Term::all(numbers.iter().map(|it| script.offered(&it.term))));
+                let numbers = parts(context, ty, value, &Ty::Int);
+                query
+                    .facts
+                    .push(Term::all(numbers.iter().map(|it| context.trigger_term(&it.term))));
             }
         } else {
-            question.facts.push(goal);
+            query.facts.push(goal);
         }
         for number in self.premises(candidate, condition, alive, attempt) {
             let premise = match has_clauses {
                 true => self.clauses(number, candidate, condition, attempt),
                 false => self.selected(number, candidate, attempt, &values),
             };
-            question.premises.push((number, premise));
+            query.premises.push((number, premise));
         }
         // The views of a claim precede the claim, so they hold after the step whether or not the
         // claim does.
-        if let (Condition::Step(index), Origin::Claim(goal)) = (condition, subject.origin) {
+        if let (Condition::Consecution(index), Origin::Claim(claim)) = (condition, subject.origin) {
             for number in alive.range(..candidate) {
                 let view = &self.candidates[*number];
-                if view.origin == Origin::View(goal) && view.counted.is_some() {
-                    question
+                if view.origin == Origin::View(claim) && view.counted.is_some() {
+                    query
                         .premises
                         .push((*number, Term::forall(&view.variables, &view.after[index])));
                 }
             }
         }
-        self.add_axioms(&mut question, subject, condition, attempt);
-        question
+        self.add_axioms(&mut query, subject, condition, attempt);
+        query
     }
 
-    /// A fact in the form that an attempt needs.
+    /// The fact with explicit triggers if the attempt uses them, and otherwise unchanged.
     fn stated(&mut self, fact: Term, attempt: Attempt) -> Term {
-        if attempt.has_clauses() { with_triggers(&mut self.theory.script, &fact) } else { fact }
+        if attempt.has_clauses() { with_triggers(&mut self.theory.context, &fact) } else { fact }
     }
 
     /// The candidates that an attempt assumes.
@@ -113,34 +121,44 @@ impl Induction<'_, '_> {
         attempt: Attempt,
     ) -> Vec<usize> {
         let subject = &self.candidates[candidate];
-        let expected = alive.range(..candidate).filter(|it| self.candidates[**it].is_expected);
+        let expected = alive.range(..candidate).filter(|it| self.candidates[**it].is_required);
         let latest = expected.rev().nth(attempts::LATEST);
         let is_allowed = |number: &&usize| match condition {
-            Condition::Start => false,
+            Condition::Initiation => false,
             Condition::Consequence => **number < candidate || self.invariants.contains(number),
-            Condition::Step(_) => true,
+            Condition::Consecution(_) => true,
         };
         let is_useful = |number: &&usize| {
             let other = &self.candidates[**number];
             let is_earlier = **number <= candidate || self.invariants.contains(number);
-            let is_near = is_earlier && (**number == candidate || other.counted.is_none());
-            // The two methods do not suit each other's lemmas.
+            let is_earlier_uncounted =
+                is_earlier && (**number == candidate || other.counted.is_none());
+            // Counted candidates hinder a query with explicit triggers, and lemmas with stable
+            // predicates hinder one without.
             let is_foreign = match attempt.has_clauses() {
                 true => other.counted.is_some() && **number != candidate,
                 false => matches!(other.section, Section::Stable(_)),
             };
-            // The places of a conclusion serve its claim, and only distract from a lemma.
+            // Guesses about access paths help only the claims of the specification, and slow down
+            // the queries for lemmas.
             let distracts =
-                matches!(other.origin, Origin::Place(_)) && subject.section != Section::Claims;
-            let is_hidden = subject.home.zip(other.home).is_some_and(|(own, it)| !own.sees(it));
+                matches!(other.origin, Origin::AccessPath(_)) && subject.section != Section::Claims;
+            let is_hidden = subject
+                .visibility
+                .zip(other.visibility)
+                .is_some_and(|(own, it)| !own.may_assume(it));
             match attempt.premises {
                 _ if is_foreign || distracts || is_hidden => false,
                 Premises::Own => false,
-                Premises::Latest => is_near && (!other.is_expected || Some(*number) > latest),
-                Premises::Preceding => is_near || is_earlier && Some(*number) > latest,
-                Premises::Near => is_near,
+                Premises::Latest => {
+                    is_earlier_uncounted && (!other.is_required || Some(*number) > latest)
+                }
+                Premises::Preceding => is_earlier_uncounted || is_earlier && Some(*number) > latest,
+                Premises::EarlierUncounted => is_earlier_uncounted,
                 Premises::Earlier => is_earlier,
-                Premises::Simple | Premises::Ground => is_near || other.counted.is_none(),
+                Premises::Uncounted | Premises::Ground => {
+                    is_earlier_uncounted || other.counted.is_none()
+                }
                 Premises::Section => other.section <= subject.section,
                 Premises::All | Premises::Clauses => true,
             }
@@ -148,9 +166,9 @@ impl Induction<'_, '_> {
         alive.iter().filter(is_allowed).filter(is_useful).copied().collect()
     }
 
-    /// The candidate with a number as a premise with triggers by rule. A lemma may also rest on
-    /// the earlier lemmas of its section after its step. Nothing rests on a refinement, so that may
-    /// rest on all.
+    /// The candidate `number` as a premise with explicit triggers. A lemma may also assume the
+    /// earlier lemmas of its section in the post-state. A refinement may assume all of them there,
+    /// because no candidate depends on it.
     fn clauses(
         &mut self,
         number: usize,
@@ -165,9 +183,9 @@ impl Induction<'_, '_> {
         let is_wanted =
             attempt.premises == Premises::Clauses && (is_earlier || subject.is_about_steps());
         match condition {
-            Condition::Step(step)
+            Condition::Consecution(step)
                 if is_wanted
-                    && other.is_expected
+                    && other.is_required
                     && !other.is_about_steps()
                     && other.after[step] != other.before =>
             {
@@ -179,8 +197,8 @@ impl Induction<'_, '_> {
         }
     }
 
-    /// The candidate with a number as a premise whose triggers the solver chooses. Its instances
-    /// are for parts of some values.
+    /// The candidate `number` as a premise whose triggers the solver chooses. Some attempts add its
+    /// instantiations for the parts of `values`.
     fn selected(
         &mut self,
         number: usize,
@@ -192,96 +210,102 @@ impl Induction<'_, '_> {
         let whole = Term::forall(&other.variables, &other.before);
         let mut premise = match (&other.counted, attempt.premises) {
             (None, _) => vec![whole],
-            // Each further set causes quantifier instances with every other set.
+            // The variables of a cardinality stay free: each further set would cause instantiations
+            // with every other set.
             (
                 Some(counted),
-                Premises::Latest | Premises::Near | Premises::Simple | Premises::Ground,
+                Premises::Latest
+                | Premises::EarlierUncounted
+                | Premises::Uncounted
+                | Premises::Ground,
             ) => {
                 vec![other.open(counted)]
             }
-            // The arguments of a cardinality occur in no trigger that a question has.
+            // No trigger of the query matches the arguments of a cardinality, so they are
+            // instantiated here.
             (Some(counted), _) if number == candidate => vec![whole, other.open(counted)],
             (Some(_), _) => vec![whole],
         };
         if attempt.premises == Premises::Ground && other.counted.is_none() {
-            premise.extend(self.instances(other, &other.variables, values));
+            premise.extend(self.instantiations(other, &other.variables, values));
         }
-        if attempt.has_instances {
-            // Triggers find the locations, most of which are witnesses, not constants.
+        if attempt.instantiates {
+            // Locations are left to triggers: most of them are witnesses, not constants.
             let is_chosen =
                 |variable: &&Variable| variable.ty != Ty::Loc && variable.ty.components().is_none();
             let variables = other.counted.as_ref().unwrap_or(&other.variables);
             let chosen: Vec<Variable> = variables.iter().filter(is_chosen).cloned().collect();
-            premise.extend(self.instances(other, &chosen, values));
+            premise.extend(self.instantiations(other, &chosen, values));
         }
         Term::all(premise)
     }
 
-    /// Adds the costly axioms of an attempt, and that the stable predicates of a question stay
-    /// true.
+    /// Adds the optional axioms of an attempt, and the monotonicity of the stable predicates in the
+    /// query.
     fn add_axioms(
         &self,
-        question: &mut Question,
+        query: &mut Query,
         subject: &Candidate,
         condition: Condition,
         attempt: Attempt,
     ) {
-        let symbols = &self.theory.script.symbols;
-        let kinds: &[Costly] = match attempt.premises {
-            _ if attempt.compares => &[Costly::Parts, Costly::Comparison],
+        let symbols = &self.theory.context.symbols;
+        let kinds: &[AxiomGroup] = match attempt.premises {
+            _ if attempt.compares_sizes => &[AxiomGroup::Membership, AxiomGroup::Comparison],
             Premises::Section | Premises::Clauses => match subject.section {
-                Section::Claims => &[Costly::Induction, Costly::Parts],
-                _ => &[Costly::Parts],
+                Section::Claims => &[AxiomGroup::Induction, AxiomGroup::Membership],
+                _ => &[AxiomGroup::Membership],
             },
             Premises::Preceding | Premises::Earlier | Premises::All => {
-                &[Costly::Sizes, Costly::Subsets]
+                &[AxiomGroup::Sizes, AxiomGroup::Subsets]
             }
-            _ => &[Costly::Sizes],
+            _ => &[AxiomGroup::Sizes],
         };
-        // The meaning of a predicate may use further ones.
-        let mut meanings = Vec::new();
-        while !attempt.is_lazy
-            && let all = symbols.costly_in(Costly::Change, question.terms().chain(&meanings))
-            && all.len() > meanings.len()
+        // The definition of a predicate may use further predicates.
+        let mut definitions = Vec::new();
+        while !attempt.hides_definitions
+            && let all = symbols
+                .optional_axioms_in(AxiomGroup::PostDefinition, query.terms().chain(&definitions))
+            && all.len() > definitions.len()
         {
-            meanings = all;
+            definitions = all;
         }
-        question.facts.extend(meanings);
+        query.facts.extend(definitions);
         for kind in kinds {
-            question.facts.extend(symbols.costly_in(*kind, question.terms()));
+            query.facts.extend(symbols.optional_axioms_in(*kind, query.terms()));
         }
-        if let Condition::Step(index) = condition
-            && let Some(growth) = self.growth.get(&index)
+        if let Condition::Consecution(index) = condition
+            && let Some(monotonicity) = self.monotonicity.get(&index)
         {
-            let needed = symbols.needed_by(question.terms());
-            let relevant = growth.iter().filter(|(atom, _)| needed.has(atom));
-            question.facts.extend(relevant.map(|(_, fact)| fact.clone()));
+            let needed = symbols.needed_by(query.terms());
+            let relevant = monotonicity.iter().filter(|(atom, _)| needed.has(atom));
+            query.facts.extend(relevant.map(|(_, fact)| fact.clone()));
         }
     }
 
-    /// The facts of a step.
+    /// The facts that hold of a step: the assumptions, its guard and its event.
     pub(crate) fn step(&self, index: usize) -> Vec<Term> {
-        let step = &self.runs.steps[index];
+        let step = &self.transitions.steps[index];
         let mut assumed =
             vec![self.assumptions.before.clone(), self.assumptions.after[index].clone()];
         assumed.dedup();
         [assumed, vec![step.guard.clone(), step.event.clone()]].concat()
     }
 
-    /// The fact that the counterexample is minimal: no other counterexample has a smaller natural
-    /// number as its first integer. That is the induction that recursive functions need.
+    /// The hypothesis of strong induction on the candidate's first integer: the candidate holds for
+    /// all smaller natural numbers. Lemmas about recursive functions need it.
     fn minimality(&mut self, candidate: &Candidate) -> Option<Term> {
-        let script = &mut self.theory.script;
+        let context = &mut self.theory.context;
         let number = candidate.variables.iter().find(|variable| variable.ty == Ty::Int)?;
-        let least = script.variable("least", &Ty::Int);
+        let least = context.variable("least", &Ty::Int);
         let is_smaller = Term::int(0).at_most(&number.name).and(&number.name.less(&least.name));
         let holds = Term::forall(&candidate.variables, &is_smaller.implies(&candidate.before));
         Some(holds.with(from_ref(&least), from_ref(&number.name)))
     }
 
-    /// The instances of a candidate in which parts of `values` replace the `chosen` variables; none
-    /// if there would be too many instances.
-    fn instances(
+    /// The instantiations of a candidate in which parts of `values` replace the `chosen` variables;
+    /// none if there would be too many.
+    fn instantiations(
         &mut self,
         candidate: &Candidate,
         chosen: &[Variable],
@@ -291,9 +315,9 @@ impl Induction<'_, '_> {
         for variable in chosen {
             let found = values
                 .iter()
-                .flat_map(|(ty, whole)| parts(&mut self.theory.script, ty, whole, &variable.ty));
+                .flat_map(|(ty, whole)| parts(&mut self.theory.context, ty, whole, &variable.ty));
             let choices: Vec<Term> = found.map(|part| part.term).collect();
-            if tuples.len() * choices.len() > INSTANCES_MAX {
+            if tuples.len() * choices.len() > INSTANTIATIONS_MAX {
                 return Vec::new();
             }
             let longer = |tuple: &Vec<Term>| {

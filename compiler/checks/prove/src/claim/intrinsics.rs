@@ -1,28 +1,28 @@
-//! The words of a text whose meaning comes from the theory.
+//! Intrinsics: the functions that the prover interprets itself, such as `was-sent`.
 //!
-//! Each becomes a parameter that is a function, so that it is lowered like any other and may stand
-//! inside comprehensions and helper functions.
+//! Each use becomes a parameter of a function type. So it is lowered like any other parameter, and
+//! may stand inside comprehensions and helper functions.
 
 use evc_hir::semantics::parameters;
 use evc_hir::ty::{Con, View};
 use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, TypeDefKind};
 use smol_str::{SmolStr, format_smolstr};
 
-use super::{Built, Translation, refuse};
+use super::{Translated, Translation, refuse};
 use evc_base::Span;
 
-/// The meaning of a parameter.
+/// An intrinsic. One that takes a class or a name is already applied to it.
 #[derive(Clone, Debug)]
-pub(crate) enum Reading {
-    /// It decides equality.
+pub(crate) enum Intrinsic {
+    /// A parameter that decides equality.
     Decider,
-    /// It says something of the observed class with this index, at the current moment.
-    Moment { relation: Relation, class: usize, span: Span },
+    /// A relation of the observed class with this index, in the current state.
+    Class { relation: Relation, class: usize, span: Span },
     /// `first-observed`, for the observed class with this index.
     First { class: usize },
-    /// It says something of an instance of the spawned machine with this name, at that moment.
+    /// An accessor for the spawned machine with this name, in the current state.
     Instance { aspect: InstanceAspect, machine: SmolStr, span: Span },
-    /// It is the variable or function of the refined specification with this name.
+    /// The variable or function of the refined specification with this name.
     Refined { name: SmolStr, span: Span },
     /// `subset-size`.
     SubsetSize,
@@ -32,7 +32,7 @@ pub(crate) enum Reading {
     IsSubset,
 }
 
-/// The vocabulary for spawned machines.
+/// The intrinsics for spawned machines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum InstanceAspect {
     /// `instances`.
@@ -47,7 +47,7 @@ pub(crate) enum InstanceAspect {
     Variable(SmolStr),
 }
 
-/// The vocabulary for classes.
+/// The intrinsics for classes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Relation {
     /// `was-sent`.
@@ -59,62 +59,71 @@ pub(crate) enum Relation {
 }
 
 impl Translation {
-    /// Finds the meanings, and replaces the words of proofs by parameters. `is_vocabulary` says
-    /// whether a place belongs to the declarations of these words.
-    pub(crate) fn read(&mut self, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
+    /// Replaces each use of an intrinsic by a new parameter, and records what that stands for.
+    /// `declares_intrinsic` says whether a span is in the library file that declares the
+    /// intrinsics.
+    pub(crate) fn resolve_intrinsics(
+        &mut self,
+        declares_intrinsic: &dyn Fn(Span) -> bool,
+    ) -> Translated<()> {
         for param in &self.hir.params {
             if let View::Con(Con::Deq, _) = self.hir.types.view(param.ty) {
-                self.readings.insert(param.name.clone(), Reading::Decider);
+                self.intrinsics.insert(param.name.clone(), Intrinsic::Decider);
             }
         }
-        // So `=` needs no decider, also inside lists and maps.
+        // Without a decider, `=` on a type parameter is the solver's equality, also inside lists
+        // and maps.
         for def in &mut self.hir.type_defs {
             if let TypeDefKind::Parameter { decider } = &mut def.kind {
                 *decider = None;
             }
         }
-        let word = |name: &str| {
+        let definitions = |name: &str| {
             let defs = (0..).map(DefId).zip(&self.hir.defs);
-            let words = defs.filter(|(_, def)| def.name == name && is_vocabulary(def.span));
-            words.map(|(id, _)| id).collect()
+            let found = defs.filter(|(_, def)| def.name == name && declares_intrinsic(def.span));
+            found.map(|(id, _)| id).collect()
         };
-        [self.stable, self.ensures] = ["stable", "ensures"].map(word);
+        [self.stable, self.ensures] = ["stable", "ensures"].map(definitions);
         for at in 0..self.hir.defs.len() {
             let mut body = self.hir.defs[at].body.clone();
             if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
                 // Proofs need only that `ring-position` is a function: `is-ring` says the rest.
                 self.parameterise(&mut body);
             }
-            self.replace(&mut body, is_vocabulary)?;
+            self.replace(&mut body, declares_intrinsic)?;
             self.hir.defs[at].body = body;
         }
         for at in 0..self.hir.properties.len() {
             let mut body = self.hir.properties[at].body.clone();
-            self.replace(&mut body, is_vocabulary)?;
+            self.replace(&mut body, declares_intrinsic)?;
             self.hir.properties[at].body = body;
         }
         Ok(())
     }
 
-    fn replace(&mut self, whole: &mut Expr, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
+    fn replace(
+        &mut self,
+        whole: &mut Expr,
+        declares_intrinsic: &dyn Fn(Span) -> bool,
+    ) -> Translated<()> {
         let mut result = Ok(());
         whole.each_mut(&mut |expr| {
             if let ExprKind::Constant(id, _) = expr.kind
-                && is_vocabulary(self.hir[id].span)
-                && let Some(reading) = of_subsets(&self.hir[id].name)
+                && declares_intrinsic(self.hir[id].span)
+                && let Some(intrinsic) = of_subsets(&self.hir[id].name)
             {
                 let id = self.parameterise(expr);
-                self.readings.insert(self.hir[id].name.clone(), reading);
+                self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
             } else if let ExprKind::Apply(function, subject) = &expr.kind
                 && let ExprKind::Constant(id, _) = function.kind
-                && is_vocabulary(self.hir[id].span)
+                && declares_intrinsic(self.hir[id].span)
                 && of_subsets(&self.hir[id].name).is_none()
             {
                 let name = self.hir[id].name.clone();
-                match self.check_types(expr).and_then(|()| self.reading(&name, subject)) {
-                    Ok(reading) => {
+                match self.check_types(expr).and_then(|()| self.intrinsic(&name, subject)) {
+                    Ok(intrinsic) => {
                         let id = self.parameterise(expr);
-                        self.readings.insert(self.hir[id].name.clone(), reading);
+                        self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
                     }
                     Err(refusal) => result = Err(refusal),
                 }
@@ -123,52 +132,56 @@ impl Translation {
         result
     }
 
-    /// The meaning of a word with its first argument.
-    fn reading(&mut self, word: &str, subject: &Expr) -> Built<Reading> {
-        match word {
+    /// The intrinsic called `name`, applied to its first argument.
+    fn intrinsic(&mut self, name: &str, subject: &Expr) -> Translated<Intrinsic> {
+        match name {
             "was-sent" => self.of_class(Relation::Sent, subject),
             "was-observed" => self.of_class(Relation::Observed, subject),
             "value-at" => self.of_class(Relation::Value, subject),
             "first-observed" => {
                 let class = self.class(subject, false, false)?;
-                self.classes[class].has_past = true;
-                Ok(Reading::First { class })
+                self.classes[class].has_history = true;
+                Ok(Intrinsic::First { class })
             }
-            "refined" => Ok(Reading::Refined { name: quoted(subject)?.into(), span: subject.span }),
-            _ => of_instance(word, subject),
+            "refined" => {
+                Ok(Intrinsic::Refined { name: quoted(subject)?.into(), span: subject.span })
+            }
+            _ => of_instance(name, subject),
         }
     }
 
-    fn of_class(&mut self, relation: Relation, class: &Expr) -> Built<Reading> {
+    fn of_class(&mut self, relation: Relation, class: &Expr) -> Translated<Intrinsic> {
         let span = class.span;
         let class = self.class(class, false, false)?;
-        self.classes[class].has_past |= relation == Relation::Observed;
+        self.classes[class].has_history |= relation == Relation::Observed;
         if relation == Relation::Sent && self.classes[class].base().is_none() {
             return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
         }
-        Ok(Reading::Moment { relation, class, span })
+        Ok(Intrinsic::Class { relation, class, span })
     }
 
-    /// Whether an expression uses none of the words of proofs, once they are replaced.
+    /// Whether an expression uses no intrinsic but deciders. Call it after
+    /// [`Self::resolve_intrinsics`].
     pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {
-        self.readings_in(expr).all(|reading| matches!(reading, Reading::Decider))
+        self.intrinsics_in(expr).all(|intrinsic| matches!(intrinsic, Intrinsic::Decider))
     }
 
-    /// Whether the words of proofs in an expression mean the same at each moment.
-    pub(super) fn is_timeless(&self, expr: &Expr) -> bool {
-        self.readings_in(expr).all(|it| matches!(it, Reading::Decider | Reading::First { .. }))
+    /// Whether the intrinsics in an expression mean the same in each state.
+    pub(super) fn is_rigid(&self, expr: &Expr) -> bool {
+        self.intrinsics_in(expr)
+            .all(|it| matches!(it, Intrinsic::Decider | Intrinsic::First { .. }))
     }
 
-    fn readings_in(&self, expr: &Expr) -> impl Iterator<Item = &Reading> {
+    fn intrinsics_in(&self, expr: &Expr) -> impl Iterator<Item = &Intrinsic> {
         let used = parameters(&self.hir, [expr]).into_iter();
-        used.filter_map(|id| self.readings.get(&self.hir[id].name))
+        used.filter_map(|id| self.intrinsics.get(&self.hir[id].name))
     }
 
-    /// Whether a parameter stands for a word that holds only of values that have occurred.
+    /// Whether a parameter is an intrinsic that holds only of values that have occurred in the run.
     pub(super) fn is_relation(&self, id: ParamId) -> bool {
-        match self.readings.get(&self.hir[id].name) {
-            Some(Reading::Moment { relation, .. }) => *relation != Relation::Value,
-            Some(Reading::Instance { aspect, .. }) => {
+        match self.intrinsics.get(&self.hir[id].name) {
+            Some(Intrinsic::Class { relation, .. }) => *relation != Relation::Value,
+            Some(Intrinsic::Instance { aspect, .. }) => {
                 !matches!(aspect, InstanceAspect::Variable(_) | InstanceAspect::All)
             }
             _ => false,
@@ -192,21 +205,21 @@ impl Translation {
     }
 }
 
-/// The meaning of a word for subsets.
-fn of_subsets(word: &str) -> Option<Reading> {
-    match word {
-        "subset-size" => Some(Reading::SubsetSize),
-        "subset-has" => Some(Reading::SubsetHas),
-        "is-subset" => Some(Reading::IsSubset),
+/// The intrinsic for subsets that has this name, if there is one.
+fn of_subsets(name: &str) -> Option<Intrinsic> {
+    match name {
+        "subset-size" => Some(Intrinsic::SubsetSize),
+        "subset-has" => Some(Intrinsic::SubsetHas),
+        "is-subset" => Some(Intrinsic::IsSubset),
         _ => None,
     }
 }
 
-/// The meaning of a word for spawned machines, applied to the name of a machine.
-fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
+/// An intrinsic for spawned machines, applied to the name of a machine.
+fn of_instance(intrinsic: &str, name: &Expr) -> Translated<Intrinsic> {
     let span = name.span;
     let name = quoted(name)?;
-    let (machine, aspect) = match (word, name.split_once('.')) {
+    let (machine, aspect) = match (intrinsic, name.split_once('.')) {
         ("instances", _) => (name, InstanceAspect::All),
         ("was-spawned", _) => (name, InstanceAspect::Spawned),
         ("was-spawned-twice", _) => (name, InstanceAspect::SpawnedTwice),
@@ -217,12 +230,12 @@ fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
         ("variable-at", None) => {
             return refuse(span, "`variable-at` needs a name such as \"Machine.variable\"");
         }
-        (other, _) => panic!("`{other}` is no word of proofs"),
+        (other, _) => panic!("`{other}` is no intrinsic"),
     };
-    Ok(Reading::Instance { aspect, machine: machine.into(), span })
+    Ok(Intrinsic::Instance { aspect, machine: machine.into(), span })
 }
 
-fn quoted(name: &Expr) -> Built<&str> {
+fn quoted(name: &Expr) -> Translated<&str> {
     match &name.kind {
         ExprKind::Str(name) => Ok(name),
         _ => refuse(name.span, "this name is computed: write it in quotes"),

@@ -1,4 +1,4 @@
-//! The moments of runs, and the steps between them.
+//! Symbolic global states, and the steps between them.
 
 use std::collections::BTreeMap;
 
@@ -8,19 +8,19 @@ use crate::effects::Send;
 use crate::instances::Instances;
 use crate::term::Term;
 
-/// The name of a moment.
+/// The identity of a symbolic global state.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum When {
     Start,
-    /// Any moment.
+    /// The pre-state: an arbitrary state.
     Before,
-    /// The moment that the step with this index reaches from `Before`.
+    /// The post-state of the step with this index.
     After(usize),
 }
 
-/// The symbols for the state of the whole system.
+/// A global state: the symbols for the state of the whole system.
 #[derive(Clone)]
-pub(crate) struct Moment {
+pub(crate) struct GlobalState {
     pub(crate) when: When,
     /// The number of events so far.
     pub(crate) events: Term,
@@ -28,9 +28,9 @@ pub(crate) struct Moment {
     pub(crate) begun: String,
     /// For each state variable, its value at a location.
     pub(crate) variables: Vec<String>,
-    /// The same for the variables of a refined specification, if a claim has one.
+    /// The ghost state: the same for the variables of a refined specification, if there is one.
     pub(crate) refined: Vec<String>,
-    /// The instances of the spawned machines; none if the theory does not follow them.
+    /// The instances of the spawned machines; none if the theory does not model them.
     pub(crate) instances: BTreeMap<MachineId, Instances>,
     /// For each declared message, whether it was sent to a location with a body.
     pub(crate) sent: Vec<String>,
@@ -43,7 +43,7 @@ pub(crate) struct Moment {
     pub(crate) values: Vec<Option<String>>,
 }
 
-impl Moment {
+impl GlobalState {
     pub(crate) fn variable(&self, index: usize, loc: &Term) -> Term {
         Term::apply(&self.variables[index], [loc])
     }
@@ -61,8 +61,8 @@ impl Moment {
         Term::int(0).at_most(event).and(&event.less(&self.events))
     }
 
-    /// Whether a class has values while no message is received, as states have.
-    pub(crate) fn is_steady(&self, class: usize) -> bool {
+    /// Whether a class has values while no message is received, as a `State` has.
+    pub(crate) fn has_current_value(&self, class: usize) -> bool {
         self.current[class].is_some()
     }
 
@@ -83,23 +83,23 @@ pub(crate) struct Step {
     pub(crate) body: Option<Term>,
     /// The condition under which it can happen.
     pub(crate) guard: Term,
-    /// The location of its event, and the values of the classes there.
+    /// The formula that fixes the location of its event, and the values of the classes there.
     pub(crate) event: Term,
-    /// A true formula with the values of the classes at its event. Without such terms, the solver
-    /// does not take the event as a witness.
+    /// A formula that constrains nothing, but mentions the values of the classes at its event.
+    /// Without these ground terms, the solver does not try the event as a witness.
     pub(crate) values: Term,
     /// The observations of classes that it makes.
     pub(crate) observations: Vec<Send>,
     /// The messages that it is known to send.
     pub(crate) sends: Vec<Send>,
-    pub(crate) after: Moment,
+    pub(crate) after: GlobalState,
 }
 
-/// The moments of all runs.
-pub(crate) struct Runs {
-    pub(crate) start: Moment,
-    /// Any moment.
-    pub(crate) before: Moment,
-    /// The steps from that moment.
+/// The transition relation, with the initial state.
+pub(crate) struct Transitions {
+    pub(crate) start: GlobalState,
+    /// The pre-state, which is arbitrary.
+    pub(crate) before: GlobalState,
+    /// The steps from that state.
     pub(crate) steps: Vec<Step>,
 }

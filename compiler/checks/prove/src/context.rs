@@ -1,8 +1,8 @@
-//! The vocabulary for a system: sorts for the types of its IR, and symbols for its operations.
+//! The SMT context of a system: sorts for the types of its IR, and symbols for its operations.
 //!
-//! Different values of a type are different elements of its sort, so a function without a
-//! definition can stand for any operation. A type whose structure the solver cannot state has an
-//! uninterpreted sort.
+//! Different values of a type are different elements of its sort, so an uninterpreted function can
+//! stand for any operation. A type whose structure the solver cannot state has an uninterpreted
+//! sort.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use evc_ir::recursion::Recursion;
 use evc_ir::{FunctionId, Message, MessageId, ParamId, System, Ty, TypeKind};
 use smol_str::SmolStr;
 
-use crate::symbols::{Costly, Symbols};
+use crate::symbols::{AxiomGroup, Symbols};
 use crate::term::{Term, Variable, names};
 
 /// The size from which a term gets a name, so that its uses do not repeat it.
@@ -40,18 +40,18 @@ impl Constructor {
     }
 }
 
-/// The meaning of a parameter.
+/// The interpretation of an intrinsic in one state.
 #[derive(Clone)]
-pub(crate) enum Meaning {
-    /// It decides equality.
+pub(crate) enum Interpretation {
+    /// Equality.
     Decider,
-    /// It is a symbol with that number of arguments, and another one at another moment.
-    Momentary { symbol: String, arity: usize },
-    /// It is this symbol with one argument, at each moment.
-    Timeless(String),
+    /// A symbol with `arity` arguments. Another state may have another symbol.
+    StateDependent { symbol: String, arity: usize },
+    /// A symbol with one argument, the same in all states.
+    Rigid(String),
     /// `instances`, for some machine.
-    Instances(Population),
-    /// It is this function of the refined system.
+    Instances(InstanceSet),
+    /// This function of the refined system.
     Refined(FunctionId),
     /// `subset-size`.
     SubsetSize,
@@ -61,21 +61,21 @@ pub(crate) enum Meaning {
     IsSubset,
 }
 
-/// The meanings of parameters at a moment.
-pub(crate) type Meanings = Rc<BTreeMap<ParamId, Meaning>>;
+/// The interpretations of the intrinsics in one state, by their parameters.
+pub(crate) type Interpretations = Rc<BTreeMap<ParamId, Interpretation>>;
 
-/// The instances of a machine at a moment, as a proof describes them.
+/// The set of the instances of a machine in one state, as `instances` gives it to a proof.
 #[derive(Clone)]
-pub(crate) struct Population {
+pub(crate) struct InstanceSet {
     /// The types of the values that identify an instance. The symbols take such values.
     pub(crate) key: Vec<Ty>,
-    /// Whether the instance was spawned.
+    /// The predicate that an instance was spawned.
     pub(crate) spawned: String,
-    /// The fields of its record.
+    /// The function for each field of its record.
     pub(crate) fields: Vec<String>,
 }
 
-/// Facts that hold if a condition does for all values of some constants.
+/// A contract: `facts` become axioms once `condition` is proved for all values of `constants`.
 pub(crate) struct Contract {
     pub(crate) constants: Vec<Variable>,
     pub(crate) condition: Term,
@@ -90,14 +90,14 @@ pub(crate) struct Recursive {
     pub(crate) symbol: String,
     pub(crate) params: Vec<Variable>,
     pub(crate) result: Ty,
-    /// Its body, in which the symbol `inner` stands for its own calls. Only contracts speak of that
-    /// symbol, so no other fact can contradict the hypothesis of their induction.
+    /// Its body, in which the symbol `inner` stands for the recursive calls. Only contracts
+    /// constrain that symbol, so no other axiom can contradict their induction hypothesis.
     pub(crate) body: Term,
     pub(crate) inner: String,
     /// Its defining equation for these parameters, if the theory has one.
     pub(crate) equation: Option<Term>,
-    /// The value that counts as the result of a call that does not end: its first argument of the
-    /// right type, or else an empty value.
+    /// The value that stands for the result of a call that does not terminate: the first argument
+    /// of the result's type, or else an empty value.
     pub(crate) default: Term,
 }
 
@@ -145,15 +145,15 @@ pub(crate) struct Count {
     pub(crate) size: Term,
 }
 
-/// A system whose code is not the current one, with its recursive functions.
+/// The system of a refinement that is not being evaluated at present, with its recursive functions.
 struct Suspended<'a> {
     system: &'a System,
     recursion: Recursion,
     recursive: BTreeMap<FunctionId, Recursive>,
 }
 
-/// The vocabulary so far.
-pub(crate) struct Script<'a> {
+/// The sorts and symbols declared so far, and what the evaluation has recorded about them.
+pub(crate) struct Context<'a> {
     pub(crate) system: &'a System,
     /// The other system of a refinement.
     suspended: Option<Suspended<'a>>,
@@ -166,38 +166,39 @@ pub(crate) struct Script<'a> {
     /// The symbols of operations, by their names and types.
     operations: BTreeMap<(String, Vec<Ty>), String>,
     /// The lists whose `member` has its axioms.
-    explained: BTreeSet<Ty>,
+    axiomatised: BTreeSet<Ty>,
     /// The strings and tokens. Each is the integer of its index.
     pub(crate) texts: Vec<String>,
-    pub(crate) meanings: Meanings,
-    /// How often a meaning was used that depends on the moment.
-    pub(crate) momentary_uses: usize,
-    /// The types of the values of which conclusions speak together.
-    pub(crate) concluded: Vec<Vec<Ty>>,
-    /// The unknown folds whose states have such values, inner ones first.
+    pub(crate) interpretations: Interpretations,
+    /// The number of uses of state-dependent intrinsics so far.
+    pub(crate) state_reads: usize,
+    /// For each predicate made from a conclusion, the types of its parameters.
+    pub(crate) conclusion_types: Vec<Vec<Ty>>,
+    /// The unknown folds whose states contain values of such types, inner folds first.
     pub(crate) loops: Vec<Loop>,
     /// The unknown folds over lists.
     pub(crate) list_folds: Vec<ListFold>,
-    /// Whether all code of the system has been evaluated. A later function serves only claims.
+    /// Whether all code of the system has been evaluated. Only claims call a function that is first
+    /// seen after that.
     pub(crate) has_all_code: bool,
     /// The contracts that are proposed, and not yet established.
     pub(crate) contracts: Vec<Contract>,
     pub(crate) recursion: Recursion,
-    /// The recursive functions so far that are the same at each moment.
+    /// The recursive functions so far that are the same in each state.
     pub(crate) recursive: BTreeMap<FunctionId, Recursive>,
-    /// The parameters that are bags or lists of locations.
+    /// The groups: the parameters that are bags or lists of locations.
     pub(crate) groups: BTreeSet<Term>,
     /// The parameters that are other bags or lists.
     pub(crate) collections: BTreeSet<Term>,
     /// The cardinalities so far.
     pub(crate) counts: Vec<Count>,
-    /// Whether locations were counted. Then no location may occur twice in a group.
+    /// Whether locations were counted. The proof then assumes that no group has a location twice.
     pub(crate) has_counted: bool,
-    /// The types of the keys of the maps to whose size the current step adds a number.
+    /// The key types of the maps `m` for which the current step computes `map-size m + …`.
     pub(crate) incremented: BTreeSet<Ty>,
 }
 
-impl<'a> Script<'a> {
+impl<'a> Context<'a> {
     pub(crate) fn new(system: &'a System) -> Self {
         Self {
             system,
@@ -208,11 +209,11 @@ impl<'a> Script<'a> {
             constructors: BTreeMap::new(),
             tuples: BTreeMap::new(),
             operations: BTreeMap::new(),
-            explained: BTreeSet::new(),
+            axiomatised: BTreeSet::new(),
             texts: Vec::new(),
-            meanings: Meanings::default(),
-            momentary_uses: 0,
-            concluded: Vec::new(),
+            interpretations: Interpretations::default(),
+            state_reads: 0,
+            conclusion_types: Vec::new(),
             loops: Vec::new(),
             list_folds: Vec::new(),
             has_all_code: false,
@@ -236,9 +237,10 @@ impl<'a> Script<'a> {
         self.suspended.is_some()
     }
 
-    /// A true formula that offers a number to the quantifiers over ranges, which have it as a
-    /// trigger. A refinement needs that to compare the conditions of two specifications.
-    pub(crate) fn offered(&mut self, number: &Term) -> Term {
+    /// A valid atom about `number`, which is the trigger of quantifiers over ranges. Asserting it
+    /// makes the solver instantiate them with that number. Only a refinement needs this, to compare
+    /// the guards of two specifications.
+    pub(crate) fn trigger_term(&mut self, number: &Term) -> Term {
         if !self.has_refinement() {
             return Term::new(true);
         }
@@ -268,14 +270,14 @@ impl<'a> Script<'a> {
         Variable { name: self.symbols.variable(hint), sort: self.sort(ty), ty: ty.clone() }
     }
 
-    /// A new function without a definition.
+    /// A new uninterpreted function.
     pub(crate) fn function(&mut self, hint: &str, params: &[&Ty], result: &Ty) -> String {
         let params: Vec<Term> = params.iter().map(|ty| self.sort(ty)).collect();
         let result = self.sort(result);
         self.symbols.function(hint, &params, &result)
     }
 
-    /// A function without a definition. Equal names and types give the same one.
+    /// An uninterpreted function. Equal names and types give the same one.
     pub(crate) fn operation(&mut self, name: &str, params: &[&Ty], result: &Ty) -> String {
         let key = (name.to_owned(), params.iter().copied().chain([result]).cloned().collect());
         if let Some(known) = self.operations.get(&key) {
@@ -286,7 +288,7 @@ impl<'a> Script<'a> {
         symbol
     }
 
-    /// A new function of the variables in scope.
+    /// A new Skolem function: an uninterpreted function of the variables in scope.
     pub(crate) fn skolem(&mut self, hint: &str, bound: &[Variable], ty: &Ty) -> String {
         self.function(hint, &bound.iter().map(|variable| &variable.ty).collect::<Vec<_>>(), ty)
     }
@@ -296,7 +298,8 @@ impl<'a> Script<'a> {
         Term::apply(self.skolem("unknown", bound, ty), names(bound))
     }
 
-    /// A short term for a long one with these variables.
+    /// The term itself if it is small. Otherwise an application of a symbol that is defined as the
+    /// term.
     pub(crate) fn named(&mut self, bound: &[Variable], ty: &Ty, term: Term) -> Term {
         if term.size() < SHORT && !term.has_quantifier() || term.is_flat() {
             return term;
@@ -305,7 +308,7 @@ impl<'a> Script<'a> {
         Term::apply(self.define("value", &params, ty, &term), names(&params))
     }
 
-    /// The symbol of the function with a definition.
+    /// The symbol of the function that is defined by `body`.
     pub(crate) fn define(
         &mut self,
         hint: &str,
@@ -317,29 +320,30 @@ impl<'a> Script<'a> {
         self.symbols.define(hint, params, &sort, body)
     }
 
-    /// A true formula that makes the solver look at an atom. It ignores the atoms that it finds
-    /// irrelevant, so their definitions would never unfold.
-    pub(crate) fn noticed(&mut self, atom: &Term) -> Term {
+    /// A formula that constrains nothing, but makes an atom relevant to the solver. The solver does
+    /// not match triggers against irrelevant atoms, so it would never unfold their definitions.
+    pub(crate) fn keep_relevant(&mut self, atom: &Term) -> Term {
         Term::apply(self.operation("noticed", &[&Ty::Bool], &Ty::Bool), [atom])
     }
 
-    /// Lets a type without structure have a sort.
+    /// Makes `sort` the sort of an opaque type.
     pub(crate) fn assign(&mut self, ty: &Ty, sort: Term) {
         assert!(self.sorts.insert(ty.clone(), sort).is_none(), "`{ty}` has one sort");
     }
 
-    /// The constructor of a sort that has only one, with the sorts of its fields.
+    /// The constructor and the sorts of its fields, if `sort` is a datatype with one constructor.
     pub(crate) fn tuple(&self, sort: &str) -> Option<(String, Vec<Term>)> {
         let Constructor { symbol, fields, .. } = self.tuples.get(sort)?;
         Some((symbol.clone(), fields.iter().map(|ty| self.sorts[ty].clone()).collect()))
     }
 
-    /// Whether a symbol is such a constructor.
+    /// Whether a symbol is the only constructor of its datatype.
     pub(crate) fn is_tuple(&self, symbol: &str) -> bool {
         symbol.strip_suffix(".c0").is_some_and(|sort| self.tuples.contains_key(sort))
     }
 
-    /// A value of a type that is as empty as possible.
+    /// The default value of a type: 0, `false`, an empty collection, or a constructor applied to
+    /// defaults.
     pub(crate) fn empty(&mut self, ty: &Ty) -> Term {
         let constructors = self.constructors(ty);
         let constructor =
@@ -347,7 +351,7 @@ impl<'a> Script<'a> {
         match (ty, constructor) {
             (Ty::Int, _) => Term::int(0),
             (Ty::Bool, _) => Term::new(false),
-            (Ty::Map(key, value), _) if self.is_exact(key) => Term::apply(
+            (Ty::Map(key, value), _) if self.equality_is_identity(key) => Term::apply(
                 format_args!("(as const {})", self.sort(ty)),
                 [&self.empty(&entry(value))],
             ),
@@ -357,12 +361,13 @@ impl<'a> Script<'a> {
         }
     }
 
-    /// Whether a value of a type may have all the values of which some conclusion speaks.
-    pub(crate) fn is_concluded(&self, ty: &Ty) -> bool {
+    /// Whether a type contains the types of all parameters of some predicate made from a
+    /// conclusion.
+    pub(crate) fn contains_conclusion_types(&self, ty: &Ty) -> bool {
         fn has(whole: &Ty, part: &Ty) -> bool {
             whole == part || whole.parts().into_iter().any(|inner| has(inner, part))
         }
-        self.concluded
+        self.conclusion_types
             .iter()
             .any(|types| !types.is_empty() && types.iter().all(|part| has(ty, part)))
     }
@@ -387,14 +392,13 @@ impl<'a> Script<'a> {
         self.operation("member", &[&listed(ty), element], &Ty::Bool)
     }
 
-    /// The constructors of the empty list or bag, and of one with a first element. `member` gets
-    /// its axioms when the constructors are first used; without the axioms, a solver finds models
-    /// more often.
+    /// The constructors `nil` and `cons` of a list or bag. `member` gets its axioms only when they
+    /// are first used, because the solver finds models more often without these axioms.
     pub(crate) fn list(&mut self, ty: &Ty) -> [Constructor; 2] {
         let Ok([nil, cons]) = <[Constructor; 2]>::try_from(self.constructors(ty)) else {
             panic!("`{ty}` is no list");
         };
-        if self.explained.insert(listed(ty)) {
+        if self.axiomatised.insert(listed(ty)) {
             let head = self.variable("head", &cons.fields[0]);
             let tail = self.variable("tail", ty);
             let sought = self.variable("sought", &cons.fields[0]);
@@ -413,7 +417,7 @@ impl<'a> Script<'a> {
                 Term::triggered(&parts[..2], &[&list], &has_head),
                 Term::triggered(&parts, &[&list, &in_tail], &in_tail.implies(&in_cons)),
             ];
-            self.symbols.costly(&member, Costly::Parts, Term::all(facts));
+            self.symbols.optional_axiom(&member, AxiomGroup::Membership, Term::all(facts));
             let of_cons = in_cons.equals(&in_parts);
             self.symbols
                 .axiom(&member, Term::triggered(&[head, tail, sought], &[&in_cons], &of_cons));
@@ -421,7 +425,7 @@ impl<'a> Script<'a> {
         [nil, cons]
     }
 
-    /// The concatenation of two lists, of which the solver knows the members.
+    /// The concatenation of two lists. The solver knows only its members, and whether it is empty.
     pub(crate) fn appended(&mut self, ty: &Ty, front: &Term, back: &Term) -> Term {
         let description = format!("append {}", self.sort(ty));
         if let Some(symbol) = self.symbols.shared(&description) {
@@ -466,7 +470,7 @@ impl<'a> Script<'a> {
         let sort = match ty {
             Ty::Bool => Term::new("Bool"),
             Ty::Int | Ty::Str | Ty::Tok => Term::new("Int"),
-            Ty::Map(key, value) if self.is_exact(key) => {
+            Ty::Map(key, value) if self.equality_is_identity(key) => {
                 Term::apply("Array", [&self.sort(key), &self.sort(&entry(value))])
             }
             Ty::Unit => self.datatype(ty, vec![alternative("", &[])]),
@@ -504,7 +508,7 @@ impl<'a> Script<'a> {
         sort
     }
 
-    /// The constructor for the messages of a kind, unless their bodies may have messages.
+    /// The constructor for the message `id`; `None` if its body may contain messages.
     pub(crate) fn message(&mut self, id: MessageId) -> Option<Constructor> {
         let system = self.system;
         let has_constructor = |message: &&Message| !self.may_have_messages(&message.ty);
@@ -571,11 +575,11 @@ impl<'a> Script<'a> {
 
     /// Whether values of a type are equal only if they are identical. This is false for bags: they
     /// have an order, which their equality ignores.
-    pub(crate) fn is_exact(&self, ty: &Ty) -> bool {
+    pub(crate) fn equality_is_identity(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Bag(_) | Ty::Function(..) | Ty::Msg | Ty::Real => false,
             Ty::Named(name) => match self.data(name) {
-                Some(data) => data.iter().all(|(_, ty)| self.is_exact(ty)),
+                Some(data) => data.iter().all(|(_, ty)| self.equality_is_identity(ty)),
                 None => {
                     let mut types = self.system.types.iter();
                     types.any(|declared| {
@@ -583,12 +587,12 @@ impl<'a> Script<'a> {
                     })
                 }
             },
-            _ => ty.parts().into_iter().all(|part| self.is_exact(part)),
+            _ => ty.parts().into_iter().all(|part| self.equality_is_identity(part)),
         }
     }
 }
 
-/// The type of the result of a search in a map with these values.
+/// The type of an entry of a map's array: an optional value.
 pub(crate) fn entry(value: &Ty) -> Ty {
     Ty::Sum(value.clone().into(), Ty::Unit.into())
 }
