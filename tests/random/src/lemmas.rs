@@ -1,4 +1,4 @@
-//! Random lemmas with the words of proofs.
+//! Random lemmas with the intrinsics of proofs.
 //!
 //! A run cannot judge these words. So each lemma has a twin: a claim about events, or about a few
 //! values, that follows from it. The lemma `lemma_N` must not be proved if a run violates `twin_N`.

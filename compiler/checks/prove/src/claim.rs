@@ -181,8 +181,8 @@ impl Translation {
                      the premise"
                 }
                 true if self.assumes_state => {
-                    "proofs support `before` in a conclusion only if no assumption uses the words \
-                     of proofs"
+                    "proofs support `before` in a conclusion only if no assumption uses a \
+                     built-in function of proofs, such as `was-sent`"
                 }
                 true => continue,
             };
@@ -392,7 +392,11 @@ impl Translation {
                 // A universal event inside an existential quantifier is not a safety property: an
                 // infinite run could violate the claim although each finite prefix satisfies it.
                 if is_universal && self.is_nested && !self.is_lemma {
-                    return refuse(span, "it says that something exists for all events");
+                    return refuse(
+                        span,
+                        "this quantifier over events depends on the whole run, but proofs cover \
+                         only its finite prefixes",
+                    );
                 }
                 let event = self.new_event(span, &mut made)?;
                 guards.push(Formula::Literal(Atom::Happened(event), !is_universal));

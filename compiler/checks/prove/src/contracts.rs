@@ -104,8 +104,9 @@ pub(crate) fn stated(
                 .chain(postcondition.by_natural_induction(context, &function))
                 .collect();
             if ways.is_empty() {
-                let reason = "a contract can call its own function only if the code does not, and \
-                              if it has an integer parameter";
+                let reason = "a contract can call its own function only if that function has an \
+                              integer parameter, and either returns a boolean or is called only \
+                              by claims";
                 return refuse(written.span, reason);
             }
             Ok((ways, Some(function.name.to_string())))

@@ -54,7 +54,10 @@ impl LoweredClaims<'_> {
     ) -> Interpretations {
         let mut interpretations = BTreeMap::new();
         for (param, id) in theory.context.system.params.iter().zip(0..) {
-            let is_solver_equality = |ty: &Ty| matches!(ty, Ty::Function(of, _) if theory.context.equality_is_identity(of));
+            let is_solver_equality = |ty: &Ty| match ty {
+                Ty::Function(of, _) => theory.context.equality_is_identity(of),
+                _ => false,
+            };
             let interpretation = match (self.translation.intrinsics.get(&param.name), state) {
                 (Some(Intrinsic::Decider), _) if is_solver_equality(&param.ty) => {
                     Interpretation::Decider

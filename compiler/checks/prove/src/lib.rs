@@ -38,16 +38,16 @@
 //! Reading order:
 //!
 //! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`,
-//!   `visibility` and `clients`.
+//!    `visibility` and `clients`.
 //! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms. `tree`,
-//!   `triggers`, `stable` and `postcondition` give formulas the form that a solver needs.
+//!    `triggers`, `stable` and `postcondition` give formulas the form that a solver needs.
 //! 3. `evaluation` and `execution` run the IR on symbolic values, which gives `effects`.
 //! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
-//!   and `refinement` for ghost state. `encoding` turns a claim into a term about a state.
+//!    and `refinement` for ghost state. `encoding` turns a claim into a term about a state.
 //! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
 //! 6. `induction` keeps an inductive subset, in `stages`, with `attempts`, `query` and `reply`.
 //! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
-//!   `model`.
+//!    `model`.
 
 #![expect(
     clippy::indexing_slicing,

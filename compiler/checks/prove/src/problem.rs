@@ -206,7 +206,7 @@ impl Problem {
             };
             let claim = match refined {
                 Some(_) => {
-                    refuse(refinement.span, "a proof follows only one refined specification")
+                    refuse(refinement.span, "proofs support only one `refines` in a specification")
                 }
                 None => try_translate(&mut translation, lowering, add_ghost_state).map(|new| {
                     refined = Some(new);

@@ -5,7 +5,7 @@ use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, name, reduced, resolved};
 use evc_hir::{Expr, ExprKind, LocalId, Quantifier};
 
-use super::{Atom, Formula, Translated, Translation, refuse};
+use super::{Atom, Formula, Intrinsic, Translated, Translation, refuse};
 
 /// A translated `ensures`: `body` holds of the arguments and the result of each call that returns.
 #[derive(Clone)]
@@ -53,11 +53,15 @@ impl Translation {
     /// Translates a contract.
     pub(crate) fn ensures(&mut self, expr: &Expr) -> Translated<EnsuresClause> {
         let (variables, [call, condition]) = self.contract_parts(expr).expect("it is a contract");
-        if !self.is_rigid(expr) {
-            return refuse(
-                expr.span,
-                "a contract speaks of values alone: leave out the words of proofs",
-            );
+        if let Some(intrinsic) = self.forbidden_in_contract(expr) {
+            let name = intrinsic.name();
+            let reason = match intrinsic {
+                Intrinsic::Class { .. } | Intrinsic::Instance { .. } => {
+                    format!("`ensures` cannot use `{name}`, which depends on the run")
+                }
+                _ => format!("`ensures` does not support `{name}`"),
+            };
+            return refuse(expr.span, &reason);
         }
         let mut arguments = Vec::new();
         let mut scope = Scope::new();
@@ -77,7 +81,7 @@ impl Translation {
         let body = self.proposition(&body, true, &inner)?;
         self.is_nested = false;
         if !self.is_about_values(&body) {
-            return refuse(condition.span, "a contract speaks of values alone: leave out events");
+            return refuse(condition.span, "`ensures` cannot use events, which depend on the run");
         }
         Ok(EnsuresClause {
             arguments,

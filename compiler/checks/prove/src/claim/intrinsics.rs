@@ -58,6 +58,30 @@ pub(crate) enum Relation {
     Value,
 }
 
+impl Intrinsic {
+    /// Its name in a proof file.
+    pub(super) fn name(&self) -> &'static str {
+        match self {
+            Self::Decider => "=",
+            Self::Class { relation: Relation::Sent, .. } => "was-sent",
+            Self::Class { relation: Relation::Observed, .. } => "was-observed",
+            Self::Class { relation: Relation::Value, .. } => "value-at",
+            Self::First { .. } => "first-observed",
+            Self::Instance { aspect, .. } => match aspect {
+                InstanceAspect::All => "instances",
+                InstanceAspect::Spawned => "was-spawned",
+                InstanceAspect::SpawnedTwice => "was-spawned-twice",
+                InstanceAspect::Halted => "has-halted",
+                InstanceAspect::Variable(_) => "variable-at",
+            },
+            Self::Refined { .. } => "refined",
+            Self::SubsetSize => "subset-size",
+            Self::SubsetHas => "subset-has",
+            Self::IsSubset => "is-subset",
+        }
+    }
+}
+
 impl Translation {
     /// Replaces each use of an intrinsic by a new parameter, and records what that stands for.
     /// `declares_intrinsic` says whether a span is in the library file that declares the
@@ -166,10 +190,10 @@ impl Translation {
         self.intrinsics_in(expr).all(|intrinsic| matches!(intrinsic, Intrinsic::Decider))
     }
 
-    /// Whether the intrinsics in an expression mean the same in each state.
-    pub(super) fn is_rigid(&self, expr: &Expr) -> bool {
+    /// The first intrinsic in an expression that a contract may not use.
+    pub(super) fn forbidden_in_contract(&self, expr: &Expr) -> Option<&Intrinsic> {
         self.intrinsics_in(expr)
-            .all(|it| matches!(it, Intrinsic::Decider | Intrinsic::First { .. }))
+            .find(|it| !matches!(it, Intrinsic::Decider | Intrinsic::First { .. }))
     }
 
     fn intrinsics_in(&self, expr: &Expr) -> impl Iterator<Item = &Intrinsic> {

@@ -5,7 +5,7 @@ fn reply(text: &str) -> Reply {
 }
 
 #[test]
-fn a_core_is_one_list_of_the_names_of_the_question() {
+fn a_core_is_one_list_of_the_names_of_the_query() {
     let core = |text| reply(text).core("premise", |number| number < 3).ok();
     assert_eq!(core("()\n"), Some([].into()));
     assert_eq!(core("(\npremise2\npremise0\n)\n"), Some([0, 2].into()));

@@ -65,7 +65,7 @@ fn an_earlier_event_is_a_cause_only_of_a_single_event() {
     let proof = "let late = forall l k : Loc. assert (value-at Count l <= value-at Count k + 1) ;; assume late";
     let first = claims.split_once("let swapped").unwrap().0.to_owned() + "guarantee caused";
     expect![[r#"
-        caused: proofs support `before` in a conclusion only if no assumption uses the words of proofs
+        caused: proofs support `before` in a conclusion only if no assumption uses a built-in function of proofs, such as `was-sent`
     "#]].assert_eq(&verdicts(&first, Some(proof)).unwrap());
 }
 
@@ -113,6 +113,20 @@ fn a_contract_follows_from_the_body() {
         own: not proved
         upward: proved
         nothing: not proved
+    "#]]
+    .assert_eq(&found);
+}
+
+#[test]
+fn a_contract_that_depends_on_the_run_names_the_function() {
+    let proof = r"
+        let sent = forall n : Int. forall l : Loc.
+          ensures (endless n) (\r. assert (was-sent copy'base l (n, r))) ;;
+        guarantee sent
+    ";
+    let Some(found) = verdicts("", Some(proof)) else { return };
+    expect![[r#"
+        sent: `ensures` cannot use `was-sent`, which depends on the run
     "#]]
     .assert_eq(&found);
 }

@@ -256,7 +256,7 @@ fn each_form_of_claim_has_its_verdict() {
         at_nodes: proved
         answered: not proved
         caused: proved
-        last: it says that something exists for all events
+        last: this quantifier over events depends on the whole run, but proofs cover only its finite prefixes
         assumed: `absurd`
         never: never
     "#]]
@@ -287,7 +287,7 @@ fn a_proposition_may_quantify_over_a_collection() {
 }
 
 /// A proof applies an operator of its specification like any function, and a declared name keeps
-/// its meaning although it is a word for spawned machines.
+/// its meaning although an intrinsic for spawned machines has it.
 #[test]
 fn a_proof_has_the_names_that_its_texts_declare() {
     let Some(solver) = &mut solver() else { return };

@@ -11,7 +11,7 @@ use super::case::{Case, Compared};
 use super::oracle::Runs;
 use super::verification::{Verification, told};
 
-/// The words of proofs. A result is counted for each one in its lemma.
+/// The intrinsics of proofs. A result is counted for each one in its lemma.
 pub const WORDS: [&str; 8] = [
     "holds_",
     "workers",
