@@ -1,0 +1,267 @@
+//! Intrinsics: the functions that the prover interprets itself, such as `was-sent`.
+//!
+//! Each use becomes a parameter of a function type. So it is lowered like any other parameter, and
+//! may stand inside comprehensions and helper functions.
+
+use evc_hir::semantics::parameters;
+use evc_hir::ty::{Con, View};
+use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, TypeDefKind};
+use smol_str::{SmolStr, format_smolstr};
+
+use super::{Translated, Translation, refuse};
+use evc_base::Span;
+
+/// An intrinsic. One that takes a class or a name is already applied to it.
+#[derive(Clone, Debug)]
+pub(crate) enum Intrinsic {
+    /// A parameter that decides equality.
+    Decider,
+    /// A relation of the observed class with this index, in the current state.
+    Class { relation: Relation, class: usize, span: Span },
+    /// `first-observed`, for the observed class with this index.
+    First { class: usize },
+    /// An accessor for the spawned machine with this name, in the current state.
+    Instance { aspect: InstanceAspect, machine: SmolStr, span: Span },
+    /// The variable or function of the refined specification with this name.
+    Refined { name: SmolStr, span: Span },
+    /// `subset-size`.
+    SubsetSize,
+    /// `subset-has`.
+    SubsetHas,
+    /// `is-subset`.
+    IsSubset,
+}
+
+/// The intrinsics for spawned machines.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum InstanceAspect {
+    /// `instances`.
+    All,
+    /// `was-spawned`.
+    Spawned,
+    /// `was-spawned-twice`.
+    SpawnedTwice,
+    /// `has-halted`.
+    Halted,
+    /// `variable-at`, with the name of the variable.
+    Variable(SmolStr),
+}
+
+/// The intrinsics for classes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Relation {
+    /// `was-sent`.
+    Sent,
+    /// `was-observed`.
+    Observed,
+    /// `value-at`.
+    Value,
+}
+
+impl Intrinsic {
+    /// Its name in a proof file.
+    pub(super) fn name(&self) -> &'static str {
+        match self {
+            Self::Decider => "=",
+            Self::Class { relation: Relation::Sent, .. } => "was-sent",
+            Self::Class { relation: Relation::Observed, .. } => "was-observed",
+            Self::Class { relation: Relation::Value, .. } => "value-at",
+            Self::First { .. } => "first-observed",
+            Self::Instance { aspect, .. } => match aspect {
+                InstanceAspect::All => "instances",
+                InstanceAspect::Spawned => "was-spawned",
+                InstanceAspect::SpawnedTwice => "was-spawned-twice",
+                InstanceAspect::Halted => "has-halted",
+                InstanceAspect::Variable(_) => "variable-at",
+            },
+            Self::Refined { .. } => "refined",
+            Self::SubsetSize => "subset-size",
+            Self::SubsetHas => "subset-has",
+            Self::IsSubset => "is-subset",
+        }
+    }
+}
+
+impl Translation {
+    /// Replaces each use of an intrinsic by a new parameter, and records what that stands for.
+    /// `declares_intrinsic` says whether a span is in the library file that declares the
+    /// intrinsics.
+    pub(crate) fn resolve_intrinsics(
+        &mut self,
+        declares_intrinsic: &dyn Fn(Span) -> bool,
+    ) -> Translated<()> {
+        for param in &self.hir.params {
+            if let View::Con(Con::Deq, _) = self.hir.types.view(param.ty) {
+                self.intrinsics.insert(param.name.clone(), Intrinsic::Decider);
+            }
+        }
+        // Without a decider, `=` on a type parameter is the solver's equality, also inside lists
+        // and maps.
+        for def in &mut self.hir.type_defs {
+            if let TypeDefKind::Parameter { decider } = &mut def.kind {
+                *decider = None;
+            }
+        }
+        let definitions = |name: &str| {
+            let defs = (0..).map(DefId).zip(&self.hir.defs);
+            let found = defs.filter(|(_, def)| def.name == name && declares_intrinsic(def.span));
+            found.map(|(id, _)| id).collect()
+        };
+        [self.stable, self.ensures] = ["stable", "ensures"].map(definitions);
+        for at in 0..self.hir.defs.len() {
+            let mut body = self.hir.defs[at].body.clone();
+            if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
+                // Proofs need only that `ring-position` is a function: `is-ring` says the rest.
+                self.parameterise(&mut body);
+            }
+            self.replace(&mut body, declares_intrinsic)?;
+            self.hir.defs[at].body = body;
+        }
+        for at in 0..self.hir.properties.len() {
+            let mut body = self.hir.properties[at].body.clone();
+            self.replace(&mut body, declares_intrinsic)?;
+            self.hir.properties[at].body = body;
+        }
+        Ok(())
+    }
+
+    fn replace(
+        &mut self,
+        whole: &mut Expr,
+        declares_intrinsic: &dyn Fn(Span) -> bool,
+    ) -> Translated<()> {
+        let mut result = Ok(());
+        whole.each_mut(&mut |expr| {
+            if let ExprKind::Constant(id, _) = expr.kind
+                && declares_intrinsic(self.hir[id].span)
+                && let Some(intrinsic) = of_subsets(&self.hir[id].name)
+            {
+                let id = self.parameterise(expr);
+                self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
+            } else if let ExprKind::Apply(function, subject) = &expr.kind
+                && let ExprKind::Constant(id, _) = function.kind
+                && declares_intrinsic(self.hir[id].span)
+                && of_subsets(&self.hir[id].name).is_none()
+            {
+                let name = self.hir[id].name.clone();
+                match self.check_types(expr).and_then(|()| self.intrinsic(&name, subject)) {
+                    Ok(intrinsic) => {
+                        let id = self.parameterise(expr);
+                        self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
+                    }
+                    Err(refusal) => result = Err(refusal),
+                }
+            }
+        });
+        result
+    }
+
+    /// The intrinsic called `name`, applied to its first argument.
+    fn intrinsic(&mut self, name: &str, subject: &Expr) -> Translated<Intrinsic> {
+        match name {
+            "was-sent" => self.of_class(Relation::Sent, subject),
+            "was-observed" => self.of_class(Relation::Observed, subject),
+            "value-at" => self.of_class(Relation::Value, subject),
+            "first-observed" => {
+                let class = self.class(subject, false, false)?;
+                self.classes[class].has_history = true;
+                Ok(Intrinsic::First { class })
+            }
+            "refined" => {
+                Ok(Intrinsic::Refined { name: quoted(subject)?.into(), span: subject.span })
+            }
+            _ => of_instance(name, subject),
+        }
+    }
+
+    fn of_class(&mut self, relation: Relation, class: &Expr) -> Translated<Intrinsic> {
+        let span = class.span;
+        let class = self.class(class, false, false)?;
+        self.classes[class].has_history |= relation == Relation::Observed;
+        if relation == Relation::Sent && self.classes[class].base().is_none() {
+            return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
+        }
+        Ok(Intrinsic::Class { relation, class, span })
+    }
+
+    /// Whether an expression uses no intrinsic but deciders. Call it after
+    /// [`Self::resolve_intrinsics`].
+    pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {
+        self.intrinsics_in(expr).all(|intrinsic| matches!(intrinsic, Intrinsic::Decider))
+    }
+
+    /// The first intrinsic in an expression that a contract may not use.
+    pub(super) fn forbidden_in_contract(&self, expr: &Expr) -> Option<&Intrinsic> {
+        self.intrinsics_in(expr)
+            .find(|it| !matches!(it, Intrinsic::Decider | Intrinsic::First { .. }))
+    }
+
+    fn intrinsics_in(&self, expr: &Expr) -> impl Iterator<Item = &Intrinsic> {
+        let used = parameters(&self.hir, [expr]).into_iter();
+        used.filter_map(|id| self.intrinsics.get(&self.hir[id].name))
+    }
+
+    /// Whether a parameter is an intrinsic that holds only of values that have occurred in the run.
+    pub(super) fn is_relation(&self, id: ParamId) -> bool {
+        match self.intrinsics.get(&self.hir[id].name) {
+            Some(Intrinsic::Class { relation, .. }) => *relation != Relation::Value,
+            Some(Intrinsic::Instance { aspect, .. }) => {
+                !matches!(aspect, InstanceAspect::Variable(_) | InstanceAspect::All)
+            }
+            _ => false,
+        }
+    }
+
+    /// Replaces an expression by a new parameter.
+    fn parameterise(&mut self, expr: &mut Expr) -> ParamId {
+        let id = ParamId(self.hir.params.len() as u32);
+        // Names in specifications cannot contain spaces, so this name is unique.
+        let name = format_smolstr!("reading {}", id.0);
+        self.hir.params.push(Param {
+            name,
+            ty: expr.ty,
+            constraint: None,
+            doc: None,
+            span: expr.span,
+        });
+        expr.kind = ExprKind::Param(id);
+        id
+    }
+}
+
+/// The intrinsic for subsets that has this name, if there is one.
+fn of_subsets(name: &str) -> Option<Intrinsic> {
+    match name {
+        "subset-size" => Some(Intrinsic::SubsetSize),
+        "subset-has" => Some(Intrinsic::SubsetHas),
+        "is-subset" => Some(Intrinsic::IsSubset),
+        _ => None,
+    }
+}
+
+/// An intrinsic for spawned machines, applied to the name of a machine.
+fn of_instance(intrinsic: &str, name: &Expr) -> Translated<Intrinsic> {
+    let span = name.span;
+    let name = quoted(name)?;
+    let (machine, aspect) = match (intrinsic, name.split_once('.')) {
+        ("instances", _) => (name, InstanceAspect::All),
+        ("was-spawned", _) => (name, InstanceAspect::Spawned),
+        ("was-spawned-twice", _) => (name, InstanceAspect::SpawnedTwice),
+        ("has-halted", _) => (name, InstanceAspect::Halted),
+        ("variable-at", Some((machine, variable))) => {
+            (machine, InstanceAspect::Variable(variable.into()))
+        }
+        ("variable-at", None) => {
+            return refuse(span, "`variable-at` needs a name such as \"Machine.variable\"");
+        }
+        (other, _) => panic!("`{other}` is no intrinsic"),
+    };
+    Ok(Intrinsic::Instance { aspect, machine: machine.into(), span })
+}
+
+fn quoted(name: &Expr) -> Translated<&str> {
+    match &name.kind {
+        ExprKind::Str(name) => Ok(name),
+        _ => refuse(name.span, "this name is computed: write it in quotes"),
+    }
+}
