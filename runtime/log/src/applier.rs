@@ -83,7 +83,7 @@ impl<M: StateMachine> Jobs<M> {
     pub fn sync(&self) -> io::Result<Catalog> {
         let (sender, catalog) = mpsc::channel();
         self.send(Job::Sync(sender));
-        catalog.recv().map_err(|_| io::Error::other("the member stops"))
+        catalog.recv().map_err(|_| io::Error::other("the member is stopping"))
     }
 }
 

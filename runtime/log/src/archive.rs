@@ -103,8 +103,8 @@ impl Archive {
         }
         if archive.catalog.position < synced {
             let lost = damaged(format!(
-                "the batches {} to {synced} are lost, because this file is damaged, cut, older or \
-                 missing, or a later one is missing",
+                "the batches {} to {synced} are lost, because this file is damaged, truncated, \
+                 outdated or missing, or because a later segment is missing",
                 archive.catalog.position + 1
             ));
             return Err(Failure::of_own_file(last.map_or(path, |(path, _)| path))(lost));
@@ -150,7 +150,7 @@ impl Archive {
         let missing = self.catalog.position + 1;
         damaged(format!(
             "the batches {missing} to {} are missing, so this file or a segment beside it is \
-             missing, cut or older",
+             missing, truncated or outdated",
             next - 1
         ))
     }

@@ -202,7 +202,7 @@ impl<M: StateMachine> Driver<M> {
             Turn::Message(Msg::Report(report)) => self.learn(&report),
             Turn::Message(Msg::Fetch(order)) => self.fetch(order),
             Turn::Message(other) => {
-                warn!("{}: ignores a message that is no output: {other:?}", self.at)
+                warn!("{}: ignores a message that is not an output: {other:?}", self.at)
             }
         }
     }

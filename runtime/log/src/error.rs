@@ -63,17 +63,17 @@ pub enum ChangeError {
         members: Vec<String>,
     },
     /// The member is a learner, which cannot lead.
-    #[error("`{0}` does not vote yet")]
+    #[error("`{0}` cannot lead yet, because it is still a learner")]
     Learner(String),
     /// The member is the only voter.
     #[error("`{0}` is the only voter; add another member first")]
     LastVoter(String),
     /// The new member is added, and votes when it has caught up.
-    #[error("`{0}` is added, but still catches up; it votes when it has")]
+    #[error("`{0}` is added as a learner, and will vote when it has caught up")]
     CatchingUp(String),
     /// The time is over. The change may still happen, and can be repeated.
     #[error(
-        "the change has not happened in time, but still may; it needs a majority of both the old \
+        "the change has timed out, but may still take effect; it needs a majority of both the old \
          and the new voters"
     )]
     Unknown,
@@ -116,8 +116,8 @@ pub enum Failure {
     /// The state machine has commands on its own disk that the member's folder lacks.
     #[error(
         "the state machine has applied {applied} commands, but `{}` has only {stored}, so the \
-         others may not be those of this cluster. Empty the state machine; the member then fills \
-         it again",
+         extra commands may come from another cluster. Empty the state machine; the member then \
+         rebuilds it",
         .folder.display()
     )]
     MachineAhead {
@@ -158,7 +158,8 @@ pub enum Failure {
         "the log of a leader contradicts commands that this member has applied, so the cluster may \
          have lost answered commands. Keep a copy of this member's folder, and start it once \
          more. If it stops again, remove it and let it join with an empty folder. To keep its \
-         commands instead of the others', start it while they are stopped, and restore a new cluster from its backup"
+         commands instead, stop all other members, start this one, make a backup of it, and \
+         restore a new cluster from that backup"
     )]
     Contradicted,
 }
@@ -195,11 +196,11 @@ impl From<RunError> for Failure {
         };
         // The remedy for a plain node does not work for a member.
         match source {
-            StoreError::Damaged { path, place } => {
-                Self::of_own_file(path)(damaged(format!("it is damaged or cut at byte {place}")))
-            }
+            StoreError::Damaged { path, place } => Self::of_own_file(path)(damaged(format!(
+                "it is damaged or truncated at byte {place}"
+            ))),
             StoreError::Missing { path } => Self::of_own_file(path)(damaged(
-                "it is missing, or a `log-*` beside it is missing or cut",
+                "it is missing, or a `log-*` beside it is missing or truncated",
             )),
             _ => Self::Node(Arc::new(error)),
         }

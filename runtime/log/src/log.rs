@@ -143,8 +143,12 @@ impl<M: StateMachine> Log<M> {
         let (mut head, mut state) = view().await.map_err(stopped)?;
         let inherited = self.0.server.identity().inherited;
         if head.position == inherited {
-            let unsure =
-                |error| failed(format!("this member has no command of its cluster: {error}"));
+            let unsure = |error| {
+                failed(format!(
+                    "this member has applied no command of its cluster, and cannot confirm that \
+                     there is none: {error}"
+                ))
+            };
             self.read(|_| ()).await.map_err(unsure)?;
             (head, state) = view().await.map_err(stopped)?;
         }

@@ -63,7 +63,7 @@ impl<M: StateMachine> Log<M> {
         machine: M,
         settings: &Settings,
     ) -> Result<Self, Failure> {
-        settings.mistake().map_or(Ok(()), |mistake| Err(Failure::Settings(mistake)))?;
+        settings.validate().map_err(Failure::Settings)?;
         let folder = data.as_ref().join(file_name(config.named(name)?.loc));
         let identity = {
             let config = config.clone();

@@ -64,22 +64,20 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// The mistake in the settings, if there is one.
-    pub(crate) fn mistake(&self) -> Option<&'static str> {
+    /// Checks that each setting is in its range. The error states the first rule that is broken.
+    pub(crate) fn validate(&self) -> Result<(), &'static str> {
         const HOUR: Duration = Duration::from_secs(3600);
-        let limits = [self.calls_max, self.call_bytes_max, self.memory_bytes];
-        match () {
-            () if self.heartbeat < Duration::from_millis(1) => Some("`heartbeat` is below 1 ms"),
-            () if self.election_timeout > HOUR || self.call_timeout > 1000 * HOUR => {
-                Some("`election_timeout` is above an hour, or `call_timeout` above 1,000")
-            }
-            () if self.election_timeout / 2 < self.heartbeat => {
-                Some("`election_timeout` is shorter than two heartbeats")
-            }
-            () if limits.iter().any(|limit| !(1..=u32::MAX as usize).contains(limit)) => {
-                Some("a limit of calls or bytes is 0, or has more than 32 bits")
-            }
-            () => None,
-        }
+        let require = |holds: bool, rule| if holds { Ok(()) } else { Err(rule) };
+        let is_limit = |limit: usize| (1..=u32::MAX as usize).contains(&limit);
+        require(self.heartbeat >= Duration::from_millis(1), "`heartbeat` must be at least 1 ms")?;
+        require(self.election_timeout <= HOUR, "`election_timeout` must be at most one hour")?;
+        require(self.call_timeout <= 1000 * HOUR, "`call_timeout` must be at most 1,000 hours")?;
+        require(
+            self.election_timeout / 2 >= self.heartbeat,
+            "`election_timeout` must be at least twice `heartbeat`",
+        )?;
+        require(is_limit(self.calls_max), "`calls_max` must be from 1 to `u32::MAX`")?;
+        require(is_limit(self.call_bytes_max), "`call_bytes_max` must be from 1 to `u32::MAX`")?;
+        require(is_limit(self.memory_bytes), "`memory_bytes` must be from 1 to `u32::MAX`")
     }
 }

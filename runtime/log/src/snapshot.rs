@@ -70,7 +70,7 @@ impl Head {
         let [position, index, nonce] = [position, index, nonce].map(u64::from_be_bytes);
         let head = Self { position, index, nonce };
         let is_valid = head.bytes() == bytes && i64::try_from(position).is_ok();
-        if is_valid { Ok(head) } else { Err(damaged("its head is damaged")) }
+        if is_valid { Ok(head) } else { Err(damaged("its header is damaged")) }
     }
 }
 
@@ -166,7 +166,7 @@ impl Write for Writer<'_> {
 
     fn flush(&mut self) -> io::Result<()> {
         if self.is_cancelled.load(Ordering::Relaxed) {
-            return Err(io::Error::other("the member stops"));
+            return Err(io::Error::other("the member is stopping"));
         }
         if !self.piece.is_empty() {
             self.cursor.write(&mut self.file, &self.piece)?;

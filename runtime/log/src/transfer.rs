@@ -64,7 +64,7 @@ fn wait<T>(
     runtime.block_on(async {
         tokio::select! {
             biased;
-            _ = alive.changed() => Err(io::Error::other("the member stops")),
+            _ = alive.changed() => Err(io::Error::other("the member is stopping")),
             done = timeout(SILENCE_MAX, operation) => done?,
         }
     })

@@ -120,9 +120,10 @@ fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
     for is_interrupted in [false, true] {
         let folder = tempfile::tempdir().unwrap();
         let mut archive = fill(folder.path(), 5);
-        match is_interrupted {
-            true => replace(&snapshot_path(folder.path()), Head::new(20, 20), Vec::new()).unwrap(),
-            false => adopt(&mut archive, 20),
+        if is_interrupted {
+            replace(&snapshot_path(folder.path()), Head::new(20, 20), Vec::new()).unwrap()
+        } else {
+            adopt(&mut archive, 20)
         }
         assert_eq!(fill(folder.path(), 22).catalog().segments, [21]);
         assert_eq!(open(folder.path()).unwrap().1, [21, 22]);

@@ -69,9 +69,10 @@ impl Source {
                     Plan::Batches { last } => receive_batches(pipe, &jobs, position, last),
                     Plan::Snapshot(cursor) => {
                         let offset = cursor.offset;
-                        match resume == Some(cursor) {
-                            true => info!("{at}: resumes the snapshot of {peer} at byte {offset}"),
-                            false => info!("{at}: fetches the snapshot of {peer}"),
+                        if resume == Some(cursor) {
+                            info!("{at}: resumes the snapshot of {peer} at byte {offset}")
+                        } else {
+                            info!("{at}: fetches the snapshot of {peer}")
                         }
                         receive_snapshot(pipe, &incoming_path(&folder), cursor, resume)?;
                         jobs.send(Job::Install(cursor.head));

@@ -89,9 +89,10 @@ impl<M: StateMachine> Server<M> {
             self.belong_to(cluster).map_err(io::Error::other)?;
         }
         let identity = self.identity();
-        match identity.cluster == cluster {
-            true => Ok(identity.name.clone()),
-            false => Err(io::Error::other("the peer belongs to another cluster")),
+        if identity.cluster == cluster {
+            Ok(identity.name.clone())
+        } else {
+            Err(io::Error::other("the peer belongs to another cluster"))
         }
     }
 }

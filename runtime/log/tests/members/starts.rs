@@ -1,10 +1,10 @@
-//! Starts with the wrong backup, the wrong state machine, or the wrong cluster.
+//! Starts with the wrong settings, the wrong backup, the wrong state machine, or the wrong cluster.
 
 use std::fs;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use evc_log::{CallError, Config, Failure, Log, Start};
+use evc_log::{CallError, Config, Failure, Log, Settings, Start};
 
 use crate::site::{List, Site};
 
@@ -29,6 +29,38 @@ async fn with_backup() -> (Site, Start) {
 
 fn empty(site: &Site, name: &str) {
     fs::remove_dir_all(site.folder.path().join(name)).unwrap();
+}
+
+#[tokio::test]
+async fn the_error_for_a_setting_out_of_range_names_that_setting() {
+    const HOUR: Duration = Duration::from_secs(3600);
+    let broken_rule = async |change: fn(&mut Settings)| {
+        let mut site = Site::new(1);
+        change(&mut site.settings);
+        match site.open("s1", List::<u32>::default()).await {
+            Err(Failure::Settings(rule)) => rule,
+            other => panic!("{:?}", other.err()),
+        }
+    };
+    let rules = [
+        broken_rule(|it| it.heartbeat = Duration::ZERO).await,
+        broken_rule(|it| it.election_timeout = 2 * HOUR).await,
+        broken_rule(|it| it.call_timeout = 1001 * HOUR).await,
+        broken_rule(|it| it.election_timeout = it.heartbeat).await,
+        broken_rule(|it| it.calls_max = 0).await,
+        broken_rule(|it| it.call_bytes_max = 0).await,
+        broken_rule(|it| it.memory_bytes = 0).await,
+    ];
+    let expected = [
+        "`heartbeat` must be at least 1 ms",
+        "`election_timeout` must be at most one hour",
+        "`call_timeout` must be at most 1,000 hours",
+        "`election_timeout` must be at least twice `heartbeat`",
+        "`calls_max` must be from 1 to `u32::MAX`",
+        "`call_bytes_max` must be from 1 to `u32::MAX`",
+        "`memory_bytes` must be from 1 to `u32::MAX`",
+    ];
+    assert_eq!(rules, expected);
 }
 
 #[tokio::test]
@@ -86,7 +118,7 @@ async fn a_member_without_a_command_of_its_cluster_needs_a_majority_for_a_backup
         site.settings.call_timeout = Duration::from_millis(50);
         let alone = site.start("s1", start, List::<u32>::default()).await.unwrap();
         let failure = alone.backup(&file).await.unwrap_err().to_string();
-        assert!(failure.contains("has no command of its cluster"), "{failure}");
+        assert!(failure.contains("has applied no command of its cluster"), "{failure}");
         assert_eq!(fs::read(&file).unwrap(), before);
     }
     let site = Site::new(1);
