@@ -137,7 +137,7 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             });
             let Some((name, inner, ty)) = found else {
                 let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
-                return Err(mismatch(&format!("an object with one of {}", listed(&names)), json));
+                return Err(mismatch(&format!("one of the constructors {}", listed(&names)), json));
             };
             tagged(model, Tag::Data(Tok::new(name)), inner, ty)
         }
@@ -159,7 +159,8 @@ fn tagged(model: &Model, tag: Tag, json: &Json, ty: &Ty) -> Result<Pattern, Stri
 
 fn tuple(model: &Model, json: &Json, types: &[&Ty]) -> Result<Pattern, String> {
     let parts = json.as_array().filter(|parts| parts.len() == types.len());
-    let parts = parts.ok_or_else(|| mismatch(&format!("an array of {}", types.len()), json))?;
+    let parts =
+        parts.ok_or_else(|| mismatch(&format!("an array of {} elements", types.len()), json))?;
     let parts = parts.iter().zip(types).map(|(part, ty)| pattern(model, part, ty));
     Ok(Pattern::Product(None, parts.collect::<Result<_, _>>()?))
 }

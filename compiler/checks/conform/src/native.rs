@@ -61,7 +61,12 @@ pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> 
         Some(name) if all.is_empty() => {
             all.push(Statement::Sends(described(model, "sends", name, line, "to")?));
         }
-        Some(other) => return Err(mismatch("an array of sends beside an event", other)),
+        Some(other) => {
+            return Err(mismatch(
+                "an array after `sends`, because the line also has an event",
+                other,
+            ));
+        }
     }
     Ok(all)
 }

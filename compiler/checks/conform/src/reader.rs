@@ -155,7 +155,7 @@ impl<'m> Reader<'m> {
         if text::has_member(if has_objects { &record.rest } else { &record.text })
             && !(record.is_tentative && has_objects)
         {
-            return Err(wrong("this line has members of a JSON object outside an object".into()));
+            return Err(wrong("this line has a JSON member outside any complete object".into()));
         }
         let content = self.files.get_mut(&file).expect("a file with a record has content");
         content.has_objects |= !record.objects.is_empty();

@@ -150,7 +150,9 @@ impl Open {
 }
 
 fn check_length(number: usize, text: &str) -> Result<(), Unread> {
-    let reason = || format!("the object of this line has more than {} MiB", LINE_BYTES_MAX >> 20);
+    let reason = || {
+        format!("the object that begins in this line has more than {} MiB", LINE_BYTES_MAX >> 20)
+    };
     if text.len() > LINE_BYTES_MAX { Err(Unreadable::from(reason()).at(number)) } else { Ok(()) }
 }
 

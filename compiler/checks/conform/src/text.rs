@@ -98,10 +98,11 @@ fn strict_parts(text: &str) -> Result<Parts, Unreadable> {
             1 if breaks == 0 => {
                 format!("this line is not JSON at column {}", start + error.column()).into()
             }
-            line => {
-                format!("the object that begins here is not JSON in its line {}", breaks + line)
-                    .into()
-            }
+            line => format!(
+                "the object that begins here has invalid JSON in its line {}",
+                breaks + line
+            )
+            .into(),
         })?;
         parts.objects.push((breaks, object));
         parts.rest.extend([before, "{}"]);

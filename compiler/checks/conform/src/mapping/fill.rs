@@ -35,7 +35,8 @@ impl Usage {
             !self.0.values().any(|(other, is_found)| *is_found && other == *path)
         });
         let warning = |(path, span)| {
-            let message = format!("no log line that this entry applies to has a member `{path}`");
+            let message =
+                format!("the log lines that use this entry never have the member `{path}`");
             let found = Diagnostic::warning(codes::UNUSED, span, message).here("not compared");
             found.help("correct the name, or write `_`")
         };
@@ -155,7 +156,8 @@ impl<'a> Filler<'a> {
                 Ok(Some(format!("{prefix}{}", text?)))
             }
             _ => {
-                let found = Diagnostic::error(codes::SYNTAX, template.span, "this is not a name");
+                let found =
+                    Diagnostic::error(codes::SYNTAX, template.span, "expected a name or a member");
                 Err(found.help("write a member, such as `$id`, or `n$id` with a prefix").into())
             }
         }
@@ -170,7 +172,8 @@ impl<'a> Filler<'a> {
                 time.transpose().map_err(|error| bad(path, span, error))
             }
             _ => {
-                let found = Diagnostic::error(codes::SYNTAX, span, "this is not a member");
+                let found =
+                    Diagnostic::error(codes::SYNTAX, span, "expected a member without a prefix");
                 Err(found.help("write the member that has the time, such as `$ts`").into())
             }
         }
@@ -199,7 +202,7 @@ impl<'a> Filler<'a> {
         let word = scalar(json).and_then(|text| words.get(&text)).or(words.get("*"));
         word.map(Some).ok_or_else(|| {
             let known = evc_base::listed(&words.keys().collect::<Vec<_>>());
-            bad(path, span, mismatch(&format!("one of the words {known}"), json))
+            bad(path, span, mismatch(&format!("one of the values in `[words]`: {known}"), json))
         })
     }
 

@@ -190,9 +190,9 @@ impl Reader<'_> {
                 (_, "fresh") if body.is_none() => Verb::Restarts(Recovery::Fresh),
                 (_, "kept") if body.is_none() => Verb::Restarts(Recovery::Kept),
                 _ => {
-                    let problem =
-                        "a node restarts with its initial state, or with its last one".into();
-                    let hint = "write `restarts fresh` or `restarts kept`".into();
+                    let problem = "expected only `fresh` or `kept` after `restarts`".into();
+                    let hint =
+                        "write `restarts fresh` if the state is lost, else `restarts kept`".into();
                     return Err(error(codes::SYNTAX, problem, hint));
                 }
             };

@@ -93,7 +93,7 @@ impl<'t> Parser<'t> {
         while let Some(token) = lexer.next() {
             let span = text.place(lexer.span().start, lexer.span().end);
             let token = token.map_err(|()| {
-                let message = format!("a pattern has no `{}`", lexer.slice());
+                let message = format!("a pattern cannot contain `{}`", lexer.slice());
                 let help =
                     "a pattern has values, `_` and members such as `$msg.term`, but no operators";
                 Diagnostic::error(codes::UNKNOWN_CHARACTER, span, message).help(help)
@@ -266,7 +266,8 @@ impl<'t> Parser<'t> {
             None => ("the end".to_owned(), self.end),
         };
         let message = format!("expected {expected}, found {found}");
-        let help = "a statement is like `sends vote {term := $term; voter := n$id} to n$peer`";
+        let help =
+            "write a statement such as `sends vote {term := $term; voter := n$id} to n$peer`";
         Diagnostic::error(codes::SYNTAX, span, message).help(help).into()
     }
 }
