@@ -14,45 +14,46 @@ use tokio::sync::oneshot;
 use tracing::{info, warn};
 
 use crate::archive::{self, Archive, Catalog};
-use crate::batch::{Batch, tag};
-use crate::calls::{Flights, Reader, Waiter};
+use crate::batch::{Batch, hash64};
+use crate::calls::{InFlight, PendingRead, Waiter};
 use crate::command::decode;
 use crate::error::{CallError, Failure};
 use crate::identity::{FORMAT, Identity};
 use crate::machine::StateMachine;
 use crate::recovery::Recovery;
-use crate::snapshot::{self, Head};
+use crate::snapshot::{self, Header};
 
-/// How often an idle applier looks whether a snapshot is written.
+/// How often an idle applier checks whether the snapshot thread has finished.
 const POLL: Duration = Duration::from_millis(100);
 
 /// A job of the applier.
 pub(crate) enum Job<M: StateMachine> {
-    /// A committed batch with its position. The applier skips one that it has.
+    /// A committed batch with its position. The applier skips it if the archive has it already.
     Apply(u64, Batch),
     /// Committed batches from a peer, with their positions. The node does not have them.
     Fetched(Vec<(u64, Batch)>),
-    /// Reads for which all earlier batches have come.
-    Read(Vec<Reader<M>>),
-    /// The member's own batches up to this number have come, or are in a snapshot.
-    Settle(u64),
-    /// The node wants to forget the batches so far.
+    /// Reads that are ready: all batches that they have to see are ahead of them in the queue.
+    Read(Vec<PendingRead<M>>),
+    /// The member's own batches up to this number are committed. If their callers still wait, the
+    /// batches came in a snapshot, and there are no replies.
+    Committed(u64),
+    /// The node is about to store its state and drop its batches, so the archive has to be synced.
     Save(Save),
-    /// A transfer needs the archive on disk, and its catalog.
+    /// A transfer needs the archive synced, and its catalog.
     Sync(mpsc::Sender<Catalog>),
     /// A fetched snapshot is complete.
-    Install(Head),
+    Install(Header),
     /// A backup needs the current state.
-    View(oneshot::Sender<(Head, M::Snapshot)>),
+    Backup(oneshot::Sender<(Header, M::Snapshot)>),
     Stop,
 }
 
-/// The figures of an applier, for other threads.
+/// The progress of an applier, shared with other threads.
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// The index of the last command that it has applied.
     pub index: AtomicU64,
-    /// The length of the batches that wait for it.
+    /// The total length of the batches in its queue.
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
     pub is_cancelled: AtomicBool,
@@ -71,7 +72,7 @@ impl<M: StateMachine> Clone for Jobs<M> {
 }
 
 impl<M: StateMachine> Jobs<M> {
-    /// Queues a job. If the applier has ended, dropping the job tells those who wait for it.
+    /// Queues a job. If the applier has ended, the job is dropped, which closes its reply channel.
     pub fn send(&self, job: Job<M>) {
         if let Job::Apply(_, batch) = &job {
             self.progress.backlog_bytes.fetch_add(batch.bytes().len(), Ordering::Relaxed);
@@ -87,20 +88,21 @@ impl<M: StateMachine> Jobs<M> {
     }
 }
 
-/// A state machine with the index of the last command of the log that it was given.
+/// A state machine, with the index of the last command that it has applied or skipped.
 struct Replica<M> {
     machine: M,
     index: u64,
-    /// The index up to which it had the commands on its own disk.
-    kept: u64,
+    /// The index that the state machine had on its own disk at the start. Commands up to this index
+    /// are skipped.
+    persisted: u64,
 }
 
 impl<M: StateMachine> Replica<M> {
     /// Restores the snapshot in a member's folder, if there is one and the machine is behind it.
     fn restore(&mut self, folder: &Path) -> Result<(), Failure> {
         let Some(mut reader) = Archive::snapshot(folder)? else { return Ok(()) };
-        self.index = reader.cursor.head.index;
-        if self.index <= self.kept {
+        self.index = reader.cursor.header.index;
+        if self.index <= self.persisted {
             return Ok(());
         }
         let path = archive::snapshot_path(folder);
@@ -109,7 +111,8 @@ impl<M: StateMachine> Replica<M> {
         else {
             return Ok(());
         };
-        // The state machine may report a damaged file in its own words, or refuse an intact one.
+        // The error does not tell whether the file is damaged or the state machine rejects an
+        // intact one. The checksums decide.
         let checked = snapshot::Reader::open(&path).and_then(|mut reader| reader.check());
         checked.map_err(Failure::of_own_file(&path))?;
         Err(Failure::of_file(path)(error))
@@ -125,7 +128,7 @@ impl<M: StateMachine> Replica<M> {
             self.index += 1;
             let index = self.index;
             let waiter = waiters.next().flatten();
-            if index <= self.kept {
+            if index <= self.persisted {
                 continue;
             }
             let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
@@ -139,9 +142,9 @@ impl<M: StateMachine> Replica<M> {
 }
 
 /// A snapshot that another thread writes.
-struct Writing {
+struct SnapshotTask {
     path: PathBuf,
-    head: Head,
+    header: Header,
     thread: JoinHandle<io::Result<u64>>,
 }
 
@@ -151,33 +154,34 @@ pub(crate) struct Applier<M: StateMachine> {
     proposer: u64,
     replica: Replica<M>,
     archive: Archive,
-    flights: Flights<M::Reply>,
+    in_flight: InFlight<M::Reply>,
     jobs: mpsc::Receiver<Job<M>>,
     progress: Arc<Progress>,
-    writing: Option<Writing>,
+    snapshot_task: Option<SnapshotTask>,
 }
 
 impl<M: StateMachine> Applier<M> {
-    /// Brings a state machine to the last batch in a member's folder, which the archive or the node
-    /// has. Blocks.
+    /// Restores a state machine from a member's folder: from the snapshot, then the archive's
+    /// batches, then the node's batches. Blocks.
     pub fn open(
         identity: &Identity,
         folder: &Path,
         recovery: Recovery,
         snapshot_bytes: u64,
         machine: M,
-        flights: Flights<M::Reply>,
+        in_flight: InFlight<M::Reply>,
     ) -> Result<(Self, Jobs<M>), Failure> {
         let applied = machine.applied();
         let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
-        let mut replica = Replica { kept: applied, index: 0, machine };
+        let mut replica = Replica { persisted: applied, index: 0, machine };
         if !identity.has_run && recovery.position == identity.inherited {
-            // The commands of the machine are from another cluster, so the backup replaces them.
-            let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.head.index);
+            // This is the first start, so any commands in the state machine come from another
+            // cluster. The backup replaces them.
+            let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.index);
             if applied > stored {
                 return Err(ahead(stored));
             }
-            replica.kept = 0;
+            replica.persisted = 0;
         }
         replica.restore(folder)?;
         let replay = |batch: &Batch| replica.apply(batch, std::iter::empty());
@@ -186,9 +190,9 @@ impl<M: StateMachine> Applier<M> {
         let progress = Arc::new(Progress::default());
         let queue = Jobs { sender, progress: Arc::clone(&progress) };
         let at = identity.loc();
-        let proposer = tag(at.name().as_bytes());
+        let proposer = hash64(at.name().as_bytes());
         let mut applier =
-            Self { at, proposer, replica, archive, flights, jobs, progress, writing: None };
+            Self { at, proposer, replica, archive, in_flight, jobs, progress, snapshot_task: None };
         for (position, batch) in &recovery.batches {
             let is_new = applier.store(*position, batch)?;
             applier.apply(batch, is_new)?;
@@ -203,21 +207,21 @@ impl<M: StateMachine> Applier<M> {
     /// Whether the state machine has commands that the archive lacks. Only a folder of format 1
     /// allows that.
     pub fn is_ahead(&self) -> bool {
-        self.replica.kept > self.replica.index
+        self.replica.persisted > self.replica.index
     }
 
     /// Does jobs until it is stopped. Blocks.
     pub fn run(mut self) -> Result<(), Failure> {
         let ended = self.work();
         self.progress.is_cancelled.store(true, Ordering::Relaxed);
-        // The next start removes the file, whatever has become of it.
-        drop(self.writing.map(|writing| writing.thread.join()));
+        // The result does not matter: the next start removes the temporary file.
+        drop(self.snapshot_task.map(|snapshot_task| snapshot_task.thread.join()));
         ended
     }
 
     fn work(&mut self) -> Result<(), Failure> {
         while !self.progress.is_cancelled.load(Ordering::Relaxed) {
-            let job = match self.writing {
+            let job = match self.snapshot_task {
                 Some(_) => self.jobs.recv_timeout(POLL),
                 None => self.jobs.recv().map_err(RecvTimeoutError::from),
             };
@@ -227,7 +231,7 @@ impl<M: StateMachine> Applier<M> {
                 Err(RecvTimeoutError::Timeout) => {}
             }
             self.progress.index.store(self.replica.index, Ordering::Relaxed);
-            self.keep_snapshot()?;
+            self.maintain_snapshot()?;
         }
         Ok(())
     }
@@ -244,16 +248,17 @@ impl<M: StateMachine> Applier<M> {
                 for (position, batch) in &batches {
                     self.store(*position, batch)?;
                 }
-                // Otherwise a crash could leave a state machine with a disk ahead of the archive.
+                // Sync before applying. Otherwise a crash could leave a state machine with its own
+                // disk ahead of the archive.
                 self.archive.sync()?;
                 for (position, batch) in &batches {
                     self.apply(batch, *position > before)?;
                 }
             }
-            Job::Read(readers) => {
-                readers.into_iter().for_each(|reader| reader.answer(Ok(&self.replica.machine)));
+            Job::Read(reads) => {
+                reads.into_iter().for_each(|read| read.answer(Ok(&self.replica.machine)));
             }
-            Job::Settle(settled) => self.flights.abandon(|number, _| number <= settled),
+            Job::Committed(committed) => self.in_flight.abandon(|number, _| number <= committed),
             Job::Save(save) => {
                 self.archive.sync()?;
                 save.with(Vec::new());
@@ -263,22 +268,22 @@ impl<M: StateMachine> Applier<M> {
                 // The transfer may have ended.
                 drop(catalog.send(self.archive.catalog().clone()));
             }
-            Job::Install(head) => {
+            Job::Install(header) => {
                 let Catalog { folder, position, .. } = self.archive.catalog().clone();
-                self.archive.adopt(&archive::incoming_path(&folder), head)?;
-                if head.position > position {
+                self.archive.install_snapshot(&archive::incoming_path(&folder), header)?;
+                if header.position > position {
                     self.replica.restore(&folder)?;
-                    info!("{}: has restored a snapshot of {} commands", self.at, head.index);
+                    info!("{}: has restored a snapshot of {} commands", self.at, header.index);
                 }
             }
             // The caller may have given up.
-            Job::View(view) => drop(view.send(self.view()?)),
+            Job::Backup(reply) => drop(reply.send(self.current_state()?)),
             Job::Stop => unreachable!("the loop ends at this job"),
         }
         Ok(())
     }
 
-    /// Appends a batch to the archive; `false` if that has it already.
+    /// Appends a batch to the archive. Returns `false` if the archive has it already.
     fn store(&mut self, position: u64, batch: &Batch) -> Result<bool, Failure> {
         let is_new = position > self.archive.catalog().position;
         if is_new {
@@ -287,10 +292,10 @@ impl<M: StateMachine> Applier<M> {
         Ok(is_new)
     }
 
-    /// Gives the state machine a batch if it is new, and answers the callers.
+    /// Applies a batch if it is new, and answers its callers.
     fn apply(&mut self, batch: &Batch, is_new: bool) -> Result<(), Failure> {
         let id = batch.id();
-        let own = (id.proposer == self.proposer).then(|| self.flights.take(id.number));
+        let own = (id.proposer == self.proposer).then(|| self.in_flight.take(id.number));
         let waiters = own.into_iter().flatten();
         if is_new {
             return self.replica.apply(batch, waiters);
@@ -300,20 +305,21 @@ impl<M: StateMachine> Applier<M> {
         Ok(())
     }
 
-    /// The current state. Its position is exact unless the machine is ahead of the log.
-    fn view(&mut self) -> Result<(Head, M::Snapshot), Failure> {
-        let index = self.replica.index.max(self.replica.kept);
-        let head = Head::new(self.archive.catalog().position, index);
-        Ok((head, self.replica.machine.snapshot().map_err(Failure::of_machine)?))
+    /// The current state, with a snapshot header. The position in the header is too low if the
+    /// state machine [is ahead](Self::is_ahead) of the archive.
+    fn current_state(&mut self) -> Result<(Header, M::Snapshot), Failure> {
+        let index = self.replica.index.max(self.replica.persisted);
+        let header = Header::new(self.archive.catalog().position, index);
+        Ok((header, self.replica.machine.snapshot().map_err(Failure::of_machine)?))
     }
 
-    /// Adopts a snapshot that is written, and begins the next one when it is due.
-    fn keep_snapshot(&mut self) -> Result<(), Failure> {
-        if let Some(Writing { path, head, thread }) =
-            self.writing.take_if(|writing| writing.thread.is_finished())
+    /// Installs the snapshot if its thread has finished, and starts the next one when it is due.
+    fn maintain_snapshot(&mut self) -> Result<(), Failure> {
+        if let Some(SnapshotTask { path, header, thread }) =
+            self.snapshot_task.take_if(|snapshot_task| snapshot_task.thread.is_finished())
         {
             match thread.join().map_err(|_| Failure::Panicked)? {
-                Ok(_) => self.archive.adopt(&path, head)?,
+                Ok(_) => self.archive.install_snapshot(&path, header)?,
                 Err(error) => warn!(
                     "{}: cannot write `{}`, so the batches stay until the next attempt: {error}",
                     self.at,
@@ -321,15 +327,15 @@ impl<M: StateMachine> Applier<M> {
                 ),
             }
         }
-        if self.writing.is_none() && !self.is_ahead() && self.archive.is_long() {
+        if self.snapshot_task.is_none() && !self.is_ahead() && self.archive.is_snapshot_due() {
             let path = self.archive.begin_snapshot()?;
-            let (head, state) = self.view()?;
+            let (header, state) = self.current_state()?;
             let progress = Arc::clone(&self.progress);
             let file = path.clone();
-            let write = move || snapshot::write(&file, head, state, &progress.is_cancelled);
+            let write = move || snapshot::write(&file, header, state, &progress.is_cancelled);
             let thread = thread::Builder::new().name("snapshot".to_owned()).spawn(write);
             let thread = thread.map_err(Failure::of_file(&path))?;
-            self.writing = Some(Writing { path, head, thread });
+            self.snapshot_task = Some(SnapshotTask { path, header, thread });
         }
         Ok(())
     }

@@ -1,10 +1,12 @@
 //! The archive of a member: a snapshot, and the segments with all batches after it.
 //!
-//! The node stores each batch before the archive gets it, and repeats the batches since its own
-//! last state after a crash. So the archive is synced only before the node forgets batches, and may
-//! end in a torn record. Damage is taken for that only behind the batches that the node has
-//! forgotten. The archive keeps the segments since the snapshot before the last one, for members
-//! that are fetching that.
+//! The node stores each batch before the archive gets it. After a crash, the node replays the
+//! batches since its last stored state. So the archive is synced only before the node drops
+//! batches, and may end in a torn record. A damaged record counts as torn only if the node can
+//! still replay its batch; any other damage is an error.
+//!
+//! The archive keeps the segments since the previous snapshot, because a member may still be
+//! fetching that snapshot, and needs them next.
 
 #[cfg(test)]
 mod tests;
@@ -17,7 +19,7 @@ use crate::batch::Batch;
 use crate::error::Failure;
 use crate::files::{self, damaged, if_found, is_damage};
 use crate::segment;
-use crate::snapshot::{self, Head, SYNC_BYTES};
+use crate::snapshot::{self, Header, SYNC_BYTES};
 
 /// The files of an archive at one moment.
 #[derive(Clone, Debug)]
@@ -39,8 +41,8 @@ pub(crate) fn incoming_path(folder: &Path) -> PathBuf {
     folder.join("snapshot.part")
 }
 
-/// Opens a segment for appending at an offset.
-fn cut(path: &Path, offset: u64) -> io::Result<File> {
+/// Truncates a segment at `offset`, and opens it for appending.
+fn truncate(path: &Path, offset: u64) -> io::Result<File> {
     let file = OpenOptions::new().append(true).open(path)?;
     file.set_len(offset)?;
     Ok(file)
@@ -54,9 +56,9 @@ pub(crate) struct Archive {
     snapshot_bytes: u64,
     /// The length of the batches since the last snapshot was begun.
     tail_bytes: u64,
-    /// The least length of these at which a snapshot is due.
-    due_bytes: u64,
-    /// The last segment and its length, unless the next batch begins a new one.
+    /// The minimum of `tail_bytes` at which a snapshot is due.
+    threshold_bytes: u64,
+    /// The last segment and its length; `None` if the next batch begins a new segment.
     open: Option<(BufWriter<File>, u64)>,
 }
 
@@ -67,19 +69,19 @@ impl Archive {
         if_found(snapshot::Reader::open(&path)).map_err(Failure::of_own_file(path))
     }
 
-    /// Opens the archive in a member's folder, and gives `replay` the batches after its snapshot.
-    /// The archive has to reach the position `synced`, because the node cannot repeat the batches
-    /// up to there.
+    /// Opens the archive in a member's folder, and passes the batches after its snapshot to
+    /// `replay`. Fails if the archive ends before the position `synced`, because the node cannot
+    /// replay the batches up to there.
     pub fn open(
         folder: &Path,
         synced: u64,
-        due_bytes: u64,
+        threshold_bytes: u64,
         mut replay: impl FnMut(&Batch) -> Result<(), Failure>,
     ) -> Result<Self, Failure> {
         let path = snapshot_path(folder);
-        let position = Self::snapshot(folder)?.map_or(0, |reader| reader.cursor.head.position);
+        let position = Self::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.position);
         let metadata = if_found(fs::metadata(&path)).map_err(Failure::of_file(&path))?;
-        files::remove(&files::unfinished(&path)).map_err(Failure::of_file(&path))?;
+        files::remove(&files::temporary(&path)).map_err(Failure::of_file(&path))?;
         let segments = segment::list(folder).map_err(Failure::of_file(folder))?;
         let start = segments.iter().rposition(|first| *first <= position + 1).unwrap_or(0);
         let mut archive = Self {
@@ -87,16 +89,16 @@ impl Archive {
             snapshot_position: position,
             snapshot_bytes: metadata.map_or(0, |metadata| metadata.len()),
             tail_bytes: 0,
-            due_bytes,
+            threshold_bytes,
             open: None,
         };
         let mut last = None;
         for &first in segments.iter().skip(start) {
             if first > archive.catalog.position + 1 {
-                // The file that should have the next batch, or should have replaced it.
+                // Blame the missing segment or, if no segment precedes the gap, the snapshot.
                 let next = segment::path(folder, archive.catalog.position + 1);
-                let lacking = if last.is_some() { next } else { path };
-                return Err(Failure::of_own_file(lacking)(archive.gap(first)));
+                let blamed = if last.is_some() { next } else { path };
+                return Err(Failure::of_own_file(blamed)(archive.gap(first)));
             }
             let reader = archive.replay(first, segments.last() == Some(&first), &mut replay)?;
             last = Some((segment::path(folder, first), reader));
@@ -111,7 +113,7 @@ impl Archive {
         }
         match last {
             Some((path, reader)) if reader.position > position => {
-                let file = cut(&path, reader.offset).map_err(Failure::of_file(&path))?;
+                let file = truncate(&path, reader.offset).map_err(Failure::of_file(&path))?;
                 archive.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
             }
             // A crash has interrupted the installation of a fetched snapshot.
@@ -121,8 +123,8 @@ impl Archive {
         Ok(archive)
     }
 
-    /// Replays a segment, and returns its reader behind the last intact record. Only the last
-    /// segment may have others.
+    /// Replays a segment, and returns its reader, positioned after the last intact record. Only the
+    /// last segment may end in a damaged record.
     fn replay(
         &mut self,
         first: u64,
@@ -168,10 +170,15 @@ impl Archive {
         if position != self.catalog.position + 1 {
             return Err(Failure::of_own_file(&self.catalog.folder)(self.gap(position)));
         }
-        if self.open.as_ref().is_none_or(|(_, length)| *length >= SYNC_BYTES.min(self.due_bytes)) {
+        if self
+            .open
+            .as_ref()
+            .is_none_or(|(_, length)| *length >= SYNC_BYTES.min(self.threshold_bytes))
+        {
             self.sync()?;
             let path = segment::path(&self.catalog.folder, position);
-            let file = File::create(&path).and_then(|file| files::sync_name(&path).map(|()| file));
+            let file =
+                File::create(&path).and_then(|file| files::sync_parent(&path).map(|()| file));
             let file = file.map_err(Failure::of_file(path))?;
             self.open = Some((BufWriter::with_capacity(1 << 16, file), 0));
             self.catalog.segments.retain(|first| *first != position);
@@ -185,41 +192,42 @@ impl Archive {
         Ok(())
     }
 
-    /// Makes all batches survive a crash.
+    /// Makes all batches durable.
     pub fn sync(&mut self) -> Result<(), Failure> {
         let Some((out, _)) = &mut self.open else { return Ok(()) };
         out.flush().and_then(|()| out.get_ref().sync_data()).map_err(|error| self.failure(error))
     }
 
-    /// Whether a new snapshot is due. Snapshots then take at most half of all writes.
-    pub fn is_long(&self) -> bool {
-        self.tail_bytes > self.due_bytes.max(self.snapshot_bytes)
+    /// Whether a new snapshot is due. Waiting until the batches are longer than the last snapshot
+    /// keeps snapshots to about half of the written bytes, or less.
+    pub fn is_snapshot_due(&self) -> bool {
+        self.tail_bytes > self.threshold_bytes.max(self.snapshot_bytes)
     }
 
     /// Prepares for a snapshot of the current state, and returns the path at which to write it.
     pub fn begin_snapshot(&mut self) -> Result<PathBuf, Failure> {
         self.sync()?;
         self.tail_bytes = 0;
-        Ok(files::unfinished(&snapshot_path(&self.catalog.folder)))
+        Ok(files::temporary(&snapshot_path(&self.catalog.folder)))
     }
 
-    /// Makes a complete file the snapshot, unless the archive has a newer one. If the file is ahead
-    /// of the batches, they are removed.
-    pub fn adopt(&mut self, file: &Path, head: Head) -> Result<(), Failure> {
-        if head.position <= self.snapshot_position {
+    /// Makes a complete file the archive's snapshot, unless the current one is at least as new. If
+    /// the file is ahead of all batches, removes all segments.
+    pub fn install_snapshot(&mut self, file: &Path, header: Header) -> Result<(), Failure> {
+        if header.position <= self.snapshot_position {
             return files::remove(file).map_err(Failure::of_file(file));
         }
         self.sync()?;
         let length = fs::metadata(file).map_err(Failure::of_file(file))?.len();
         files::rename(file, &snapshot_path(&self.catalog.folder))
             .map_err(Failure::of_file(file))?;
-        let before = std::mem::replace(&mut self.snapshot_position, head.position);
+        let before = std::mem::replace(&mut self.snapshot_position, header.position);
         self.snapshot_bytes = length;
-        if head.position <= self.catalog.position {
+        if header.position <= self.catalog.position {
             let kept = self.catalog.segments.iter().rfind(|first| **first <= before + 1);
             return self.remove_segments(kept.copied().unwrap_or(0));
         }
-        self.catalog.position = head.position;
+        self.catalog.position = header.position;
         self.tail_bytes = 0;
         self.remove_segments(u64::MAX)
     }
@@ -234,6 +242,7 @@ impl Archive {
             let path = segment::path(&self.catalog.folder, first);
             files::remove(&path).map_err(Failure::of_file(path))?;
         }
-        files::sync_name(&snapshot_path(&self.catalog.folder)).map_err(|error| self.failure(error))
+        files::sync_parent(&snapshot_path(&self.catalog.folder))
+            .map_err(|error| self.failure(error))
     }
 }

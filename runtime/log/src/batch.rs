@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! offset  bytes  what
-//!      0      8  the tag of the proposer
+//!      0      8  the hash of the proposer's name
 //!      8      8  the number of the batch among those of the proposer
 //!     16         the commands, each with its length in 4 bytes, as MessagePack
 //! ```
@@ -18,8 +18,8 @@ use sha2::{Digest, Sha256};
 
 use crate::files::damaged;
 
-/// The length of the part before the commands.
-const HEAD_BYTES: usize = 16;
+/// The length of the header, which precedes the commands.
+const HEADER_BYTES: usize = 16;
 
 /// The length at which a batch is full. Its last command may exceed it.
 pub(crate) const BATCH_BYTES: usize = 512 << 10;
@@ -31,13 +31,13 @@ pub(crate) struct Batch(Arc<[u8]>);
 /// The identity of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct BatchId {
-    /// The [`tag`] of the proposer's name.
+    /// The [`hash64`] of the proposer's name.
     pub proposer: u64,
     pub number: u64,
 }
 
-/// A number that stands for some bytes. It is never 0.
-pub(crate) fn tag(bytes: &[u8]) -> u64 {
+/// A 64-bit hash: the start of the SHA-256 digest. It is never 0, which stands for "none".
+pub(crate) fn hash64(bytes: &[u8]) -> u64 {
     let digest = Sha256::digest(bytes);
     u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes")).max(1)
 }
@@ -46,7 +46,7 @@ impl Batch {
     /// The batch of some encoded commands.
     pub fn new<'c>(id: BatchId, commands: impl Iterator<Item = &'c [u8]> + Clone) -> Self {
         let length: usize = commands.clone().map(|command| 4 + command.len()).sum();
-        let mut bytes = Vec::with_capacity(HEAD_BYTES + length);
+        let mut bytes = Vec::with_capacity(HEADER_BYTES + length);
         bytes.extend(id.proposer.to_be_bytes());
         bytes.extend(id.number.to_be_bytes());
         for command in commands {
@@ -62,7 +62,7 @@ impl Batch {
     /// # Errors
     /// If they are not in its format.
     pub fn read(bytes: &[u8]) -> io::Result<Self> {
-        let mut rest = bytes.get(HEAD_BYTES..);
+        let mut rest = bytes.get(HEADER_BYTES..);
         while let Some(more) = rest.filter(|rest| !rest.is_empty()) {
             rest = split(more).map(|(_, rest)| rest);
         }
@@ -76,14 +76,14 @@ impl Batch {
     pub fn id(&self) -> BatchId {
         let number = |at: usize| {
             let bytes = self.0.get(at..).and_then(<[u8]>::first_chunk);
-            u64::from_be_bytes(*bytes.expect("a batch has a head"))
+            u64::from_be_bytes(*bytes.expect("a batch has a header"))
         };
         BatchId { proposer: number(0), number: number(8) }
     }
 
     /// Its encoded commands.
     pub fn commands(&self) -> impl Iterator<Item = &[u8]> {
-        let mut rest = self.0.get(HEAD_BYTES..).expect("a batch has a head");
+        let mut rest = self.0.get(HEADER_BYTES..).expect("a batch has a header");
         std::iter::from_fn(move || {
             let (command, behind) = split(rest)?;
             rest = behind;
@@ -92,13 +92,13 @@ impl Batch {
     }
 }
 
-/// The first command in some bytes, and the bytes behind it.
+/// The first command in some bytes, and the bytes after it.
 fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     rest.split_at_checked(u32::from_be_bytes(*length) as usize)
 }
 
-/// As a value, a batch is a string in which each character stands for one byte.
+/// The evml value of a batch is a string with one character for each byte.
 impl Datum for Batch {
     const TYPE_NAME: Option<&'static str> = Some("evc-log batch");
 

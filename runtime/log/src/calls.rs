@@ -18,10 +18,10 @@ pub(crate) struct Limits {
     pub timeout: Duration,
 }
 
-/// The admission of a call. Dropping it makes room for another.
-pub(crate) struct Ticket {
+/// The permit of an open call, with its deadline. Dropping it makes room for another call.
+pub(crate) struct Permit {
     pub deadline: Instant,
-    _permits: [OwnedSemaphorePermit; 2],
+    _held: [OwnedSemaphorePermit; 2],
 }
 
 impl Limits {
@@ -34,58 +34,59 @@ impl Limits {
         }
     }
 
-    /// Admits a call with a command of this length. One command may exceed the limit alone.
-    pub fn admit(&self, bytes: usize) -> Result<Ticket, CallError> {
+    /// Admits a call with a command of this length. A command above the byte limit is admitted if
+    /// no other command is open.
+    pub fn admit(&self, bytes: usize) -> Result<Permit, CallError> {
         let bytes = u32::try_from(bytes.min(self.bytes_max)).expect("the settings are checked");
         let call = Arc::clone(&self.calls).try_acquire_owned().map_err(|_| CallError::Busy)?;
         let bytes = Arc::clone(&self.bytes).try_acquire_many_owned(bytes);
         let bytes = bytes.map_err(|_| CallError::Busy)?;
-        Ok(Ticket { deadline: Instant::now() + self.timeout, _permits: [call, bytes] })
+        Ok(Permit { deadline: Instant::now() + self.timeout, _held: [call, bytes] })
     }
 }
 
 /// The caller of a proposal.
 pub(crate) struct Waiter<R> {
-    pub ticket: Ticket,
+    pub permit: Permit,
     pub reply: oneshot::Sender<Result<R, CallError>>,
 }
 
 impl<R> Waiter<R> {
     pub fn answer(self, result: Result<R, CallError>) {
-        drop(self.ticket);
+        drop(self.permit);
         // The caller may have given up.
         drop(self.reply.send(result));
     }
 }
 
-/// A read of the state machine `M`.
-pub(crate) struct Reader<M> {
-    pub ticket: Ticket,
+/// A read that waits for the state machine `M`.
+pub(crate) struct PendingRead<M> {
+    pub permit: Permit,
     pub read: Box<Read<M>>,
 }
 
-/// A function that gets the state machine, or the reason why it does not, and tells the caller.
-type Read<M> = dyn FnOnce(Result<&M, CallError>, Ticket) + Send;
+/// A callback that gets the state machine or an error, and answers the caller.
+type Read<M> = dyn FnOnce(Result<&M, CallError>, Permit) + Send;
 
-impl<M> Reader<M> {
+impl<M> PendingRead<M> {
     pub fn answer(self, machine: Result<&M, CallError>) {
-        (self.read)(machine, self.ticket);
+        (self.read)(machine, self.permit);
     }
 }
 
-/// The callers of the batches that a member has proposed, by the numbers of these. A caller whose
-/// time is over leaves a gap. Clones share them.
-pub(crate) struct Flights<R>(Arc<Mutex<Waiters<R>>>);
+/// The callers that wait for a member's proposed batches, by batch number. A caller that has timed
+/// out becomes `None`, so the others stay aligned with their commands. Clones share the map.
+pub(crate) struct InFlight<R>(Arc<Mutex<Waiters<R>>>);
 
 type Waiters<R> = BTreeMap<u64, Vec<Option<Waiter<R>>>>;
 
-impl<R> Clone for Flights<R> {
+impl<R> Clone for InFlight<R> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
 }
 
-impl<R> Flights<R> {
+impl<R> InFlight<R> {
     pub fn new() -> Self {
         Self(Arc::default())
     }
@@ -99,17 +100,17 @@ impl<R> Flights<R> {
         self.lock().insert(number, waiters.map(Some).collect());
     }
 
-    /// Takes the callers of a batch. A batch of an earlier start has none.
+    /// Removes the callers of a batch. A batch from before a restart has none.
     pub fn take(&self, number: u64) -> impl Iterator<Item = Option<Waiter<R>>> + use<R> {
         self.lock().remove(&number).into_iter().flatten()
     }
 
-    /// Tells the callers that meet a condition that their outcome is unknown. The condition gets
-    /// the number of the batch and the deadline.
+    /// Answers `Unknown` to the callers for which `is_lost` holds. It gets the batch number and the
+    /// caller's deadline.
     pub fn abandon(&self, is_lost: impl Fn(u64, Instant) -> bool) {
         self.lock().retain(|number, waiters| {
-            for place in waiters.iter_mut() {
-                if let Some(waiter) = place.take_if(|it| is_lost(*number, it.ticket.deadline)) {
+            for slot in waiters.iter_mut() {
+                if let Some(waiter) = slot.take_if(|it| is_lost(*number, it.permit.deadline)) {
                     waiter.answer(Err(CallError::Unknown));
                 }
             }

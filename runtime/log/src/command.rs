@@ -13,10 +13,10 @@ use rmpv::Value;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::batch::tag;
+use crate::batch::hash64;
 use crate::settings::COMMAND_BYTES_MAX;
 
-/// The bytes of a command, or the reason why it has none. A command that cannot be decoded again
+/// Encodes a command. Fails if it is too long, or cannot be decoded again, because such a command
 /// would stop all members.
 pub(crate) fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Vec<u8>, String> {
     let bytes = rmp_serde::to_vec_named(command).map_err(|error| error.to_string())?;
@@ -27,7 +27,7 @@ pub(crate) fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Vec
     Ok(bytes)
 }
 
-/// The command with these bytes, or the reason why this program does not understand all of them.
+/// Decodes a command. Fails if the bytes have a variant or a field that this program does not know.
 pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C, String> {
     let (command, again) = round_trip::<C>(bytes)?;
     if again == bytes {
@@ -37,8 +37,9 @@ pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C,
     let original = parse(bytes)?;
     let mut lost = LostFields::default();
     lost.collect(&original, &parse(&again)?);
-    // A known field is lost, too, if it has an alias or is left out at its default. But unlike a
-    // skipped one, it does not accept every value.
+    // A known field also disappears if it has an alias, or is left out at its default. To tell the
+    // cases apart, replace its value by an invalid one: only an unknown field, which serde skips,
+    // accepts that.
     for Field { name, path } in lost.fields {
         let poisoned = round_trip::<C>(&with_poison(original.clone(), &path));
         if poisoned.is_ok_and(|(_, bytes)| bytes.len() == again.len()) {
@@ -50,7 +51,7 @@ pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C,
     Ok(command)
 }
 
-/// The command that serde finds in some bytes, and its own bytes.
+/// Decodes a command, and encodes it again.
 fn round_trip<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<(C, Vec<u8>), String> {
     let command = rmp_serde::from_slice(bytes).map_err(|error| error.to_string())?;
     let mut again = Vec::with_capacity(bytes.len());
@@ -64,7 +65,8 @@ fn bytes_of(value: &Value) -> Vec<u8> {
     bytes
 }
 
-/// The bytes of a value in which the part at a path is an extension, which no usual type accepts.
+/// Encodes `value` with the part at `path` replaced by a MessagePack extension, which no ordinary
+/// type accepts.
 fn with_poison(mut value: Value, path: &[usize]) -> Vec<u8> {
     let part = path.iter().try_fold(&mut value, |part, place| match part {
         Value::Array(items) => items.get_mut(*place),
@@ -78,7 +80,7 @@ fn with_poison(mut value: Value, path: &[usize]) -> Vec<u8> {
 /// A field in a command.
 struct Field {
     name: String,
-    /// Its place in each array and map on the way to it. In a map, keys and values both count.
+    /// Its index in each enclosing array and map. In a map, keys and values both count.
     path: Vec<usize>,
 }
 
@@ -86,8 +88,8 @@ struct Field {
 #[derive(Default)]
 struct LostFields {
     fields: Vec<Field>,
-    /// Each of these fields with a tag of the keys beside it. A long list repeats them, and one is
-    /// enough.
+    /// The key of each such field, with a hash of its sibling keys. This removes duplicates, such
+    /// as the same field in every element of a long list.
     seen: BTreeSet<(Vec<u8>, u64)>,
     /// The path of the current part.
     path: Vec<usize>,
@@ -107,7 +109,7 @@ impl LostFields {
         let Value::Map(entries) = original else { return };
         let kept = again.as_map().into_iter().flatten();
         let kept: BTreeMap<_, _> = kept.map(|(key, value)| (bytes_of(key), value)).collect();
-        let keys = tag(&entries.iter().flat_map(|(key, _)| bytes_of(key)).collect::<Vec<_>>());
+        let keys = hash64(&entries.iter().flat_map(|(key, _)| bytes_of(key)).collect::<Vec<_>>());
         for (place, (key, value)) in entries.iter().enumerate() {
             let counterpart = kept.get(&bytes_of(key)).copied();
             if counterpart.is_none() {

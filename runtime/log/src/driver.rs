@@ -15,24 +15,24 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 use tracing::{info, warn};
 
 use crate::applier::{Job, Jobs};
-use crate::calls::Reader;
+use crate::calls::PendingRead;
 use crate::error::{CallError, Failure};
 use crate::machine::StateMachine;
 use crate::proposals::{Proposal, Proposals};
-use crate::protocol::{Messages, Msg, Order, integer, natural};
+use crate::protocol::{FetchRequest, Messages, Msg, integer, natural};
 use crate::raft::{Change, Report};
 use crate::reads::Reads;
 use crate::status::Status;
-use crate::transfer::Alive;
-use crate::transfer::fetch::Source;
+use crate::transfer::Shutdown;
+use crate::transfer::fetch::Client;
 
-/// How often the driver looks at deadlines, and asks a node without a leader for its report.
+/// How often the driver checks deadlines. A node without a leader is asked for a report as often.
 const TICK: Duration = Duration::from_millis(50);
 
-/// After how many ticks it asks a node that has a leader.
+/// The number of ticks between two reports of a node that has a leader.
 const TICKS_PER_REPORT: u32 = 4;
 
-/// The length of the batches that may wait for the applier before the node waits, too.
+/// The limit on the bytes in the applier's queue. Above it, the driver pauses the node.
 const BACKLOG_BYTES_MAX: usize = 32 << 20;
 
 /// The pause after a transfer has failed.
@@ -44,7 +44,7 @@ const CALLS_MAX: usize = 1024;
 /// A request to the driver.
 pub(crate) enum Call<M: StateMachine> {
     Propose(Proposal<M::Reply>),
-    Read(Reader<M>),
+    Read(PendingRead<M>),
     Change(Change),
 }
 
@@ -59,18 +59,19 @@ pub(crate) struct Driver<M: StateMachine> {
     pub proposals: Proposals<M::Reply>,
     pub reads: Reads<M>,
     pub status: watch::Sender<Status>,
-    pub alive: Alive,
-    /// The running transfer, if any. It returns its order, and the position that it has reached.
-    pub transfer: JoinSet<(Order, io::Result<u64>)>,
-    /// The latest order that has come during the transfer.
-    pub latest: Option<Order>,
-    /// Whether a question for a report is not answered yet.
-    pub is_inspecting: bool,
+    pub shutdown: Shutdown,
+    /// The running transfer, if any. It returns its request, and the position that it has reached.
+    pub transfer: JoinSet<(FetchRequest, io::Result<u64>)>,
+    /// The latest request that has arrived during the running transfer.
+    pub next_fetch: Option<FetchRequest>,
+    /// Whether the driver has asked the node for a report, and is waiting for it.
+    pub is_report_pending: bool,
 }
 
 impl<M: StateMachine> Driver<M> {
-    /// Works until the node has stopped, or no caller is left; then calls `stop` first.
-    /// It also stops a node whose commits are contradicted, and then fails.
+    /// Runs until the node has stopped. Calls `stop` to stop the node when the last
+    /// [`Log`](crate::Log) is dropped, or when a leader contradicts the node's commits. The second
+    /// case is an error.
     pub async fn run(
         mut self,
         mut calls: mpsc::UnboundedReceiver<Call<M>>,
@@ -94,19 +95,19 @@ impl<M: StateMachine> Driver<M> {
                         outcome = Err(Failure::Contradicted);
                         stop();
                     }
-                    Some(turn) => self.take(turn),
+                    Some(turn) => self.on_output(turn),
                     None => break,
                 },
                 _ = calls.recv_many(&mut taken, CALLS_MAX), if has_callers => {
                     has_callers = !taken.is_empty();
-                    taken.drain(..).for_each(|call| self.accept(call));
+                    taken.drain(..).for_each(|call| self.on_call(call));
                     if !has_callers {
                         stop();
                     }
                 }
                 Some(ended) = self.transfer.join_next() => {
-                    let (order, reached) = ended.expect("a transfer does not panic");
-                    self.fetched(order, reached);
+                    let (request, reached) = ended.expect("a transfer does not panic");
+                    self.on_fetched(request, reached);
                 }
             }
             if outcome.is_ok() {
@@ -117,7 +118,7 @@ impl<M: StateMachine> Driver<M> {
         }
         calls.close();
         while let Ok(call) = calls.try_recv() {
-            self.accept(call);
+            self.on_call(call);
         }
         self.fail(|_| true, &CallError::Stopped);
         outcome
@@ -128,18 +129,19 @@ impl<M: StateMachine> Driver<M> {
         drop(self.node.send(self.at, msg));
     }
 
-    fn accept(&mut self, call: Call<M>) {
+    fn on_call(&mut self, call: Call<M>) {
         match call {
             Call::Propose(proposal) => self.proposals.push(proposal),
-            Call::Read(reader) => self.reads.push(reader),
+            Call::Read(read) => self.reads.push(read),
             Call::Change(change) => {
                 self.send(&Msg::Change(change));
-                self.inspect();
+                self.request_report();
             }
         }
     }
 
-    /// Sends the calls that wait. Without a leader they stay, so that they fail without an effect.
+    /// Sends the queued calls to the node. Without a leader they stay in the queue, so that a call
+    /// that times out is known to have no effect.
     fn send_calls(&mut self) {
         if self.status.borrow().leader.is_none() {
             return;
@@ -157,8 +159,8 @@ impl<M: StateMachine> Driver<M> {
         self.reads.fail(&is_over, error);
     }
 
-    fn inspect(&mut self) {
-        if !std::mem::replace(&mut self.is_inspecting, true) {
+    fn request_report(&mut self) {
+        if !std::mem::replace(&mut self.is_report_pending, true) {
             self.send(&Msg::Inspect);
         }
     }
@@ -175,7 +177,7 @@ impl<M: StateMachine> Driver<M> {
             });
             self.fail(|_| true, &CallError::Removed);
         } else if is_report_due || self.status.borrow().leader.is_none() {
-            self.inspect();
+            self.request_report();
         }
     }
 
@@ -184,13 +186,13 @@ impl<M: StateMachine> Driver<M> {
             .pause(self.jobs.progress.backlog_bytes.load(Ordering::Relaxed) > BACKLOG_BYTES_MAX);
     }
 
-    fn take(&mut self, turn: Turn<Msg>) {
+    fn on_output(&mut self, turn: Turn<Msg>) {
         match turn {
             Turn::Save(save) => self.jobs.send(Job::Save(save)),
             Turn::Message(Msg::Applied(position, batch, ())) => {
                 let id = batch.id();
                 if id.proposer == self.proposals.proposer {
-                    self.proposals.settle(id.number);
+                    self.proposals.commit(id.number);
                 }
                 self.jobs.send(Job::Apply(natural(position), batch));
                 self.limit_backlog();
@@ -198,34 +200,34 @@ impl<M: StateMachine> Driver<M> {
             Turn::Message(Msg::Readable(number, ())) => {
                 self.jobs.send(Job::Read(self.reads.finish(natural(number))));
             }
-            Turn::Message(Msg::Membership(..)) => self.inspect(),
-            Turn::Message(Msg::Report(report)) => self.learn(&report),
-            Turn::Message(Msg::Fetch(order)) => self.fetch(order),
+            Turn::Message(Msg::Membership(..)) => self.request_report(),
+            Turn::Message(Msg::Report(report)) => self.on_report(&report),
+            Turn::Message(Msg::Fetch(request)) => self.fetch(request),
             Turn::Message(other) => {
                 warn!("{}: ignores a message that is not an output: {other:?}", self.at)
             }
         }
     }
 
-    /// Takes over a report of the node.
-    fn learn(&mut self, report: &Report) {
-        self.is_inspecting = false;
+    /// Updates the proposals, the reads, the directory and the status from a report of the node.
+    fn on_report(&mut self, report: &Report) {
+        self.is_report_pending = false;
         self.proposals.resume(natural(report.proposed));
         self.reads.resume(natural(report.read));
-        if self.proposals.settle(natural(report.settled)) {
-            self.jobs.send(Job::Settle(natural(report.settled)));
+        if self.proposals.commit(natural(report.settled)) {
+            self.jobs.send(Job::Committed(natural(report.settled)));
         }
-        if let Some(number) = self.reads.late() {
+        if let Some(number) = self.reads.overdue() {
             self.send(&Msg::Read(integer(number)));
         }
-        self.follow_members(report);
+        self.update_directory(report);
         let status = Status {
             applied: self.jobs.progress.index.load(Ordering::Relaxed),
             is_removed: self.status.borrow().is_removed,
             ..Status::of(self.at, report, &self.directory)
         };
         self.counters.readiness().set(Unready::NoLeader, status.leader.is_none());
-        self.counters.publish(status.figures());
+        self.counters.publish(status.metrics());
         let before = self.status.send_replace(status.clone());
         match &status.leader {
             leader
@@ -237,7 +239,7 @@ impl<M: StateMachine> Driver<M> {
     }
 
     /// Adds the members to the directory, and retires those whose removal is committed.
-    fn follow_members(&self, report: &Report) {
+    fn update_directory(&self, report: &Report) {
         for (loc, ()) in &report.members.retired {
             if *loc != self.at {
                 self.directory.retire(loc.name());
@@ -254,36 +256,41 @@ impl<M: StateMachine> Driver<M> {
         }
     }
 
-    /// Catches up with a snapshot of the leader, which repeats its order with each heartbeat.
-    fn fetch(&mut self, order: Order) {
+    /// Starts a transfer from the leader. A request can safely be dropped, because the leader's
+    /// next heartbeat causes a new one.
+    fn fetch(&mut self, request: FetchRequest) {
         if !self.transfer.is_empty() {
-            self.latest = Some(order);
+            self.next_fetch = Some(request);
             return;
         }
-        let Some(address) = self.directory.address(order.leader) else { return };
+        let Some(address) = self.directory.address(request.leader) else { return };
         let dialer = self.dialer.clone();
-        let source = Source { dialer, peer: order.leader, address, alive: self.alive.clone() };
+        let client =
+            Client { dialer, peer: request.leader, address, shutdown: self.shutdown.clone() };
         let jobs = self.jobs.clone();
         let at = self.at;
         self.transfer.spawn(async move {
-            let reached = source.catch_up(at, &jobs, natural(order.snapshot.count)).await;
+            let reached = client.catch_up(at, &jobs, natural(request.snapshot.count)).await;
             if reached.is_err() {
                 sleep(RETRY_AFTER).await;
             }
-            (order, reached)
+            (request, reached)
         });
     }
 
-    /// Returns the newest order to the node that the archive satisfies.
-    fn fetched(&mut self, order: Order, reached: io::Result<u64>) {
-        let latest = self.latest.take();
+    /// Handles the end of a transfer. Sends the node the newest request whose position the archive
+    /// has reached, so that the node installs that snapshot.
+    fn on_fetched(&mut self, request: FetchRequest, reached: io::Result<u64>) {
+        let next_fetch = self.next_fetch.take();
         let reached = match reached {
             Ok(reached) => reached,
-            Err(error) => return warn!("{}: cannot fetch from {}: {error}", self.at, order.leader),
+            Err(error) => {
+                return warn!("{}: cannot fetch from {}: {error}", self.at, request.leader);
+            }
         };
-        let mut orders = latest.into_iter().chain([order]);
-        if let Some(order) = orders.find(|order| natural(order.snapshot.count) <= reached) {
-            self.send(&Msg::Fetch(order));
+        let mut requests = next_fetch.into_iter().chain([request]);
+        if let Some(request) = requests.find(|request| natural(request.snapshot.count) <= reached) {
+            self.send(&Msg::Fetch(request));
         }
     }
 }

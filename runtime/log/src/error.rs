@@ -1,4 +1,4 @@
-//! Why a call, a change of the members, or a whole member fails.
+//! The errors of calls, of membership changes, and of a whole member.
 
 use std::io;
 use std::path::PathBuf;
@@ -13,7 +13,7 @@ use crate::files::{damaged, is_damage};
 const REPLACE: &str = "Remove the member from its cluster, and let it join with an empty folder; \
                        if no majority is left, restore a backup";
 
-/// Why a call has no result. Only after [`Unknown`](Self::Unknown) may it have an effect.
+/// The error of a call. After any error but [`Unknown`](Self::Unknown), the call has no effect.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum CallError {
@@ -37,7 +37,7 @@ pub enum CallError {
     Stopped,
 }
 
-/// Why a change of the members or of the leader has not happened.
+/// The error of a membership change or of a leadership transfer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ChangeError {
@@ -54,7 +54,7 @@ pub enum ChangeError {
         /// The error of the connection.
         reason: String,
     },
-    /// The name is not that of exactly one member.
+    /// The name matches no member, or several.
     #[error("expected one of the members {}, found `{name}`", .members.join(", "))]
     NoMember {
         /// The name.
@@ -68,21 +68,21 @@ pub enum ChangeError {
     /// The member is the only voter.
     #[error("`{0}` is the only voter; add another member first")]
     LastVoter(String),
-    /// The new member is added, and votes when it has caught up.
+    /// The new member is added as a learner, and will vote when it has caught up.
     #[error("`{0}` is added as a learner, and will vote when it has caught up")]
     CatchingUp(String),
-    /// The time is over. The change may still happen, and can be repeated.
+    /// The call has timed out. The change may still take effect, and it is safe to repeat the call.
     #[error(
         "the change has timed out, but may still take effect; it needs a majority of both the old \
          and the new voters"
     )]
     Unknown,
-    /// This member takes no calls.
+    /// This member cannot handle the call.
     #[error(transparent)]
     Call(#[from] CallError),
 }
 
-/// Why a member cannot start, or has stopped by itself.
+/// The reason why a member cannot start, or has stopped by itself.
 #[derive(Clone, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum Failure {
@@ -92,14 +92,16 @@ pub enum Failure {
     /// The settings cannot be used.
     #[error("in the settings of the log, {0}")]
     Settings(&'static str),
-    /// There is no data folder, and the member was to go on with one.
+    /// The member was started with [`Start::Existing`](crate::Start::Existing), but has no data
+    /// folder.
     #[error(
         "`{}` has no data of this member. To make a new cluster, let all its servers found it; \
          to replace a lost disk or add a server, let this one join",
         .0.display()
     )]
     NoFolder(PathBuf),
-    /// The member was to begin with a backup, but has a folder with other data.
+    /// The member was started with [`Start::Restore`](crate::Start::Restore), but its folder has
+    /// other data.
     #[error(
         "the backup `{}` is not restored, because `{}` has other data of this member. To begin a \
          new cluster with the backup, empty the folders of all members; to go on with their data, \
@@ -170,7 +172,8 @@ impl Failure {
         move |source| Self::File { path: path.into(), source: Arc::new(source) }
     }
 
-    /// The same for a file in the member's folder: if it is damaged, the error says what to do.
+    /// Like [`Self::of_file`], for a file in the member's folder. Adds the remedy if the file is
+    /// damaged.
     pub(crate) fn of_own_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         move |error| {
             let with_remedy = |error| damaged(format!("{error}. {REPLACE}"));
@@ -194,7 +197,7 @@ impl From<RunError> for Failure {
         let RunError::Data { source: DataError::Store(source), .. } = &error else {
             return Self::Node(Arc::new(error));
         };
-        // The remedy for a plain node does not work for a member.
+        // The store's message gives the remedy for a plain node, which does not work for a member.
         match source {
             StoreError::Damaged { path, place } => Self::of_own_file(path)(damaged(format!(
                 "it is damaged or truncated at byte {place}"

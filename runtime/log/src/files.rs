@@ -1,22 +1,22 @@
-//! Changes of files that survive a crash.
+//! File operations that are durable across a crash.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The path at which a file is written before it gets its name.
-pub(crate) fn unfinished(path: &Path) -> PathBuf {
+/// The temporary path at which a file is written before it is renamed to `path`.
+pub(crate) fn temporary(path: &Path) -> PathBuf {
     path.with_added_extension("new")
 }
 
-/// Gives a synced file another name.
+/// Renames a synced file, and makes the new name durable.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
-    sync_name(to)
+    sync_parent(to)
 }
 
-/// Syncs the folder that has a file or another folder.
-pub(crate) fn sync_name(path: &Path) -> io::Result<()> {
+/// Syncs the parent folder of `path`, which makes the name of the file or folder durable.
+pub(crate) fn sync_parent(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     // Only Unix can open a folder.
     if cfg!(unix) { File::open(folder.unwrap_or(Path::new(".")))?.sync_all() } else { Ok(()) }
@@ -28,7 +28,7 @@ pub(crate) fn create_folder(folder: &Path) -> io::Result<()> {
     let parents = folder.ancestors().skip(1).take_while(is_new);
     let unsynced: Vec<&Path> = parents.chain([folder]).collect();
     fs::create_dir_all(folder)?;
-    unsynced.into_iter().try_for_each(sync_name)
+    unsynced.into_iter().try_for_each(sync_parent)
 }
 
 /// Removes a file, if it exists.
@@ -44,7 +44,7 @@ pub(crate) fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// The error for bytes that are not what this crate has written.
+/// The error for corrupt data.
 pub(crate) fn damaged(what: impl Into<String>) -> io::Error {
     io::Error::new(ErrorKind::InvalidData, what.into())
 }

@@ -1,4 +1,4 @@
-//! The folder of a member, which has the name of its machine:
+//! The folder of a member. It is named after the member's host, and contains:
 //!
 //! | file | is |
 //! |---|---|
@@ -20,18 +20,19 @@ use tracing::warn;
 use crate::archive::snapshot_path;
 use crate::error::Failure;
 use crate::files::{self, damaged};
-use crate::identity::{self, FORMAT, Identity, founding};
+use crate::identity::{self, FORMAT, Identity, founding_hash};
 use crate::segment;
 use crate::settings::Start;
-use crate::snapshot::{self, Head};
+use crate::snapshot::{self, Header};
 
 /// The data folder of a member's node.
 pub(crate) fn node_folder(folder: &Path) -> PathBuf {
     folder.join("node")
 }
 
-/// The identity in a member's folder. Makes the folder if there is none and `start` allows that.
-pub(crate) fn identify(
+/// Reads the identity in a member's folder. If there is none, creates the folder and the identity,
+/// provided that `start` allows it.
+pub(crate) fn open_identity(
     config: &Config,
     name: &str,
     folder: &Path,
@@ -46,24 +47,28 @@ pub(crate) fn identify(
         return Err(Failure::of_own_file(starts)(lost));
     }
     if let Start::Restore(backup) = start {
-        check_origin(&identity, folder, backup)?;
+        check_restored_from(&identity, folder, backup)?;
     }
     Ok(identity)
 }
 
-/// Checks that a folder has begun with a backup. A service may keep its `Start` for all starts, but
-/// an operator who names another backup expects its data.
-fn check_origin(identity: &Identity, folder: &Path, backup: &Path) -> Result<(), Failure> {
-    let is_origin = |head| identity.founding == founding(&identity.founders, head);
-    let has_begun_with_it = match snapshot::Reader::open(backup) {
-        // The file is no longer needed once it is restored.
+/// Checks that a folder was restored from `backup`. A service may pass the same `Start::Restore` at
+/// every start, so that is allowed. But an operator who names another backup expects its data, so
+/// that is an error.
+fn check_restored_from(identity: &Identity, folder: &Path, backup: &Path) -> Result<(), Failure> {
+    let was_founded_with = |header| identity.founding == founding_hash(&identity.founders, header);
+    let is_restored_from_it = match snapshot::Reader::open(backup) {
+        // The operator may delete a backup after it is restored. Only its path can be compared
+        // then.
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let is_same_path = |path: &String| *path == backup.display().to_string();
-            identity.is_founder() && !is_origin(None) && identity.backup.iter().all(is_same_path)
+            identity.is_founder()
+                && !was_founded_with(None)
+                && identity.backup.iter().all(is_same_path)
         }
-        reader => is_origin(Some(reader.map_err(Failure::of_file(backup))?.cursor.head)),
+        reader => was_founded_with(Some(reader.map_err(Failure::of_file(backup))?.cursor.header)),
     };
-    if !has_begun_with_it {
+    if !is_restored_from_it {
         return Err(Failure::NotRestored { folder: folder.to_owned(), backup: backup.to_owned() });
     }
     if identity.has_run {
@@ -109,26 +114,27 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
     if *start == Start::Join {
         identity.name = format!("{name}{INCARNATION}{:08x}", MessageId::begin().run as u32);
     } else {
-        let mut head = None;
+        let mut header = None;
         if let Start::Restore(backup) = start {
-            head = Some(import(backup, &snapshot_path(folder)).map_err(Failure::of_file(backup))?);
+            header =
+                Some(import(backup, &snapshot_path(folder)).map_err(Failure::of_file(backup))?);
             identity.backup = Some(backup.display().to_string());
         }
         identity.founders = config.internal().map(|loc| loc.name().to_owned()).collect();
         identity.founders.sort();
-        identity.inherited = head.map_or(0, |head| head.position);
-        identity.founding = founding(&identity.founders, head);
+        identity.inherited = header.map_or(0, |header| header.position);
+        identity.founding = founding_hash(&identity.founders, header);
     }
     identity.write(folder)?;
     Ok(identity)
 }
 
 /// Checks a backup, and copies it.
-fn import(backup: &Path, to: &Path) -> io::Result<Head> {
+fn import(backup: &Path, to: &Path) -> io::Result<Header> {
     let mut reader = snapshot::Reader::open(backup)?;
     reader.check()?;
     let mut copy = File::create(to)?;
     io::copy(&mut File::open(backup)?, &mut copy)?;
     copy.sync_all()?;
-    Ok(reader.cursor.head)
+    Ok(reader.cursor.header)
 }

@@ -8,15 +8,16 @@ use std::path::{Path, PathBuf};
 use evc_runtime::Loc;
 use serde::{Deserialize, Serialize};
 
-use crate::batch::tag;
+use crate::batch::hash64;
 use crate::error::Failure;
 use crate::files::{self, damaged, if_found};
-use crate::snapshot::Head;
+use crate::snapshot::Header;
 
 /// The version of all files in a member's folder, apart from those of its node.
 ///
-/// In format 1, `member.json` lacks `backup`, `founding` and the checksum, and a state machine with
-/// a disk of its own may have fetched commands that the archive has lost in a crash.
+/// In format 1, `member.json` lacks `backup`, `founding` and the checksum. Also, a crash could
+/// remove fetched commands from the archive after the state machine had stored them on its own
+/// disk.
 pub(crate) const FORMAT: u32 = 2;
 
 /// The facts about a member that never change once it belongs to a cluster.
@@ -29,22 +30,23 @@ pub(crate) struct Identity {
     pub founders: Vec<String>,
     /// The position of the backup with which the founders began, or 0.
     pub inherited: u64,
-    /// The path at which the member has found that backup; format 1 does not have it.
+    /// The path from which the member has restored that backup. Format 1 lacks it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<String>,
-    /// The [number of the founding](founding); 0 for a member that has joined.
+    /// The [hash of the founders and the backup](founding_hash); 0 for a member that has joined.
     #[serde(default)]
     pub founding: u64,
-    /// The [number of its cluster](Self::cluster_of); 0 until it has met all founders, or a member
-    /// has added it. In a cluster that was founded with format 1, it is that of the founding.
+    /// The [cluster ID](Self::cluster_id). It is 0 until the member has met all founders, or
+    /// another member has added it. In a cluster that was founded with format 1, it equals
+    /// `founding`.
     pub cluster: u64,
-    /// Whether its node has made a folder.
+    /// Whether its node has created a data folder.
     pub has_run: bool,
 }
 
 /// The content of the file.
 #[derive(Serialize, Deserialize)]
-struct Checked {
+struct Checksummed {
     #[serde(flatten)]
     identity: Identity,
     /// The CRC-32 of the other fields, as JSON without blanks.
@@ -62,11 +64,11 @@ pub(crate) fn path(folder: &Path) -> PathBuf {
     folder.join("member.json")
 }
 
-/// The number by which founders make sure that they have the same names and the same backup.
-pub(crate) fn founding(founders: &[String], backup: Option<Head>) -> u64 {
+/// The hash that founders compare to check that they have the same founders and the same backup.
+pub(crate) fn founding_hash(founders: &[String], backup: Option<Header>) -> u64 {
     let mut bytes = founders.join("\n").into_bytes();
-    bytes.extend(backup.into_iter().flat_map(Head::bytes));
-    tag(&bytes)
+    bytes.extend(backup.into_iter().flat_map(Header::bytes));
+    hash64(&bytes)
 }
 
 impl Identity {
@@ -78,12 +80,13 @@ impl Identity {
         !self.founders.is_empty()
     }
 
-    /// The number of the cluster whose founders have these runs. Runs are random, so a cluster that
-    /// is founded again with the same names gets another number.
-    pub fn cluster_of(runs: &BTreeMap<Loc, u64>) -> u64 {
+    /// The cluster ID, computed from the run IDs of the founders. A run ID is a random number that
+    /// identifies a node's data folder. So a cluster that is founded again with the same names gets
+    /// another ID.
+    pub fn cluster_id(runs: &BTreeMap<Loc, u64>) -> u64 {
         let mut runs: Vec<u64> = runs.values().copied().collect();
         runs.sort_unstable();
-        tag(&runs.into_iter().flat_map(u64::to_be_bytes).collect::<Vec<_>>())
+        hash64(&runs.into_iter().flat_map(u64::to_be_bytes).collect::<Vec<_>>())
     }
 
     fn checksum(&self) -> io::Result<u32> {
@@ -106,7 +109,8 @@ impl Identity {
                  written it"
             )));
         }
-        let Checked { identity, checksum } = serde_json::from_slice(bytes).map_err(malformed)?;
+        let Checksummed { identity, checksum } =
+            serde_json::from_slice(bytes).map_err(malformed)?;
         match checksum {
             None if format == 1 => {
                 let founding = if identity.is_founder() { identity.cluster } else { 0 };
@@ -121,12 +125,12 @@ impl Identity {
     pub fn write(&self, folder: &Path) -> Result<(), Failure> {
         let path = path(folder);
         let write = || -> io::Result<()> {
-            let checked = Checked { identity: self.clone(), checksum: Some(self.checksum()?) };
-            let unfinished = files::unfinished(&path);
-            let mut file = File::create(&unfinished)?;
+            let checked = Checksummed { identity: self.clone(), checksum: Some(self.checksum()?) };
+            let temporary = files::temporary(&path);
+            let mut file = File::create(&temporary)?;
             file.write_all(format!("{}\n", serde_json::to_string_pretty(&checked)?).as_bytes())?;
             file.sync_all()?;
-            files::rename(&unfinished, &path)
+            files::rename(&temporary, &path)
         };
         write().map_err(Failure::of_file(&path))
     }

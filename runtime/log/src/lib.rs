@@ -40,19 +40,29 @@
 //! ```
 //!
 //! The protocol is Raft. The module `raft` is generated from `examples/raft-server`, the text that
-//! `evc verify` checks, and runs as a node of [`evc_net`], which stores its events. The protocol
-//! orders *batches* of commands, and numbers them by their *position*. The commands in them are
-//! numbered by their *index*. Both begin at 1.
+//! `evc verify` checks, and runs as a node of [`evc_net`], which stores its events.
 //!
-//! The node keeps only the latest batches. The *archive* of a member has a snapshot of the state
-//! machine and the batches after it. A member restores its state machine from there, and one that
-//! has missed too much fetches from the archive of the leader.
+//! # Terms
 //!
-//! Reading order: `log` and `members` are the interface. `open` starts a member from its `folder`,
-//! with the `recovery` of its node and the `released` protocols. The `driver` is the task beside
-//! the node; it sends `proposals` and `reads` there. The `applier` is the thread that owns the
-//! state machine and the `archive`; `snapshot`, `segment`, `batch` and `command` are the formats of
-//! its files, and `transfer` copies them between members.
+//! - A *member* is a server of the cluster. Its *host* is its entry in the `[locations]` of the
+//!   configuration. A member that joins the cluster has a name such as `s3+7f3a09c2` on host `s3`.
+//! - A *founder* is one of the initial members. To *found* a cluster is to bootstrap it.
+//! - The *node* of a member is the part that runs Raft, with its own data folder.
+//! - A *batch* is one entry of the Raft log, and contains one or more commands.
+//! - A *position* numbers a batch, and an *index* numbers a command. Both begin at 1.
+//! - The *archive* of a member consists of a snapshot of the state machine and the batches after
+//!   it; the node keeps only the latest batches. A member restores its state machine from its
+//!   archive. A member that lags too far behind fetches from the archive of the leader.
+//!
+//! # Reading order
+//!
+//! 1. `log` and `members` are the interface.
+//! 2. `open` starts a member. It uses `folder`, `recovery` and the `released` protocols.
+//! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
+//!    outputs.
+//! 4. The `applier` is the thread that owns the state machine and the `archive`.
+//! 5. `snapshot`, `segment`, `batch` and `command` are the formats of the archive's files, and
+//!    `transfer` copies these files between members.
 
 mod applier;
 mod archive;

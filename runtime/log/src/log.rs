@@ -11,7 +11,7 @@ use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tokio::task::spawn_blocking;
 
 use crate::applier::Job;
-use crate::calls::{Limits, Reader, Waiter};
+use crate::calls::{Limits, PendingRead, Waiter};
 use crate::command::encode;
 use crate::driver::Call;
 use crate::error::{CallError, Failure};
@@ -20,17 +20,17 @@ use crate::proposals::Proposal;
 use crate::protocol::application;
 use crate::snapshot;
 use crate::status::Status;
-use crate::transfer::Alive;
+use crate::transfer::Shutdown;
 use crate::transfer::serve::Server;
 
 /// A member of a cluster that replicates the state machine `M`. Clones share the member, which
 /// stops when the last one is dropped.
 pub struct Log<M: StateMachine>(pub(crate) Arc<Shared<M>>);
 
-/// The parts of a member that callers use.
+/// The state that all clones of a [`Log`] share.
 pub(crate) struct Shared<M: StateMachine> {
-    /// The name of its machine in the configuration, and its own location.
-    pub machine: String,
+    /// The name of the member's host, and the member's own location.
+    pub host: String,
     pub at: Loc,
     pub limits: Limits,
     pub calls: mpsc::UnboundedSender<Call<M>>,
@@ -40,7 +40,7 @@ pub(crate) struct Shared<M: StateMachine> {
     pub certificates: Certificates,
     pub dialer: Dialer,
     pub stopper: Stopper,
-    pub alive: Alive,
+    pub shutdown: Shutdown,
     pub end: Arc<SetOnce<Result<(), Failure>>>,
 }
 
@@ -50,11 +50,12 @@ impl<M: StateMachine> Clone for Log<M> {
     }
 }
 
-/// The configuration of the node at `at`: the nodes of `config`, with `at` in place of its machine.
-pub(crate) fn for_node(config: &Config, machine: &str, at: Loc) -> Result<Config, ConfigError> {
-    let own = config.place(at).map_or_else(|| config.named(machine), Ok)?.clone();
+/// The configuration for a member's node. It has the nodes of `config`, with the location `at` in
+/// place of `host`, and the driver as the only external location.
+pub(crate) fn for_node(config: &Config, host: &str, at: Loc) -> Result<Config, ConfigError> {
+    let own = config.place(at).map_or_else(|| config.named(host), Ok)?.clone();
     let is_other =
-        |place: &&Place| !place.external && ![machine, at.name()].contains(&place.loc.name());
+        |place: &&Place| !place.external && ![host, at.name()].contains(&place.loc.name());
     let mut places: Vec<Place> = config.places.iter().filter(is_other).cloned().collect();
     places.push(Place { loc: at, ..own });
     places.push(Place { loc: application(), address: String::new(), external: true });
@@ -82,7 +83,7 @@ impl<M: StateMachine> Log<M> {
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
         let (reply, result) = oneshot::channel();
         let sent = encode(&command).map_err(CallError::Invalid).and_then(|command| {
-            let waiter = Waiter { ticket: self.0.limits.admit(command.len())?, reply };
+            let waiter = Waiter { permit: self.0.limits.admit(command.len())?, reply };
             self.call(Call::Propose(Proposal { command, waiter }))
         });
         async move {
@@ -91,8 +92,9 @@ impl<M: StateMachine> Log<M> {
         }
     }
 
-    /// Runs a function on this member's state machine, once that has all commands whose replies
-    /// any member gave before this call. Commands wait while the function runs.
+    /// A linearizable read: runs a function on this member's state machine. The state then contains
+    /// every command that any member had answered before this call. Commands wait while the
+    /// function runs.
     ///
     /// # Errors
     /// If the member cannot confirm in time that it is up to date.
@@ -101,11 +103,11 @@ impl<M: StateMachine> Log<M> {
         read: impl FnOnce(&M) -> T + Send + 'static,
     ) -> Result<T, CallError> {
         let (reply, result) = oneshot::channel();
-        let ticket = self.0.limits.admit(0)?;
-        let read = Box::new(move |machine: Result<&M, CallError>, ticket| {
-            Waiter { ticket, reply }.answer(machine.map(read));
+        let permit = self.0.limits.admit(0)?;
+        let read = Box::new(move |machine: Result<&M, CallError>, permit| {
+            Waiter { permit, reply }.answer(machine.map(read));
         });
-        self.call(Call::Read(Reader { ticket, read }))?;
+        self.call(Call::Read(PendingRead { permit, read }))?;
         result.await.unwrap_or(Err(CallError::Stopped))
     }
 
@@ -125,52 +127,53 @@ impl<M: StateMachine> Log<M> {
     /// [begin](crate::Start::Restore), and returns the index of its last command. After a
     /// successful [`read`](Self::read), the file has all earlier commands.
     ///
-    /// This needs no majority, unless the member has no command of its cluster: then it may be new
-    /// or have lost its disk, so it first makes sure that there is none.
+    /// A backup normally needs no majority. The exception is a member that has applied no command
+    /// of its cluster. It may be new or have lost its disk, so it first does a read, which confirms
+    /// that it has missed nothing.
     ///
     /// # Errors
     /// If the file cannot be written, the member has stopped, or it needs a majority and reaches
-    /// none. An earlier file stays then.
+    /// none. An existing file at `path` is then unchanged.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
         let failed = |why: String| Failure::of_file(&path)(std::io::Error::other(why));
-        let view = || {
-            let (sender, view) = oneshot::channel();
-            self.0.server.jobs.send(Job::View(sender));
-            view
+        let current_state = || {
+            let (sender, receiver) = oneshot::channel();
+            self.0.server.jobs.send(Job::Backup(sender));
+            receiver
         };
         let stopped = |_| failed(CallError::Stopped.to_string());
-        let (mut head, mut state) = view().await.map_err(stopped)?;
+        let (mut header, mut state) = current_state().await.map_err(stopped)?;
         let inherited = self.0.server.identity().inherited;
-        if head.position == inherited {
-            let unsure = |error| {
+        if header.position == inherited {
+            let unconfirmed = |error| {
                 failed(format!(
                     "this member has applied no command of its cluster, and cannot confirm that \
                      there is none: {error}"
                 ))
             };
-            self.read(|_| ()).await.map_err(unsure)?;
-            (head, state) = view().await.map_err(stopped)?;
+            self.read(|_| ()).await.map_err(unconfirmed)?;
+            (header, state) = current_state().await.map_err(stopped)?;
         }
-        let write = move || snapshot::replace(&path, head, state).map(|()| head.index);
+        let write = move || snapshot::replace(&path, header, state).map(|()| header.index);
         spawn_blocking(write).await.map_err(|_| Failure::Panicked)?
     }
 
-    /// Takes over the addresses of a configuration that has changed, and reads the certificates
-    /// again. Services do this at SIGHUP. The members stay as they are.
+    /// Applies the addresses of a changed configuration, and reads the certificates again. Services
+    /// call this at SIGHUP. It does not change the membership.
     ///
     /// # Errors
     /// If the configuration lacks this member, or the certificates cannot be used. The old ones
     /// stay in use then.
     pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
-        self.0.directory.change(&for_node(config, &self.0.machine, self.0.at)?);
+        self.0.directory.change(&for_node(config, &self.0.host, self.0.at)?);
         self.0.certificates.reload().into_iter().next().map_or(Ok(()), Err)
     }
 
     /// Waits until the member has stopped, and has released its folder and its address.
     ///
     /// # Errors
-    /// If it has stopped by itself. It goes on from its folder once the cause is removed.
+    /// If the member has failed. Once the cause is removed, it can restart from its folder.
     pub async fn stopped(&self) -> Result<(), Failure> {
         self.0.end.wait().await.clone()
     }

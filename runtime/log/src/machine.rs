@@ -16,8 +16,8 @@ pub trait StateMachine: Send + 'static {
     /// Stored commands keep their fields, so never remove one.
     type Command: Serialize + DeserializeOwned;
 
-    /// The result of a command, for the member that has proposed it. It includes the ways in which
-    /// a command can be refused.
+    /// The result of a command, which the proposing member returns to its caller. If the state
+    /// machine can reject a command, the rejection is a reply, not an error.
     type Reply: Send + 'static;
 
     /// A view of the state that later commands do not change. Another thread writes it.
@@ -43,7 +43,7 @@ pub trait StateMachine: Send + 'static {
     /// If the state cannot be read.
     fn snapshot(&mut self) -> io::Result<Self::Snapshot>;
 
-    /// Replaces the state by the one that a snapshot has written after the command `index`.
+    /// Replaces the state by a snapshot that was taken after the command `index`.
     ///
     /// # Errors
     /// If the bytes cannot be read.

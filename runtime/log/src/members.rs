@@ -1,4 +1,5 @@
-//! Changes of the members and of the leader. A member repeats each until its status shows it.
+//! Membership changes and leadership transfers. A member repeats each request until its status
+//! shows the result.
 
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use crate::log::Log;
 use crate::machine::StateMachine;
 use crate::raft::Change;
 use crate::status::{Member, Status};
-use crate::transfer::fetch::Source;
+use crate::transfer::fetch::Client;
 
 /// How often a member repeats a change.
 const REPEAT_AFTER: Duration = Duration::from_millis(50);
@@ -26,33 +27,34 @@ fn no_member(status: &Status, name: &str) -> ChangeError {
     ChangeError::NoMember { name: name.to_owned(), members }
 }
 
-/// The member with a name, or else the only one on the machine of that name.
+/// The member with this name, or else the only member on the host with this name.
 fn resolve<'s>(status: &'s Status, name: &str) -> Result<&'s Member, ChangeError> {
-    let is_there = |member: &&Member| member.name.split(INCARNATION).next() == Some(name);
-    let there: Vec<&Member> = status.members.iter().filter(is_there).collect();
-    match (status.member(name), &there[..]) {
+    let is_on_host = |member: &&Member| member.name.split(INCARNATION).next() == Some(name);
+    let on_host: Vec<&Member> = status.members.iter().filter(is_on_host).collect();
+    match (status.member(name), &on_host[..]) {
         (Some(member), _) | (None, &[member]) => Ok(member),
         (None, _) => Err(no_member(status, name)),
     }
 }
 
 impl<M: StateMachine> Log<M> {
-    /// Adds the server that was started with [`Start::Join`](crate::Start::Join) under a name and
-    /// at an address. It is a learner until it has caught up. Returns its whole name when it votes.
+    /// Adds a server that was started with [`Start::Join`](crate::Start::Join) under this name and
+    /// at this address. It is a learner until it has caught up. Once it votes, returns its full
+    /// name, such as `s3+7f3a09c2`.
     ///
     /// # Errors
     /// If it does not vote in time. The call can be repeated.
     pub async fn add(&self, name: &str, address: &str) -> Result<String, ChangeError> {
         let deadline = Instant::now() + self.0.limits.timeout;
         let peer = Directory::check(name, address)?;
-        // Only a member knows the number of its cluster.
+        // The read confirms that this server is a member, and only members know the cluster ID.
         self.read(|_| ()).await?;
-        let cluster = self.cluster(deadline).await?;
+        let cluster = self.cluster_id(deadline).await?;
         let dialer = self.0.dialer.clone();
-        let source =
-            Source { dialer, peer, address: address.to_owned(), alive: self.0.alive.clone() };
-        let enlisted = source.enlist(cluster).await;
-        let name = enlisted.map_err(|error| ChangeError::Unreachable {
+        let client =
+            Client { dialer, peer, address: address.to_owned(), shutdown: self.0.shutdown.clone() };
+        let assigned = client.assign_cluster(cluster).await;
+        let name = assigned.map_err(|error| ChangeError::Unreachable {
             name: name.to_owned(),
             address: address.to_owned(),
             reason: error.to_string(),
@@ -70,9 +72,10 @@ impl<M: StateMachine> Log<M> {
         }
     }
 
-    /// Removes a member for good. This takes its whole name, so a repeated call cannot remove its
-    /// successor. The leader waits while half of the remaining voters are silent. It notices a
-    /// crash only after up to four election timeouts.
+    /// Removes a member permanently. `name` has to be its full name, so that a repeated call cannot
+    /// remove a later member on the same host. The leader delays the removal until a majority of
+    /// the remaining voters answers. It needs up to four election timeouts to notice that a voter
+    /// has crashed.
     ///
     /// # Errors
     /// If the member is not removed in time. The call can be repeated.
@@ -92,35 +95,39 @@ impl<M: StateMachine> Log<M> {
         self.change(Change::Leave(Loc::new(&member.name)), deadline, is_gone).await
     }
 
-    /// Makes a voter the leader; the name of its machine is enough. Commands wait in the meantime.
+    /// Transfers the leadership to a voter. `name` is its full name or the name of its host.
+    /// Commands wait during the transfer.
     ///
     /// # Errors
     /// If it does not lead in time.
     pub async fn transfer(&self, name: &str) -> Result<(), ChangeError> {
         let deadline = Instant::now() + self.0.limits.timeout;
         match resolve(&self.current().await?, name)? {
-            heir if heir.votes => self.hand_over(heir, deadline).await,
+            successor if successor.votes => self.hand_over(successor, deadline).await,
             learner => Err(ChangeError::Learner(learner.name.clone())),
         }
     }
 
-    /// Stops the member, and waits for that. A leader first tries to hand over.
+    /// Stops the member, and waits until it has stopped. A leader first tries to transfer its
+    /// leadership.
     ///
     /// # Errors
     /// If the member had failed.
     pub async fn stop(&self) -> Result<(), Failure> {
         let status = self.status();
         let others = status.members.iter().filter(|it| it.votes && it.name != status.name);
-        if let Some(heir) = others.min_by_key(|member| member.lag).filter(|_| status.is_leader()) {
+        if let Some(successor) =
+            others.min_by_key(|member| member.lag).filter(|_| status.is_leader())
+        {
             // If this fails, the others elect a leader after their timeout.
-            drop(self.hand_over(heir, Instant::now() + HANDOVER_TIME_MAX).await);
+            drop(self.hand_over(successor, Instant::now() + HANDOVER_TIME_MAX).await);
         }
         self.0.stopper.stop();
         self.stopped().await
     }
 
-    /// The number of the cluster. A founder has it a moment after it has met all the others.
-    async fn cluster(&self, deadline: Instant) -> Result<u64, ChangeError> {
+    /// Waits for the cluster ID. A founder stores it shortly after it has met all other founders.
+    async fn cluster_id(&self, deadline: Instant) -> Result<u64, ChangeError> {
         loop {
             let cluster = self.0.server.identity().cluster;
             match cluster {
@@ -131,9 +138,9 @@ impl<M: StateMachine> Log<M> {
         }
     }
 
-    async fn hand_over(&self, heir: &Member, deadline: Instant) -> Result<(), ChangeError> {
-        let leads = |status: &Status| status.leader.as_ref() == Some(&heir.name);
-        self.change(Change::Transfer(Loc::new(&heir.name)), deadline, leads).await
+    async fn hand_over(&self, successor: &Member, deadline: Instant) -> Result<(), ChangeError> {
+        let leads = |status: &Status| status.leader.as_ref() == Some(&successor.name);
+        self.change(Change::Transfer(Loc::new(&successor.name)), deadline, leads).await
     }
 
     /// A status with all changes that were committed before this call.
@@ -141,7 +148,7 @@ impl<M: StateMachine> Log<M> {
         self.read(|_| ()).await?;
         let mut status = self.0.status.clone();
         status.mark_unchanged();
-        // If the driver has ended, so has the member, and the next call says that.
+        // This fails only if the member has stopped, which the caller's next call reports.
         drop(status.changed().await);
         Ok(self.status())
     }

@@ -13,12 +13,12 @@ use tokio::task::{JoinSet, spawn_blocking};
 use tracing::{error, info};
 
 use crate::applier::{Applier, Job};
-use crate::batch::tag;
-use crate::calls::{Flights, Limits};
+use crate::batch::hash64;
+use crate::calls::{InFlight, Limits};
 use crate::driver::Driver;
 use crate::error::Failure;
 use crate::files::damaged;
-use crate::folder::{identify, node_folder};
+use crate::folder::{node_folder, open_identity};
 use crate::identity::{self, FORMAT, Identity};
 use crate::log::{Log, Shared, for_node};
 use crate::machine::StateMachine;
@@ -32,9 +32,9 @@ use crate::status::Status;
 use crate::transfer::serve::Server;
 
 impl<M: StateMachine> Log<M> {
-    /// Starts the member `name` of a configuration on the current runtime of tokio, with its data
-    /// in a folder of that name in `data`. Returns when `machine` has the state from there; calls
-    /// then wait for a majority.
+    /// Starts the member `name` of a configuration on the current tokio runtime. Its data folder is
+    /// `data/name`. Returns when `machine` has been restored from that folder, without waiting for
+    /// other members; calls wait for a majority.
     ///
     /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS.
     ///
@@ -69,7 +69,7 @@ impl<M: StateMachine> Log<M> {
             let config = config.clone();
             let name = name.to_owned();
             let folder = folder.clone();
-            blocking(move || identify(&config, &name, &folder, &start)).await?
+            blocking(move || open_identity(&config, &name, &folder, &start)).await?
         };
         let at = identity.loc();
         let is_founding = identity.is_founder() && identity.cluster == 0;
@@ -85,7 +85,7 @@ impl<M: StateMachine> Log<M> {
             metrics: settings.metrics.clone(),
             ..Options::watched(Arc::new(Silent))
         };
-        // The node locks the folder, so it comes before the archive.
+        // The node locks the folder, so it has to be opened before the archive.
         let config = for_node(config, name, at)?;
         let released = released::protocols(&config, &identity, settings);
         let mut cluster =
@@ -106,14 +106,14 @@ impl<M: StateMachine> Log<M> {
             info!("{at}: waits until a member adds `{name}`");
         }
 
-        let flights = Flights::new();
+        let in_flight = InFlight::new();
         let (applier, jobs, identity) = {
             let folder = folder.clone();
-            let flights = flights.clone();
+            let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
             let open = move || {
                 let (applier, jobs) =
-                    Applier::open(&identity, &folder, recovery, bytes, machine, flights)?;
+                    Applier::open(&identity, &folder, recovery, bytes, machine, in_flight)?;
                 let format = if applier.is_ahead() { identity.format } else { FORMAT };
                 let renewed = Identity { format, has_run: true, ..identity.clone() };
                 if renewed != identity {
@@ -125,13 +125,13 @@ impl<M: StateMachine> Log<M> {
         };
         let (report_end, applier_end) = oneshot::channel();
         let thread = std::thread::Builder::new().name("state machine".to_owned());
-        // The receiver is gone only if the runtime is.
+        // The send fails only if the runtime has shut down.
         let spawned = thread.spawn(move || drop(report_end.send(applier.run())));
         spawned.map_err(Failure::of_machine)?;
 
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
-        let (life, alive) = watch::channel(());
+        let (shutdown_sender, shutdown) = watch::channel(());
         let (calls, called) = mpsc::unbounded_channel();
         let applied = jobs.progress.index.load(Ordering::Relaxed);
         let status = watch::Sender::new(Status {
@@ -142,7 +142,7 @@ impl<M: StateMachine> Log<M> {
         let identity = Mutex::new(identity);
         let server = Server { folder, identity, directory: directory.clone(), jobs: jobs.clone() };
         let shared = Shared {
-            machine: name.to_owned(),
+            host: name.to_owned(),
             at,
             limits: Limits::new(settings),
             calls,
@@ -152,7 +152,7 @@ impl<M: StateMachine> Log<M> {
             certificates: cluster.certificates(),
             dialer: dialer.clone(),
             stopper: cluster.stopper(),
-            alive: alive.clone(),
+            shutdown: shutdown.clone(),
             end: Arc::new(SetOnce::new()),
         };
         let driver = Driver {
@@ -162,16 +162,16 @@ impl<M: StateMachine> Log<M> {
             directory,
             dialer,
             jobs: jobs.clone(),
-            proposals: Proposals::new(tag(at.name().as_bytes()), flights),
+            proposals: Proposals::new(hash64(at.name().as_bytes()), in_flight),
             reads: Reads::new(),
             status,
-            alive: alive.clone(),
+            shutdown: shutdown.clone(),
             transfer: JoinSet::new(),
-            latest: None,
-            is_inspecting: false,
+            next_fetch: None,
+            is_report_pending: false,
         };
-        let serving = Arc::clone(&shared.server).run(incoming, alive);
-        // An operator may have taken a founder that never started out of the configuration.
+        let serving = Arc::clone(&shared.server).run(incoming, shutdown);
+        // An operator may have removed a founder that never started from the configuration.
         let peers = config.internal().filter(|loc| *loc != at && founders.contains(loc));
         let runs = is_founding.then(|| cluster.runs(peers.collect()));
         let server = Arc::clone(&shared.server);
@@ -183,18 +183,19 @@ impl<M: StateMachine> Log<M> {
                 let stopper = stopper.clone();
                 tokio::spawn(async move {
                     let Some(runs) = runs else { return Ok(()) };
-                    let cluster = Identity::cluster_of(&runs.await);
-                    server.belong_to(cluster).inspect_err(|_| stopper.stop())
+                    let cluster = Identity::cluster_id(&runs.await);
+                    server.store_cluster_id(cluster).inspect_err(|_| stopper.stop())
                 })
             };
             let node = async {
                 let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
                 founding.abort();
-                // The task keeps the folder locked. If it was still waiting, nothing has failed.
+                // Wait for the aborted task, because it holds the lock on the folder. An abort is
+                // not a failure.
                 let founded = founding.await.unwrap_or(Ok(()));
                 serving.abort();
-                drop(life);
+                drop(shutdown_sender);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
                 jobs.send(Job::Stop);
                 driven.and(founded).and(ended.map_err(Failure::from))

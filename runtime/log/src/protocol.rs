@@ -7,19 +7,19 @@ use crate::identity::Identity;
 use crate::raft;
 use crate::settings::Settings;
 
-/// The protocol keeps no value: the state machine has it.
+/// The protocol's `Value` is `()`, because the replicated state is in the user's state machine.
 pub(crate) type Node = raft::Node<Batch, ()>;
 pub(crate) type Msg = raft::Msg<Batch, ()>;
 pub(crate) type Messages = raft::Messages<Batch, ()>;
 
-/// A snapshot that the node asks its application to fetch.
-pub(crate) type Order = raft::Snapshot<()>;
+/// A request from the node to the driver: fetch the data of this snapshot from the leader.
+pub(crate) type FetchRequest = raft::Snapshot<()>;
 
-/// The size at which a message of entries is full. A node repeats its events with this parameter,
-/// so it must not change.
+/// The size at which an AppendEntries message is full. It must not change, because a restarted node
+/// replays its events with this parameter.
 pub(crate) const MESSAGE_BYTES: i64 = 1 << 20;
 
-/// The memory of an entry besides the bytes of its batch, roughly.
+/// The approximate memory overhead of an entry, besides the bytes of its batch.
 pub(crate) const ENTRY_BYTES: i64 = 128;
 
 /// The location of a node's driver.
@@ -27,12 +27,12 @@ pub(crate) fn application() -> Loc {
     Loc::new("evc-log application")
 }
 
-/// A number of the protocol that is never negative.
+/// Converts a term, an index or a count of the protocol, which is never negative.
 pub(crate) fn natural(number: i64) -> u64 {
     u64::try_from(number).expect("the protocol counts from 0")
 }
 
-/// A count as a number of the protocol.
+/// Converts a count to the integer type of the protocol.
 pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
     count.try_into().ok().expect("counts have at most 63 bits")
 }
@@ -42,8 +42,8 @@ pub(crate) fn constant<A: Datum, B: Clone + Send + Sync + 'static>(result: B) ->
     Function::new(move |_| Ok(result.clone()))
 }
 
-/// The process of a member in a generated module. The settings change only when its actions happen,
-/// and the node's log records these, so the node can repeat its events with any settings.
+/// The process of a member in a generated module. The settings affect only when actions happen. The
+/// node's log records the actions, so the node can replay its events with any settings.
 macro_rules! process_of {
     ($module:ident, $identity:expr, $settings:expr) => {{
         use evc_runtime::{Bag, Fixed, Function, Loc};

@@ -2,7 +2,7 @@
 
 use tokio::time::Instant;
 
-use crate::calls::Reader;
+use crate::calls::PendingRead;
 use crate::error::CallError;
 
 /// The reads that wait for the protocol.
@@ -10,23 +10,23 @@ pub(crate) struct Reads<M> {
     /// The number of the last round.
     number: u64,
     /// The reads of that round, while it is open.
-    open: Vec<Reader<M>>,
-    /// Whether the round was open at the last call of [`Self::late`].
-    is_old: bool,
+    open: Vec<PendingRead<M>>,
+    /// Whether the current round was already open at the last call of [`Self::overdue`].
+    was_open_before: bool,
     /// The reads for the next round.
-    queue: Vec<Reader<M>>,
+    queue: Vec<PendingRead<M>>,
 }
 
 impl<M> Reads<M> {
     pub fn new() -> Self {
-        Self { number: 0, open: Vec::new(), is_old: false, queue: Vec::new() }
+        Self { number: 0, open: Vec::new(), was_open_before: false, queue: Vec::new() }
     }
 
-    pub fn push(&mut self, reader: Reader<M>) {
-        self.queue.push(reader);
+    pub fn push(&mut self, read: PendingRead<M>) {
+        self.queue.push(read);
     }
 
-    /// Continues after the rounds of earlier starts.
+    /// Continues the numbering after the rounds from before a restart.
     pub fn resume(&mut self, number: u64) {
         self.number = self.number.max(number);
     }
@@ -37,27 +37,28 @@ impl<M> Reads<M> {
             return None;
         }
         self.open = std::mem::take(&mut self.queue);
-        self.is_old = false;
+        self.was_open_before = false;
         self.number += 1;
         Some(self.number)
     }
 
-    /// The number of the open round, if it was open at the last call, too.
-    pub fn late(&mut self) -> Option<u64> {
-        let was_open = std::mem::replace(&mut self.is_old, true);
+    /// The number of the open round, if it was already open at the previous call of this method.
+    /// The driver then retransmits it.
+    pub fn overdue(&mut self) -> Option<u64> {
+        let was_open = std::mem::replace(&mut self.was_open_before, true);
         (was_open && !self.open.is_empty()).then_some(self.number)
     }
 
     /// Takes the reads of a round that has succeeded.
-    pub fn finish(&mut self, number: u64) -> Vec<Reader<M>> {
+    pub fn finish(&mut self, number: u64) -> Vec<PendingRead<M>> {
         if number == self.number { std::mem::take(&mut self.open) } else { Vec::new() }
     }
 
-    /// Fails the reads whose deadline meets a condition.
+    /// Fails the reads whose deadline satisfies `is_over`.
     pub fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) {
-        for readers in [&mut self.open, &mut self.queue] {
-            let over = readers.extract_if(.., |reader| is_over(reader.ticket.deadline));
-            over.for_each(|reader| reader.answer(Err(error.clone())));
+        for reads in [&mut self.open, &mut self.queue] {
+            let over = reads.extract_if(.., |read| is_over(read.permit.deadline));
+            over.for_each(|read| read.answer(Err(error.clone())));
         }
     }
 }

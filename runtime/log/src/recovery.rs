@@ -1,4 +1,4 @@
-//! The part of a member's state that its node has restored, and that the archive has to match.
+//! The state that a member's node has recovered from its folder. The archive has to match it.
 
 use evc_net::Companion;
 use evc_net::companion::Turn;
@@ -6,11 +6,11 @@ use evc_net::companion::Turn;
 use crate::batch::Batch;
 use crate::protocol::{Messages, Msg, Node, natural};
 
-/// The progress of a node that has not begun to run yet.
+/// The progress of a node after recovery, before it handles new events.
 pub(crate) struct Recovery {
     /// The position of the last batch that it has applied.
     pub position: u64,
-    /// Whether it has heard of a term, or has begun one.
+    /// Whether its term is above 0.
     pub has_term: bool,
     /// The batches that it has applied since its last stored state, with their positions.
     pub batches: Vec<(u64, Batch)>,
@@ -27,7 +27,8 @@ impl Recovery {
         }
     }
 
-    /// Takes the batches that the node has repeated. Its other old outputs are void.
+    /// Collects the batches that the node has output again while replaying its log. Discards the
+    /// other replayed outputs, which are stale.
     pub async fn take_batches(&mut self, node: &mut Companion<Messages>) {
         while node.forgotten() > 0 {
             if let Some(Turn::Message(Msg::Applied(position, batch, ()))) = node.next().await {
@@ -36,8 +37,9 @@ impl Recovery {
         }
     }
 
-    /// The position up to which the archive was synced. The node has all later batches, but none
-    /// before its last stored state, or before a snapshot that it has installed since.
+    /// The position up to which the archive must have been synced. The node can replay all later
+    /// batches. It cannot replay those before its last stored state, or before a snapshot that it
+    /// has installed since.
     pub fn synced(&self) -> u64 {
         let newest_first = self.batches.iter().rev().zip((1..=self.position).rev());
         let repeated = newest_first.take_while(|((found, _), expected)| found == expected);

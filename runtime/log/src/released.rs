@@ -1,9 +1,9 @@
 //! The protocols of earlier releases.
 //!
-//! A member that was killed has events in its folder that no stored state contains yet. Only the
-//! protocol that has handled them can repeat them: a later one might decide differently than the
-//! peers were told. So the generated module of each release stays here, unchanged, and the current
-//! protocol takes over the state that it reaches.
+//! A member that was killed has logged events after its last stored state. Only the protocol that
+//! handled these events can replay them: a later version might make decisions that contradict the
+//! messages already sent. So the generated module of each release stays here, unchanged. It replays
+//! the events, and the current protocol takes over the resulting state.
 
 #[rustfmt::skip]
 mod raft_0_1_0;

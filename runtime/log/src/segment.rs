@@ -1,5 +1,5 @@
-//! Segments: the files in which an archive has its batches. The name of a segment has the position
-//! of its first batch. Each batch is a *record*, whose key is its position:
+//! Segments: the files that store the batches of an archive. The name of a segment contains the
+//! position of its first batch. Each batch is a *record*, whose key is its position:
 //!
 //! ```text
 //! offset  bytes  what
@@ -17,7 +17,7 @@ use crate::files::damaged;
 
 const PREFIX: &str = "batches-";
 
-/// The greatest length of a record's content.
+/// The maximum length of a record's content.
 const CONTENT_BYTES_MAX: u32 = 16 << 20;
 
 fn checksum(key: u64, length: u32, content: &[u8]) -> u32 {
@@ -30,7 +30,7 @@ fn checksum(key: u64, length: u32, content: &[u8]) -> u32 {
 
 /// Writes a record, and returns its length.
 pub(crate) fn write_record(out: &mut impl Write, key: u64, content: &[u8]) -> io::Result<u64> {
-    let length = u32::try_from(content.len()).expect("batches and pieces are short");
+    let length = u32::try_from(content.len()).expect("batches and chunks are short");
     out.write_all([length, checksum(key, length, content)].map(u32::to_be_bytes).as_flattened())?;
     out.write_all(content)?;
     Ok(8 + u64::from(length))
@@ -42,9 +42,9 @@ pub(crate) fn read_record(
     key: u64,
     content: &mut Vec<u8>,
 ) -> io::Result<u64> {
-    let mut head = [[0; 4]; 2];
-    input.read_exact(head.as_flattened_mut())?;
-    let [length, expected] = head.map(u32::from_be_bytes);
+    let mut header = [[0; 4]; 2];
+    input.read_exact(header.as_flattened_mut())?;
+    let [length, expected] = header.map(u32::from_be_bytes);
     if length <= CONTENT_BYTES_MAX {
         content.resize(length as usize, 0);
         input.read_exact(content)?;

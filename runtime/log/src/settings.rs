@@ -3,22 +3,23 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The greatest length of an encoded command: 4 MiB.
+/// The maximum length of an encoded command: 4 MiB.
 pub const COMMAND_BYTES_MAX: usize = 4 << 20;
 
-/// What a member does if it has no data folder. With a folder, it goes on from there.
+/// The way in which a member starts if it has no data folder. A member with a folder always
+/// continues from that folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Start {
     /// It fails.
     Existing,
-    /// It founds a cluster with all nodes of the configuration, and waits until they have started.
-    /// They refuse a founder that has lost its folder.
+    /// It bootstraps a new cluster with all nodes of the configuration, and waits until they have
+    /// started. These *founders* later refuse one of them that has lost its folder.
     Found,
-    /// It founds a cluster that begins with this [backup](crate::Log::backup). All founders need
-    /// the same file. A member whose folder has not begun with that file fails.
+    /// It bootstraps a new cluster from this [backup](crate::Log::backup). All founders need the
+    /// same file. The start fails if the member has a folder that was not restored from it.
     Restore(PathBuf),
-    /// It waits until a member [adds](crate::Log::add) it. Its name gets a random ending, as in
-    /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same machine.
+    /// It waits until a member [adds](crate::Log::add) it. Its name gets a random suffix, as in
+    /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same host.
     Join,
 }
 
@@ -28,18 +29,19 @@ pub enum Start {
 pub struct Settings {
     /// The time between two heartbeats of a leader: 50 ms.
     pub heartbeat: Duration,
-    /// The least time without a leader before an election; the greatest is twice as long: 300 ms.
+    /// The minimum election timeout: 300 ms. A member without a leader waits between one and two
+    /// times as long before it starts an election.
     pub election_timeout: Duration,
     /// How long a call waits for its result: 10 s.
     pub call_timeout: Duration,
     /// How many calls may be open at this member: 4,096. Further ones get `Busy`.
     pub calls_max: usize,
-    /// The same for the total length of their commands: 32 MiB.
+    /// The maximum total length of the commands of open calls: 32 MiB.
     pub call_bytes_max: usize,
-    /// How many bytes of commands the member keeps in memory for slower ones: 4 MiB.
+    /// How many bytes of commands the member keeps in memory for lagging members: 4 MiB.
     pub memory_bytes: usize,
-    /// A snapshot is written when the commands since the last one are longer than this and than
-    /// that snapshot: 64 MiB.
+    /// The threshold for snapshots: 64 MiB. The member writes a snapshot when the commands since
+    /// the last snapshot are longer than both this threshold and that snapshot.
     pub snapshot_bytes: u64,
     /// The address at which the member listens, if it is not the one in the configuration.
     pub listen: Option<String>,

@@ -7,12 +7,12 @@
 //!     16      8  the index of the last command
 //!     24      8  a random number, which tells it from other snapshots of the same state
 //!     32      4  the CRC-32 of these bytes
-//!     36         pieces of the state machine's bytes, of at most 1 MiB; the last one is empty
+//!     36         chunks of the state machine's bytes, of at most 1 MiB; the last one is empty
 //! ```
 //!
-//! A piece is a [record](crate::segment) whose key is the sum of the random number and its offset
-//! in the file. So each piece can be checked alone, and a transfer resumes after the last valid
-//! one.
+//! A chunk is a [record](crate::segment) whose key is the sum of the random number and its offset
+//! in the file. So each chunk can be checked on its own, and a transfer resumes after the last
+//! valid one.
 
 #[cfg(test)]
 mod tests;
@@ -32,24 +32,24 @@ use crate::segment::{read_record, write_record};
 
 const MAGIC: [u8; 8] = *b"evcsnap\x01";
 
-/// The length of the head, which is the offset of the first piece.
-pub(crate) const HEAD_BYTES: u64 = 36;
+/// The length of the header, which is the offset of the first chunk.
+pub(crate) const HEADER_BYTES: u64 = 36;
 
-const PIECE_BYTES: usize = 1 << 20;
+const CHUNK_BYTES: usize = 1 << 20;
 
 /// How many bytes are written between two syncs. One long sync would delay those of the node.
 pub(crate) const SYNC_BYTES: u64 = 8 << 20;
 
-/// The head of a snapshot.
+/// The header of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Head {
+pub(crate) struct Header {
     pub position: u64,
     pub index: u64,
     pub nonce: u64,
 }
 
-impl Head {
-    /// The head of a new snapshot.
+impl Header {
+    /// The header of a new snapshot.
     pub fn new(position: u64, index: u64) -> Self {
         Self { position, index, nonce: MessageId::begin().run }
     }
@@ -63,37 +63,38 @@ impl Head {
 
     fn read(input: &mut impl Read) -> io::Result<Self> {
         let mut bytes = Vec::new();
-        input.take(HEAD_BYTES).read_to_end(&mut bytes)?;
+        input.take(HEADER_BYTES).read_to_end(&mut bytes)?;
         let [MAGIC, position, index, nonce] = *bytes.as_chunks().0 else {
             return Err(damaged("it does not begin like a snapshot of evc-log"));
         };
         let [position, index, nonce] = [position, index, nonce].map(u64::from_be_bytes);
-        let head = Self { position, index, nonce };
-        let is_valid = head.bytes() == bytes && i64::try_from(position).is_ok();
-        if is_valid { Ok(head) } else { Err(damaged("its header is damaged")) }
+        let header = Self { position, index, nonce };
+        let is_valid = header.bytes() == bytes && i64::try_from(position).is_ok();
+        if is_valid { Ok(header) } else { Err(damaged("its header is damaged")) }
     }
 }
 
-/// The place of the next piece of a snapshot.
+/// The offset of the next chunk in a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Cursor {
-    pub head: Head,
+    #[serde(rename = "head")]
+    pub header: Header,
     pub offset: u64,
 }
 
 impl Cursor {
-    /// The place of the first piece.
-    pub fn first(head: Head) -> Self {
-        Self { head, offset: HEAD_BYTES }
+    /// The cursor at the first chunk.
+    pub fn first(header: Header) -> Self {
+        Self { header, offset: HEADER_BYTES }
     }
 
     fn key(self) -> u64 {
-        self.head.nonce.wrapping_add(self.offset)
+        self.header.nonce.wrapping_add(self.offset)
     }
 
-    /// Reads the piece at this place, and moves behind it.
-    pub fn read(&mut self, input: &mut impl Read, piece: &mut Vec<u8>) -> io::Result<()> {
-        let read = read_record(input, self.key(), piece).map_err(|error| match error.kind() {
+    /// Reads the chunk at the cursor, and advances the cursor.
+    pub fn read(&mut self, input: &mut impl Read, chunk: &mut Vec<u8>) -> io::Result<()> {
+        let read = read_record(input, self.key(), chunk).map_err(|error| match error.kind() {
             io::ErrorKind::UnexpectedEof => io::Error::new(error.kind(), "the snapshot ends early"),
             _ => error,
         });
@@ -101,31 +102,31 @@ impl Cursor {
         Ok(())
     }
 
-    /// Writes the piece at this place, and moves behind it.
-    pub fn write(&mut self, file: &mut File, piece: &[u8]) -> io::Result<()> {
+    /// Writes the chunk at the cursor, and advances the cursor.
+    pub fn write(&mut self, file: &mut File, chunk: &[u8]) -> io::Result<()> {
         let before = self.offset;
-        self.offset += write_record(file, self.key(), piece)?;
-        let is_due = piece.is_empty() || before / SYNC_BYTES != self.offset / SYNC_BYTES;
+        self.offset += write_record(file, self.key(), chunk)?;
+        let is_due = chunk.is_empty() || before / SYNC_BYTES != self.offset / SYNC_BYTES;
         if is_due { file.sync_all() } else { Ok(()) }
     }
 }
 
-/// The state machine's bytes in a snapshot. A read fails at the first damaged piece.
+/// The state machine's bytes in a snapshot. A read fails at the first damaged chunk.
 pub(crate) struct Reader {
     input: BufReader<File>,
     pub cursor: Cursor,
-    piece: io::Cursor<Vec<u8>>,
+    chunk: io::Cursor<Vec<u8>>,
     has_ended: bool,
 }
 
 impl Reader {
     pub fn open(path: &Path) -> io::Result<Self> {
         let mut input = BufReader::new(File::open(path)?);
-        let cursor = Cursor::first(Head::read(&mut input)?);
-        Ok(Self { input, cursor, piece: io::Cursor::default(), has_ended: false })
+        let cursor = Cursor::first(Header::read(&mut input)?);
+        Ok(Self { input, cursor, chunk: io::Cursor::default(), has_ended: false })
     }
 
-    /// Checks the remaining pieces. After an error, the cursor is at the first invalid one.
+    /// Checks the remaining chunks. After an error, the cursor is at the first invalid one.
     pub fn check(&mut self) -> io::Result<()> {
         io::copy(self, &mut io::sink()).map(drop)
     }
@@ -137,40 +138,40 @@ impl Reader {
 
 impl Read for Reader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if self.piece.position() == self.piece.get_ref().len() as u64 && !self.has_ended {
-            let mut piece = std::mem::take(&mut self.piece).into_inner();
-            self.cursor.read(&mut self.input, &mut piece)?;
-            self.has_ended = piece.is_empty();
-            self.piece = io::Cursor::new(piece);
+        if self.chunk.position() == self.chunk.get_ref().len() as u64 && !self.has_ended {
+            let mut chunk = std::mem::take(&mut self.chunk).into_inner();
+            self.cursor.read(&mut self.input, &mut chunk)?;
+            self.has_ended = chunk.is_empty();
+            self.chunk = io::Cursor::new(chunk);
         }
-        self.piece.read(buffer)
+        self.chunk.read(buffer)
     }
 }
 
-/// Cuts the state machine's bytes into pieces.
+/// Splits the state machine's bytes into chunks.
 struct Writer<'c> {
     file: File,
     cursor: Cursor,
-    piece: Vec<u8>,
+    chunk: Vec<u8>,
     is_cancelled: &'c AtomicBool,
 }
 
 impl Write for Writer<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.piece.len() == PIECE_BYTES {
+        if self.chunk.len() == CHUNK_BYTES {
             self.flush()?;
         }
-        let room = PIECE_BYTES - self.piece.len();
-        self.piece.write(bytes.get(..room).unwrap_or(bytes))
+        let room = CHUNK_BYTES - self.chunk.len();
+        self.chunk.write(bytes.get(..room).unwrap_or(bytes))
     }
 
     fn flush(&mut self) -> io::Result<()> {
         if self.is_cancelled.load(Ordering::Relaxed) {
             return Err(io::Error::other("the member is stopping"));
         }
-        if !self.piece.is_empty() {
-            self.cursor.write(&mut self.file, &self.piece)?;
-            self.piece.clear();
+        if !self.chunk.is_empty() {
+            self.cursor.write(&mut self.file, &self.chunk)?;
+            self.chunk.clear();
         }
         Ok(())
     }
@@ -179,14 +180,15 @@ impl Write for Writer<'_> {
 /// Writes and syncs a snapshot, and returns its length. After an error, the file is removed.
 pub(crate) fn write(
     path: &Path,
-    head: Head,
+    header: Header,
     state: impl WriteTo,
     is_cancelled: &AtomicBool,
 ) -> io::Result<u64> {
     let write = || {
         let mut file = File::create(path)?;
-        file.write_all(&head.bytes())?;
-        let mut out = Writer { file, cursor: Cursor::first(head), piece: Vec::new(), is_cancelled };
+        file.write_all(&header.bytes())?;
+        let mut out =
+            Writer { file, cursor: Cursor::first(header), chunk: Vec::new(), is_cancelled };
         state.write_to(&mut out)?;
         out.flush()?;
         out.cursor.write(&mut out.file, &[])?;
@@ -195,18 +197,18 @@ pub(crate) fn write(
     write().or_else(|error| files::remove(path).and(Err(error)))
 }
 
-/// Replaces a file by a snapshot, but only once that is complete.
-pub(crate) fn replace(path: &Path, head: Head, state: impl WriteTo) -> Result<(), Failure> {
-    let unfinished = files::unfinished(path);
-    let written = write(&unfinished, head, state, &AtomicBool::new(false));
-    written.and_then(|_| files::rename(&unfinished, path)).map_err(Failure::of_file(path))
+/// Replaces a file by a snapshot, atomically.
+pub(crate) fn replace(path: &Path, header: Header, state: impl WriteTo) -> Result<(), Failure> {
+    let temporary = files::temporary(path);
+    let written = write(&temporary, header, state, &AtomicBool::new(false));
+    written.and_then(|_| files::rename(&temporary, path)).map_err(Failure::of_file(path))
 }
 
-/// Writes a backup of data that no log has, from which a cluster can
-/// [begin](crate::Start::Restore). The state machine gets them with the index 1.
+/// Writes a backup of data from outside a log, so that a new cluster can [start from
+/// it](crate::Start::Restore). The state machine restores the data with the index 1.
 ///
 /// # Errors
 /// If the file cannot be written.
 pub fn write_backup(path: &Path, state: impl WriteTo) -> Result<(), Failure> {
-    replace(path, Head::new(1, 1), state)
+    replace(path, Header::new(1, 1), state)
 }

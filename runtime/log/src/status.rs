@@ -7,8 +7,8 @@ use evc_runtime::{Loc, Sum};
 use crate::protocol::natural;
 use crate::raft::Report;
 
-/// A member's view of its cluster. It is a fraction of a second old, or older if the member is cut
-/// off: use [`Log::read`](crate::Log::read) for facts.
+/// A member's view of its cluster. It is a fraction of a second old, or older during a network
+/// partition. Use [`Log::read`](crate::Log::read) for a linearizable result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Status {
@@ -16,11 +16,11 @@ pub struct Status {
     pub name: String,
     /// Its term.
     pub term: u64,
-    /// The leader of that term, if the member hears one.
+    /// The leader of that term, if the member is in contact with it.
     pub leader: Option<String>,
     /// The index of the last command that its state machine has applied.
     pub applied: u64,
-    /// The members, in the order of their names; none before this one is added.
+    /// The members, sorted by name. The list is empty until this member is added to a cluster.
     pub members: Vec<Member>,
     /// The names of the former members.
     pub retired: Vec<String>,
@@ -36,7 +36,7 @@ pub struct Member {
     pub name: String,
     /// Its address, if it is known.
     pub address: Option<String>,
-    /// Whether it counts for a majority. A learner does not until it has caught up.
+    /// Whether it counts towards a majority. A learner does not until it has caught up.
     pub votes: bool,
     /// How many entries of the leader's log it lacks. Only the leader knows that.
     pub lag: Option<u64>,
@@ -80,17 +80,17 @@ impl Status {
     }
 
     /// The metrics of the status.
-    pub(crate) fn figures(&self) -> Vec<Figure> {
+    pub(crate) fn metrics(&self) -> Vec<Figure> {
         let own = |name, help, value| Figure { name, help, peer: None, value };
         let voters = self.members.iter().filter(|member| member.votes).count() as u64;
-        let mut figures = vec![
+        let mut metrics = vec![
             own("log_term", "The term of the member.", self.term),
             own("log_is_leader", "1 while the member leads.", self.is_leader().into()),
             own("log_applied_commands", "Commands that the member has applied.", self.applied),
             own("log_voters", "Members that count for a majority.", voters),
         ];
         let help = "Entries of the leader's log that a member lacks.";
-        figures.extend(self.members.iter().filter_map(|Member { name, lag, .. }| {
+        metrics.extend(self.members.iter().filter_map(|Member { name, lag, .. }| {
             Some(Figure {
                 name: "log_lag_entries",
                 help,
@@ -98,6 +98,6 @@ impl Status {
                 value: (*lag)?,
             })
         }));
-        figures
+        metrics
     }
 }

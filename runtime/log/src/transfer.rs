@@ -1,10 +1,15 @@
 //! Transfers between members, on [bulk connections](evc_net::bulk). Each end is a thread.
 //!
-//! A connection has requests and their answers, each a [record](crate::segment) with the key 0 and
-//! MessagePack in it. After the answer to a fetch come the records of the files, unchanged.
+//! A connection carries a request and its response. Each is a [record](crate::segment) with the key
+//! 0 that contains MessagePack. The response to a fetch is followed by the records of the archive's
+//! files, unchanged.
+//!
+//! The encoding contains the names of fields and variants, so these must not change.
 
 pub(crate) mod fetch;
 pub(crate) mod serve;
+#[cfg(test)]
+mod tests;
 
 use std::io::{self, BufReader, Read, Write};
 use std::time::Duration;
@@ -24,47 +29,48 @@ use crate::snapshot::Cursor;
 /// How long a transfer waits for its peer.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// A request of the side that has connected.
+/// A request of the client.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
-    /// The peer shall belong to this cluster. It answers with its name.
-    Enlist { cluster: u64 },
-    /// The peer shall send what follows a position. It answers with a [`Plan`]. `resume` is the end
-    /// of an incomplete snapshot.
+    /// Gives a joining server its cluster ID. The response is the server's full name.
+    #[serde(rename = "Enlist")]
+    AssignCluster { cluster: u64 },
+    /// Asks for the data after a position. The response is a [`FetchResponse`]. `resume` is the end
+    /// of a partly fetched snapshot.
     Fetch { after: u64, resume: Option<Cursor> },
 }
 
-/// The data that follow the answer to a fetch.
+/// The response to a fetch. It announces the data that follow.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum Plan {
+pub(crate) enum FetchResponse {
     /// The batches up to this position.
     Batches { last: u64 },
-    /// The pieces of a snapshot from this place on.
+    /// The chunks of a snapshot from this cursor on.
     Snapshot(Cursor),
 }
 
-/// The signal that a member stops: its sender is dropped then.
-pub(crate) type Alive = watch::Receiver<()>;
+/// The shutdown signal of a member. Its sender is dropped when the member stops.
+pub(crate) type Shutdown = watch::Receiver<()>;
 
-/// A bulk connection for a thread that blocks.
-pub(crate) struct Pipe(BufReader<Blocking>);
+/// A bulk connection with blocking reads and writes.
+pub(crate) struct Connection(BufReader<Blocking>);
 
 struct Blocking {
     stream: Box<dyn Stream>,
     runtime: Handle,
-    alive: Alive,
+    shutdown: Shutdown,
 }
 
-/// Waits for an operation on a connection, unless the peer is silent or the member stops.
+/// Blocks on an operation of a connection. Fails after [`SILENCE_MAX`], or when the member stops.
 fn wait<T>(
     runtime: &Handle,
-    alive: &mut Alive,
+    shutdown: &mut Shutdown,
     operation: impl Future<Output = io::Result<T>>,
 ) -> io::Result<T> {
     runtime.block_on(async {
         tokio::select! {
             biased;
-            _ = alive.changed() => Err(io::Error::other("the member is stopping")),
+            _ = shutdown.changed() => Err(io::Error::other("the member is stopping")),
             done = timeout(SILENCE_MAX, operation) => done?,
         }
     })
@@ -72,41 +78,41 @@ fn wait<T>(
 
 impl Read for Blocking {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        wait(&self.runtime, &mut self.alive, self.stream.read(buffer))
+        wait(&self.runtime, &mut self.shutdown, self.stream.read(buffer))
     }
 }
 
-impl Read for Pipe {
+impl Read for Connection {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         self.0.read(buffer)
     }
 }
 
-impl Write for Pipe {
+impl Write for Connection {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let Blocking { stream, runtime, alive } = self.0.get_mut();
-        wait(runtime, alive, stream.write(bytes))
+        let Blocking { stream, runtime, shutdown } = self.0.get_mut();
+        wait(runtime, shutdown, stream.write(bytes))
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        let Blocking { stream, runtime, alive } = self.0.get_mut();
-        wait(runtime, alive, stream.flush())
+        let Blocking { stream, runtime, shutdown } = self.0.get_mut();
+        wait(runtime, shutdown, stream.flush())
     }
 }
 
-impl Pipe {
+impl Connection {
     /// Runs a function with a connection on a new thread, and waits for its result.
     pub async fn run<T: Send + 'static>(
         stream: Box<dyn Stream>,
-        alive: Alive,
+        shutdown: Shutdown,
         work: impl FnOnce(&mut Self) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
-        let blocking = Blocking { stream, runtime: Handle::current(), alive };
-        let mut pipe = Self(BufReader::with_capacity(1 << 16, blocking));
+        let blocking = Blocking { stream, runtime: Handle::current(), shutdown };
+        let mut connection = Self(BufReader::with_capacity(1 << 16, blocking));
         let (sender, result) = oneshot::channel();
         let thread = std::thread::Builder::new().name("transfer".to_owned());
         // The caller may have given up.
-        thread.spawn(move || drop(sender.send(work(&mut pipe))))?;
+        thread.spawn(move || drop(sender.send(work(&mut connection))))?;
         result.await.map_err(|_| io::Error::other("the thread of the transfer has panicked"))?
     }
 

@@ -7,13 +7,13 @@ use super::{Archive, incoming_path, snapshot_path};
 use crate::batch::{Batch, BatchId};
 use crate::error::Failure;
 use crate::segment;
-use crate::snapshot::{Head, replace};
+use crate::snapshot::{Header, replace};
 
 /// The length of the record of each batch here.
 const RECORD_BYTES: usize = 8 + 16 + 4 + 2;
 
 /// A segment has three batches.
-const DUE_BYTES: u64 = 3 * RECORD_BYTES as u64;
+const THRESHOLD_BYTES: u64 = 3 * RECORD_BYTES as u64;
 
 fn batch(number: u64) -> Batch {
     Batch::new(BatchId { proposer: 1, number }, [&b"ab"[..]].into_iter())
@@ -27,7 +27,7 @@ fn open(folder: &Path) -> Result<(Archive, Vec<u64>), Failure> {
 /// The same for an archive that has to reach a position.
 fn open_synced(folder: &Path, synced: u64) -> Result<(Archive, Vec<u64>), Failure> {
     let mut numbers = Vec::new();
-    let archive = Archive::open(folder, synced, DUE_BYTES, |batch| {
+    let archive = Archive::open(folder, synced, THRESHOLD_BYTES, |batch| {
         numbers.push(batch.id().number);
         Ok(())
     })?;
@@ -43,11 +43,11 @@ fn fill(folder: &Path, last: u64) -> Archive {
     archive
 }
 
-fn adopt(archive: &mut Archive, position: u64) {
+fn install_snapshot(archive: &mut Archive, position: u64) {
     let path = incoming_path(&archive.catalog().folder);
-    let head = Head::new(position, position);
-    replace(&path, head, Vec::new()).unwrap();
-    archive.adopt(&path, head).unwrap();
+    let header = Header::new(position, position);
+    replace(&path, header, Vec::new()).unwrap();
+    archive.install_snapshot(&path, header).unwrap();
 }
 
 #[test]
@@ -107,10 +107,10 @@ fn a_damaged_or_missing_segment_is_refused() {
 fn the_segments_since_the_snapshot_before_the_last_stay() {
     let folder = tempfile::tempdir().unwrap();
     let mut archive = fill(folder.path(), 14);
-    adopt(&mut archive, 7);
+    install_snapshot(&mut archive, 7);
     assert_eq!(archive.catalog().segments, [1, 4, 7, 10, 13]);
-    adopt(&mut archive, 11);
-    adopt(&mut archive, 9);
+    install_snapshot(&mut archive, 11);
+    install_snapshot(&mut archive, 9);
     assert_eq!(segment::list(folder.path()).unwrap(), [7, 10, 13]);
     assert_eq!(open(folder.path()).unwrap().1, [12, 13, 14]);
 }
@@ -121,9 +121,9 @@ fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
         let folder = tempfile::tempdir().unwrap();
         let mut archive = fill(folder.path(), 5);
         if is_interrupted {
-            replace(&snapshot_path(folder.path()), Head::new(20, 20), Vec::new()).unwrap()
+            replace(&snapshot_path(folder.path()), Header::new(20, 20), Vec::new()).unwrap()
         } else {
-            adopt(&mut archive, 20)
+            install_snapshot(&mut archive, 20)
         }
         assert_eq!(fill(folder.path(), 22).catalog().segments, [21]);
         assert_eq!(open(folder.path()).unwrap().1, [21, 22]);

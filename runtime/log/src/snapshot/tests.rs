@@ -6,7 +6,7 @@ use std::io::Read;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
-use super::{Head, PIECE_BYTES, Reader, replace};
+use super::{CHUNK_BYTES, Header, Reader, replace};
 
 fn read(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
@@ -18,9 +18,9 @@ fn read(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
 fn bytes_of_any_length_come_back() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("snapshot");
-    for length in [0, 1, PIECE_BYTES - 1, PIECE_BYTES, 2 * PIECE_BYTES + 1] {
+    for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, 2 * CHUNK_BYTES + 1] {
         let bytes: Vec<u8> = (0..=250).cycle().take(length).collect();
-        replace(&path, Head::new(3, 7), bytes.clone()).unwrap();
+        replace(&path, Header::new(3, 7), bytes.clone()).unwrap();
         assert!(read(&path).unwrap() == bytes, "{length}");
     }
 }
@@ -41,7 +41,7 @@ proptest! {
     ) {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("snapshot");
-        replace(&path, Head::new(3, 7), bytes).unwrap();
+        replace(&path, Header::new(3, 7), bytes).unwrap();
         let mut file = fs::read(&path).unwrap();
         let at = place.index(file.len());
         fs::write(&path, &file[..at]).unwrap();

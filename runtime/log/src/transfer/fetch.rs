@@ -1,4 +1,4 @@
-//! The side of a transfer that asks: a member catches up from the archive of another one.
+//! The client of a transfer: a member catches up from the archive of another member.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
@@ -9,7 +9,7 @@ use evc_runtime::Loc;
 use tokio::task::spawn_blocking;
 use tracing::info;
 
-use super::{Alive, Pipe, Plan, Request};
+use super::{Connection, FetchResponse, Request, Shutdown};
 use crate::applier::{Job, Jobs};
 use crate::archive::{Catalog, incoming_path};
 use crate::batch::Batch;
@@ -18,31 +18,33 @@ use crate::machine::StateMachine;
 use crate::segment::read_record;
 use crate::snapshot::{self, Cursor, SYNC_BYTES};
 
-/// A peer, and the way to it.
-pub(crate) struct Source {
+/// A client for the transfer server of a peer.
+pub(crate) struct Client {
     pub dialer: Dialer,
     pub peer: Loc,
     pub address: String,
-    pub alive: Alive,
+    pub shutdown: Shutdown,
 }
 
-impl Source {
-    async fn ask<T: Send + 'static>(
+impl Client {
+    async fn with_connection<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&mut Pipe) -> io::Result<T> + Send + 'static,
+        work: impl FnOnce(&mut Connection) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
         let stream = self.dialer.open(self.peer, &self.address).await.map_err(io::Error::other)?;
-        Pipe::run(stream, self.alive.clone(), work).await
+        Connection::run(stream, self.shutdown.clone(), work).await
     }
 
-    /// Makes the peer belong to a cluster, and returns its whole name.
-    pub async fn enlist(&self, cluster: u64) -> io::Result<String> {
-        self.ask(move |pipe| pipe.send(&Request::Enlist { cluster }).and_then(|()| pipe.receive()))
-            .await
+    /// Gives the peer a cluster ID, and returns the peer's full name.
+    pub async fn assign_cluster(&self, cluster: u64) -> io::Result<String> {
+        self.with_connection(move |connection| {
+            connection.send(&Request::AssignCluster { cluster }).and_then(|()| connection.receive())
+        })
+        .await
     }
 
-    /// Brings the archive of the member `at` to a position, or as far as the peer can. Returns the
-    /// position that is on disk.
+    /// Extends the archive of the member `at` up to the position `wanted`, or as far as the peer's
+    /// archive reaches. Returns the position that is on disk.
     pub async fn catch_up<M: StateMachine>(
         &self,
         at: Loc,
@@ -52,41 +54,44 @@ impl Source {
         let mut reached = None;
         loop {
             let queue = jobs.clone();
-            let look = move || {
+            let read_progress = move || {
                 let catalog = queue.sync()?;
-                let resume = (catalog.position < wanted).then(|| incomplete(&catalog.folder));
+                let resume = (catalog.position < wanted).then(|| resume_point(&catalog.folder));
                 io::Result::Ok((catalog, resume.transpose()?.flatten()))
             };
-            let (Catalog { folder, position, .. }, resume) = spawn_blocking(look).await??;
+            let (Catalog { folder, position, .. }, resume) =
+                spawn_blocking(read_progress).await??;
             if position >= wanted || reached.replace(position) == Some(position) {
                 return Ok(position);
             }
             let jobs = jobs.clone();
             let peer = self.peer;
-            let fetch = move |pipe: &mut Pipe| {
-                pipe.send(&Request::Fetch { after: position, resume })?;
-                match pipe.receive()? {
-                    Plan::Batches { last } => receive_batches(pipe, &jobs, position, last),
-                    Plan::Snapshot(cursor) => {
+            let fetch = move |connection: &mut Connection| {
+                connection.send(&Request::Fetch { after: position, resume })?;
+                match connection.receive()? {
+                    FetchResponse::Batches { last } => {
+                        receive_batches(connection, &jobs, position, last)
+                    }
+                    FetchResponse::Snapshot(cursor) => {
                         let offset = cursor.offset;
                         if resume == Some(cursor) {
                             info!("{at}: resumes the snapshot of {peer} at byte {offset}")
                         } else {
                             info!("{at}: fetches the snapshot of {peer}")
                         }
-                        receive_snapshot(pipe, &incoming_path(&folder), cursor, resume)?;
-                        jobs.send(Job::Install(cursor.head));
+                        receive_snapshot(connection, &incoming_path(&folder), cursor, resume)?;
+                        jobs.send(Job::Install(cursor.header));
                         Ok(())
                     }
                 }
             };
-            self.ask(fetch).await?;
+            self.with_connection(fetch).await?;
         }
     }
 }
 
-/// The end of the valid pieces of an incomplete snapshot in a member's folder, if there is one.
-fn incomplete(folder: &Path) -> io::Result<Option<Cursor>> {
+/// The cursor after the last valid chunk of a partly fetched snapshot, if the folder has one.
+fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
     let mut reader = match snapshot::Reader::open(&incoming_path(folder)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound || is_damage(&error) => {
             return Ok(None);
@@ -95,7 +100,8 @@ fn incomplete(folder: &Path) -> io::Result<Option<Cursor>> {
     };
     match reader.check() {
         Err(error) if is_damage(&error) => Ok(Some(reader.cursor)),
-        // A complete file lacks only the confirmation of its last piece, which is empty.
+        // The file is complete, but not installed. Resume at its last chunk, which is empty and has
+        // 8 bytes.
         checked => {
             checked.map(|()| Some(Cursor { offset: reader.cursor.offset - 8, ..reader.cursor }))
         }
@@ -103,7 +109,7 @@ fn incomplete(folder: &Path) -> io::Result<Option<Cursor>> {
 }
 
 fn receive_batches<M: StateMachine>(
-    pipe: &mut Pipe,
+    connection: &mut Connection,
     jobs: &Jobs<M>,
     after: u64,
     last: u64,
@@ -115,25 +121,26 @@ fn receive_batches<M: StateMachine>(
         let mut bytes = 0;
         let mut receive = || {
             while next <= last && bytes < SYNC_BYTES {
-                bytes += read_record(pipe, next, &mut content)?;
+                bytes += read_record(connection, next, &mut content)?;
                 batches.push((next, Batch::read(&content)?));
                 next += 1;
             }
             io::Result::Ok(())
         };
         let received = receive();
-        // After a cut, the next transfer resumes behind these batches.
+        // Keep these batches even if the connection broke, so that the next transfer resumes after
+        // them.
         jobs.send(Job::Fetched(batches));
         received?;
-        // This limits the memory for batches that wait.
+        // Waiting for the applier bounds the memory of queued batches.
         jobs.sync()?;
     }
     Ok(())
 }
 
-/// Receives the pieces from `cursor` on into a file, whose valid pieces end at `resume`.
+/// Receives the chunks from `cursor` on into a file, whose valid chunks end at `resume`.
 fn receive_snapshot(
-    pipe: &mut Pipe,
+    connection: &mut Connection,
     path: &Path,
     mut cursor: Cursor,
     resume: Option<Cursor>,
@@ -142,18 +149,18 @@ fn receive_snapshot(
         let file = OpenOptions::new().append(true).open(path)?;
         file.set_len(cursor.offset)?;
         file
-    } else if cursor == Cursor::first(cursor.head) {
+    } else if cursor == Cursor::first(cursor.header) {
         let mut file = File::create(path)?;
-        file.write_all(&cursor.head.bytes())?;
+        file.write_all(&cursor.header.bytes())?;
         file
     } else {
         return Err(damaged("the peer begins in the middle of a snapshot"));
     };
-    let mut piece = Vec::new();
+    let mut chunk = Vec::new();
     loop {
-        { cursor }.read(pipe, &mut piece)?;
-        cursor.write(&mut file, &piece)?;
-        if piece.is_empty() {
+        { cursor }.read(connection, &mut chunk)?;
+        cursor.write(&mut file, &chunk)?;
+        if chunk.is_empty() {
             return Ok(());
         }
     }

@@ -1,4 +1,4 @@
-//! The side of a transfer that answers.
+//! The server of transfers: it sends a member's archive to its peers.
 
 use std::io::{self, BufReader, BufWriter, Seek, SeekFrom, Write};
 use std::path::PathBuf;
@@ -9,7 +9,7 @@ use evc_net::bulk::Incoming;
 use tokio::task::JoinSet;
 use tracing::info;
 
-use super::{Alive, Pipe, Plan, Request};
+use super::{Connection, FetchResponse, Request, Shutdown};
 use crate::applier::Jobs;
 use crate::archive::{Catalog, snapshot_path};
 use crate::error::Failure;
@@ -21,7 +21,7 @@ use crate::snapshot::{self, Cursor};
 /// How many transfers a member serves at a time. Further ones wait.
 const TRANSFERS_MAX: usize = 8;
 
-/// The data with which a member serves transfers.
+/// The transfer server of a member.
 pub(crate) struct Server<M: StateMachine> {
     pub folder: PathBuf,
     pub identity: Mutex<Identity>,
@@ -31,7 +31,7 @@ pub(crate) struct Server<M: StateMachine> {
 
 impl<M: StateMachine> Server<M> {
     /// Serves connections until the node has stopped.
-    pub async fn run(self: Arc<Self>, mut incoming: Incoming, alive: Alive) {
+    pub async fn run(self: Arc<Self>, mut incoming: Incoming, shutdown: Shutdown) {
         let mut transfers = JoinSet::new();
         loop {
             tokio::select! {
@@ -39,7 +39,8 @@ impl<M: StateMachine> Server<M> {
                 next = incoming.recv(), if transfers.len() < TRANSFERS_MAX => {
                     let Some((peer, stream)) = next else { return };
                     let server = Arc::clone(&self);
-                    let served = Pipe::run(stream, alive.clone(), move |pipe| server.answer(pipe));
+                    let answer = move |connection: &mut Connection| server.answer(connection);
+                    let served = Connection::run(stream, shutdown.clone(), answer);
                     transfers.spawn(async move {
                         if let Err(error) = served.await {
                             info!("a transfer to {peer} has ended early: {error}");
@@ -55,8 +56,8 @@ impl<M: StateMachine> Server<M> {
         self.identity.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Stores the number of the member's cluster, unless it has one. Blocks.
-    pub fn belong_to(&self, cluster: u64) -> Result<(), Failure> {
+    /// Stores the cluster ID, unless the member already has one. Blocks.
+    pub fn store_cluster_id(&self, cluster: u64) -> Result<(), Failure> {
         let mut identity = self.identity();
         if identity.cluster == 0 {
             let numbered = Identity { cluster, ..identity.clone() };
@@ -67,26 +68,29 @@ impl<M: StateMachine> Server<M> {
         Ok(())
     }
 
-    fn answer(&self, pipe: &mut Pipe) -> io::Result<()> {
-        match pipe.receive()? {
-            Request::Enlist { cluster } => pipe.send(&self.enlist(cluster)?),
+    fn answer(&self, connection: &mut Connection) -> io::Result<()> {
+        match connection.receive()? {
+            Request::AssignCluster { cluster } => connection.send(&self.assign_cluster(cluster)?),
             Request::Fetch { after, resume } => {
                 let catalog = self.jobs.sync()?;
                 let start = catalog.segments.iter().rposition(|first| *first - 1 <= after);
                 match start {
-                    _ if after >= catalog.position => pipe.send(&Plan::Batches { last: after }),
-                    Some(start) => send_batches(pipe, &catalog, start, after),
-                    None => send_snapshot(pipe, &catalog, resume),
+                    _ if after >= catalog.position => {
+                        connection.send(&FetchResponse::Batches { last: after })
+                    }
+                    Some(start) => send_batches(connection, &catalog, start, after),
+                    None => send_snapshot(connection, &catalog, resume),
                 }
             }
         }
     }
 
-    /// Makes the member belong to a cluster, and returns its name.
-    fn enlist(&self, cluster: u64) -> io::Result<String> {
+    /// Accepts a cluster ID if the member is waiting to join, and returns the member's name. Fails
+    /// if the member belongs to another cluster.
+    fn assign_cluster(&self, cluster: u64) -> io::Result<String> {
         let is_founder = self.identity().is_founder();
         if !is_founder {
-            self.belong_to(cluster).map_err(io::Error::other)?;
+            self.store_cluster_id(cluster).map_err(io::Error::other)?;
         }
         let identity = self.identity();
         if identity.cluster == cluster {
@@ -97,10 +101,16 @@ impl<M: StateMachine> Server<M> {
     }
 }
 
-/// Sends the batches after a position, which is in the segment with the place `start`.
-fn send_batches(pipe: &mut Pipe, catalog: &Catalog, start: usize, after: u64) -> io::Result<()> {
-    pipe.send(&Plan::Batches { last: catalog.position })?;
-    let mut out = BufWriter::with_capacity(1 << 16, pipe);
+/// Sends the batches after the position `after`. `start` is the index of the segment with the first
+/// of them.
+fn send_batches(
+    connection: &mut Connection,
+    catalog: &Catalog,
+    start: usize,
+    after: u64,
+) -> io::Result<()> {
+    connection.send(&FetchResponse::Batches { last: catalog.position })?;
+    let mut out = BufWriter::with_capacity(1 << 16, connection);
     for first in catalog.segments.iter().skip(start) {
         let mut reader = segment::Reader::open(&catalog.folder, *first)?;
         // The applier may be writing the batch after the last one.
@@ -116,12 +126,16 @@ fn send_batches(pipe: &mut Pipe, catalog: &Catalog, start: usize, after: u64) ->
 }
 
 /// Sends the snapshot, or its rest if the peer has its beginning.
-fn send_snapshot(pipe: &mut Pipe, catalog: &Catalog, resume: Option<Cursor>) -> io::Result<()> {
+fn send_snapshot(
+    connection: &mut Connection,
+    catalog: &Catalog,
+    resume: Option<Cursor>,
+) -> io::Result<()> {
     let reader = snapshot::Reader::open(&snapshot_path(&catalog.folder))?;
-    let cursor = resume.filter(|it| it.head == reader.cursor.head).unwrap_or(reader.cursor);
+    let cursor = resume.filter(|it| it.header == reader.cursor.header).unwrap_or(reader.cursor);
     let mut file = reader.into_file();
     file.seek(SeekFrom::Start(cursor.offset))?;
-    pipe.send(&Plan::Snapshot(cursor))?;
-    io::copy(&mut BufReader::with_capacity(1 << 18, file), pipe)?;
-    pipe.flush()
+    connection.send(&FetchResponse::Snapshot(cursor))?;
+    io::copy(&mut BufReader::with_capacity(1 << 18, file), connection)?;
+    connection.flush()
 }

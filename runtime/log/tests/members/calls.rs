@@ -6,19 +6,19 @@ use std::time::Duration;
 use evc_log::{COMMAND_BYTES_MAX, CallError, Failure};
 use serde::{Deserialize, Serialize};
 
-use crate::site::{List, Site};
+use crate::cluster::{Cluster, List};
 
 #[tokio::test]
 async fn each_command_is_applied_once_while_the_leader_changes() {
-    let site = Site::new(3);
-    let logs = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
+    let cluster = Cluster::new(3);
+    let logs = [cluster.list("s1").await, cluster.list("s2").await, cluster.list("s3").await];
     let [first, ..] = &logs;
     let mut answered = Vec::new();
-    for (round, heir) in (0..6).zip(["s1", "s2", "s3"].into_iter().cycle()) {
+    for (round, successor) in (0..6).zip(["s1", "s2", "s3"].into_iter().cycle()) {
         let commands = (30 * round..30 * round + 30).zip(logs.iter().cycle());
         let calls: Vec<_> =
             commands.map(|(command, log)| (command, log.propose(command))).collect();
-        first.transfer(heir).await.unwrap();
+        first.transfer(successor).await.unwrap();
         for (command, call) in calls {
             // A member that gets its own command in a snapshot has no reply.
             match call.await {
@@ -40,12 +40,12 @@ async fn each_command_is_applied_once_while_the_leader_changes() {
 
 #[tokio::test]
 async fn a_member_that_was_away_catches_up_and_a_machine_with_a_disk_repeats_nothing() {
-    let site = Site::new(3);
+    let cluster = Cluster::new(3);
     let disk = Arc::default();
-    let first = site.list("s1").await;
-    let _second = site.list("s2").await;
+    let first = cluster.list("s1").await;
+    let _second = cluster.list("s2").await;
     for missed in [1, 5, 60] {
-        let third = site.open("s3", List::<u32>(Arc::clone(&disk))).await.unwrap();
+        let third = cluster.open("s3", List::<u32>(Arc::clone(&disk))).await.unwrap();
         assert!(matches!(third.propose(0).await, Ok(_) | Err(CallError::Unknown)));
         let list = third.read(List::all).await.unwrap();
         assert_eq!(list, first.read(List::all).await.unwrap());
@@ -54,7 +54,7 @@ async fn a_member_that_was_away_catches_up_and_a_machine_with_a_disk_repeats_not
             assert!(matches!(first.propose(command).await, Ok(_) | Err(CallError::Unknown)));
         }
     }
-    let third = site.open("s3", List::<u32>(disk)).await.unwrap();
+    let third = cluster.open("s3", List::<u32>(disk)).await.unwrap();
     let list = third.read(List::all).await.unwrap();
     assert!(list.iter().map(|(index, _)| *index).eq(1..=69));
     assert_eq!(list, first.read(List::all).await.unwrap());
@@ -62,14 +62,14 @@ async fn a_member_that_was_away_catches_up_and_a_machine_with_a_disk_repeats_not
 
 #[tokio::test]
 async fn calls_are_limited_and_fail_without_an_effect_until_all_founders_run() {
-    let mut site = Site::new(2);
-    site.settings.calls_max = 2;
-    site.settings.call_timeout = Duration::from_millis(100);
-    let first = site.list("s1").await;
+    let mut cluster = Cluster::new(2);
+    cluster.settings.calls_max = 2;
+    cluster.settings.call_timeout = Duration::from_millis(100);
+    let first = cluster.list("s1").await;
     let results = tokio::join!(first.propose(1), first.propose(2), first.propose(3));
     assert_eq!(results, (Err(CallError::NotSent), Err(CallError::NotSent), Err(CallError::Busy)));
-    site.settings.call_timeout = Duration::from_secs(120);
-    assert_eq!(site.list("s2").await.propose(4).await, Ok(1));
+    cluster.settings.call_timeout = Duration::from_secs(120);
+    assert_eq!(cluster.list("s2").await.propose(4).await, Ok(1));
     first.stop().await.unwrap();
     assert_eq!(first.propose(5).await, Err(CallError::Stopped));
 }
@@ -89,20 +89,20 @@ async fn a_command_that_a_program_cannot_decode_stops_it() {
             key: String,
         },
     }
-    let site = Site::new(1);
-    let old = site.open("s1", List::default()).await.unwrap();
+    let cluster = Cluster::new(1);
+    let old = cluster.open("s1", List::default()).await.unwrap();
     old.propose(Old::Put { key: "a".to_owned() }).await.unwrap();
     let long = old.propose(Old::Put { key: "a".repeat(COMMAND_BYTES_MAX) }).await;
     assert!(matches!(long, Err(CallError::Invalid(_))));
     old.stop().await.unwrap();
 
-    let new = site.open("s1", List::default()).await.unwrap();
+    let new = cluster.open("s1", List::default()).await.unwrap();
     new.propose(New::Clear).await.unwrap();
     let put = New::Put { count: 0, key: "a".to_owned() };
     assert_eq!(new.read(List::all).await.unwrap(), [(1, put), (2, New::Clear)]);
     new.stop().await.unwrap();
 
-    let failure = site.open("s1", List::<Old>::default()).await.err().unwrap();
+    let failure = cluster.open("s1", List::<Old>::default()).await.err().unwrap();
     assert!(matches!(failure, Failure::Undecodable { index: 2, .. }), "{failure}");
 }
 
@@ -118,10 +118,10 @@ async fn a_field_that_a_member_does_not_know_stops_it() {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         bonus: Option<u32>,
     }
-    let site = Site::new(3);
-    let new = site.open("s1", List::<New>::default()).await.unwrap();
-    let _other = site.open("s2", List::<New>::default()).await.unwrap();
-    let old = site.open("s3", List::<Old>::default()).await.unwrap();
+    let cluster = Cluster::new(3);
+    let new = cluster.open("s1", List::<New>::default()).await.unwrap();
+    let _other = cluster.open("s2", List::<New>::default()).await.unwrap();
+    let old = cluster.open("s3", List::<Old>::default()).await.unwrap();
     new.propose(New { add: 1, bonus: None }).await.unwrap();
     assert_eq!(old.read(|list| list.all().len()).await, Ok(1));
     new.propose(New { add: 1, bonus: Some(100) }).await.unwrap();

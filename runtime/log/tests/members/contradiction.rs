@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_log::{CallError, Failure};
 
-use crate::site::Site;
+use crate::cluster::Cluster;
 
 /// The files below a folder, with their contents.
 fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
@@ -28,21 +28,21 @@ fn roll_back(folder: &Path, old: &[(PathBuf, Vec<u8>)]) {
 
 #[tokio::test]
 async fn a_member_whose_commands_a_leader_contradicts_stops() {
-    let mut site = Site::new(3);
-    site.settings.memory_bytes = 1 << 20;
-    site.settings.snapshot_bytes = u64::MAX;
-    let all = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
+    let mut cluster = Cluster::new(3);
+    cluster.settings.memory_bytes = 1 << 20;
+    cluster.settings.snapshot_bytes = u64::MAX;
+    let all = [cluster.list("s1").await, cluster.list("s2").await, cluster.list("s3").await];
     for log in &all {
         log.propose(0).await.unwrap();
     }
     for log in &all {
         log.stop().await.unwrap();
     }
-    let folder = site.folder.path().join("s2");
+    let folder = cluster.folder.path().join("s2");
     let old = files(&folder);
 
-    let first = site.list("s1").await;
-    let second = site.list("s2").await;
+    let first = cluster.list("s1").await;
+    let second = cluster.list("s2").await;
     for command in 1..50 {
         first.propose(command).await.unwrap();
     }
@@ -51,8 +51,8 @@ async fn a_member_whose_commands_a_leader_contradicts_stops() {
     roll_back(&folder, &old);
 
     // The other two write entries of a later term in the place of those commands.
-    let second = site.list("s2").await;
-    let third = site.list("s3").await;
+    let second = cluster.list("s2").await;
+    let third = cluster.list("s3").await;
     while third.status().term <= first.status().term + 1 {
         third.transfer("s2").await.unwrap();
         third.transfer("s3").await.unwrap();
@@ -62,7 +62,7 @@ async fn a_member_whose_commands_a_leader_contradicts_stops() {
 
     // The member stops at each start, and answers no read from its own commands.
     for _ in 0..2 {
-        let first = site.list("s1").await;
+        let first = cluster.list("s1").await;
         assert_eq!(first.read(|_| ()).await, Err(CallError::Stopped));
         assert!(matches!(first.stopped().await, Err(Failure::Contradicted)));
     }

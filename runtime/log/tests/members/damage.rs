@@ -1,5 +1,5 @@
-//! Each file of a member's folder is damaged, cut, missing or older. The member has no peers that
-//! could help it or notice anything, so it has to refuse the folder, or have all its commands.
+//! Each file of a member's folder is damaged, truncated, missing or older. The member has no peers
+//! that could help it or notice anything, so it has to refuse the folder, or have all its commands.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use evc_log::{Failure, Log, Start};
 
-use crate::site::{List, Site};
+use crate::cluster::{Cluster, List};
 
 /// The files in a member's folder, by their paths in it.
 type Files = BTreeMap<PathBuf, Vec<u8>>;
@@ -33,7 +33,7 @@ fn files(folder: &Path) -> Files {
 }
 
 /// Replaces a member's folder.
-fn lay(folder: &Path, files: &Files) {
+fn write_folder(folder: &Path, files: &Files) {
     fs::remove_dir_all(folder).unwrap();
     fs::create_dir_all(folder.join("node/s1")).unwrap();
     // Otherwise each start would write 16 MiB.
@@ -41,8 +41,8 @@ fn lay(folder: &Path, files: &Files) {
     files.iter().for_each(|(path, bytes)| fs::write(folder.join(path), bytes).unwrap());
 }
 
-async fn fill(site: &Site, commands: Range<u32>) -> Log<List<u32>> {
-    let log = site.list("s1").await;
+async fn fill(cluster: &Cluster, commands: Range<u32>) -> Log<List<u32>> {
+    let log = cluster.list("s1").await;
     for command in commands {
         log.propose(command).await.unwrap();
     }
@@ -77,12 +77,12 @@ fn damages(path: &Path, bytes: &[u8], older: &[Files]) -> Vec<(String, Option<Ve
 }
 
 /// Starts the member with some files. Returns whether it refuses them.
-async fn refuses(site: &Site, files: &Files, case: &str) -> bool {
-    let folder = site.folder.path().join("s1");
-    lay(&folder, files);
-    match site.start("s1", Start::Existing, List::<u32>::default()).await {
+async fn refuses(cluster: &Cluster, files: &Files, case: &str) -> bool {
+    let folder = cluster.folder.path().join("s1");
+    write_folder(&folder, files);
+    match cluster.start("s1", Start::Existing, List::<u32>::default()).await {
         Ok(log) => {
-            let backup = log.backup(site.folder.path().join("backup")).await.unwrap();
+            let backup = log.backup(cluster.folder.path().join("backup")).await.unwrap();
             assert_eq!(backup, u64::from(COMMANDS), "{case}");
             assert_eq!(log.propose(COMMANDS).await, Ok(backup + 1), "{case}");
             let list = log.read(List::all).await.unwrap();
@@ -101,38 +101,38 @@ async fn refuses(site: &Site, files: &Files, case: &str) -> bool {
 }
 
 /// A member that has run three times: its folder after a kill and after a stop, and older copies.
-async fn history() -> (Site, [Files; 2], Vec<Files>) {
-    let mut site = Site::new(1);
-    site.settings.heartbeat = Duration::from_millis(5);
-    site.settings.election_timeout = Duration::from_millis(10);
-    let folder = site.folder.path().join("s1");
+async fn history() -> (Cluster, [Files; 2], Vec<Files>) {
+    let mut cluster = Cluster::new(1);
+    cluster.settings.heartbeat = Duration::from_millis(5);
+    cluster.settings.election_timeout = Duration::from_millis(10);
+    let folder = cluster.folder.path().join("s1");
     let mut older = Vec::new();
     for commands in [0..15, 15..35] {
-        stop_with_snapshot(fill(&site, commands).await, &folder, older.last()).await;
+        stop_with_snapshot(fill(&cluster, commands).await, &folder, older.last()).await;
         older.push(files(&folder));
     }
-    site.settings.snapshot_bytes = u64::MAX;
-    let log = fill(&site, 35..COMMANDS - 5).await;
+    cluster.settings.snapshot_bytes = u64::MAX;
+    let log = fill(&cluster, 35..COMMANDS - 5).await;
     older.push(files(&folder));
     for command in COMMANDS - 5..COMMANDS {
         log.propose(command).await.unwrap();
     }
     let killed = files(&folder);
     log.stop().await.unwrap();
-    (site, [killed, files(&folder)], older)
+    (cluster, [killed, files(&folder)], older)
 }
 
 #[tokio::test]
 async fn no_damage_of_a_file_gives_a_wrong_answer() {
-    let (site, ends, older) = history().await;
+    let (cluster, ends, older) = history().await;
     for intact in ends {
-        assert!(!refuses(&site, &intact, "intact").await);
+        assert!(!refuses(&cluster, &intact, "intact").await);
         for (path, bytes) in &intact {
             for (damage, content) in damages(path, bytes, &older) {
                 let mut files = intact.clone();
                 files.remove(path);
                 files.extend(content.map(|content| (path.clone(), content)));
-                refuses(&site, &files, &format!("{} {damage}", path.display())).await;
+                refuses(&cluster, &files, &format!("{} {damage}", path.display())).await;
             }
         }
     }
@@ -140,26 +140,26 @@ async fn no_damage_of_a_file_gives_a_wrong_answer() {
 
 #[tokio::test]
 async fn a_folder_without_its_node_or_its_archive_is_refused() {
-    let (site, ends, _) = history().await;
+    let (cluster, ends, _) = history().await;
     for lost in [&["node"][..], &["snapshot", "batches"], &["node", "member.json"]] {
         for mut files in ends.clone() {
             files.retain(|path, _| !lost.iter().any(|it| path.to_str().unwrap().starts_with(it)));
-            assert!(refuses(&site, &files, &format!("{lost:?}")).await, "{lost:?}");
+            assert!(refuses(&cluster, &files, &format!("{lost:?}")).await, "{lost:?}");
         }
     }
 }
 
 #[tokio::test]
 async fn each_changed_bit_of_the_identity_is_found() {
-    let site = Site::new(1);
-    fill(&site, 0..1).await.stop().await.unwrap();
-    let path = site.folder.path().join("s1/member.json");
+    let cluster = Cluster::new(1);
+    fill(&cluster, 0..1).await.stop().await.unwrap();
+    let path = cluster.folder.path().join("s1/member.json");
     let intact = fs::read(&path).unwrap();
     for bit in 0..8 * intact.len() {
         let mut flipped = intact.clone();
         *flipped.get_mut(bit / 8).unwrap() ^= 1 << (bit % 8);
         fs::write(&path, flipped).unwrap();
-        let opened = site.open("s1", List::<u32>::default()).await;
+        let opened = cluster.open("s1", List::<u32>::default()).await;
         assert!(matches!(opened, Err(Failure::File { path: named, .. }) if named == path), "{bit}");
     }
 }

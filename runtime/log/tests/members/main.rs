@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test ends at what it does not expect")]
 
 mod calls;
+mod cluster;
 mod contradiction;
 mod damage;
-mod site;
 mod starts;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use evc_log::{CallError, Config, Failure, Log, Settings, Start};
 
-use crate::site::{List, Site};
+use crate::cluster::{Cluster, List};
 
 /// A state machine whose disk has so many commands of another cluster.
 fn foreign(count: u64) -> List<u32> {
@@ -14,30 +14,30 @@ fn foreign(count: u64) -> List<u32> {
 }
 
 /// A stopped member with the commands 0 to 3, and a backup of the first two.
-async fn with_backup() -> (Site, Start) {
-    let site = Site::new(1);
-    let backup = site.folder.path().join("backup");
-    let log = site.list("s1").await;
+async fn with_backup() -> (Cluster, Start) {
+    let cluster = Cluster::new(1);
+    let backup = cluster.folder.path().join("backup");
+    let log = cluster.list("s1").await;
     for command in 0..4 {
         if log.propose(command).await == Ok(2) {
             log.backup(&backup).await.unwrap();
         }
     }
     log.stop().await.unwrap();
-    (site, Start::Restore(backup))
+    (cluster, Start::Restore(backup))
 }
 
-fn empty(site: &Site, name: &str) {
-    fs::remove_dir_all(site.folder.path().join(name)).unwrap();
+fn empty(cluster: &Cluster, name: &str) {
+    fs::remove_dir_all(cluster.folder.path().join(name)).unwrap();
 }
 
 #[tokio::test]
 async fn the_error_for_a_setting_out_of_range_names_that_setting() {
     const HOUR: Duration = Duration::from_secs(3600);
     let broken_rule = async |change: fn(&mut Settings)| {
-        let mut site = Site::new(1);
-        change(&mut site.settings);
-        match site.open("s1", List::<u32>::default()).await {
+        let mut cluster = Cluster::new(1);
+        change(&mut cluster.settings);
+        match cluster.open("s1", List::<u32>::default()).await {
             Err(Failure::Settings(rule)) => rule,
             other => panic!("{:?}", other.err()),
         }
@@ -65,35 +65,37 @@ async fn the_error_for_a_setting_out_of_range_names_that_setting() {
 
 #[tokio::test]
 async fn a_state_machine_with_commands_that_the_folder_lacks_is_refused() {
-    let (site, restore) = with_backup().await;
+    let (cluster, restore) = with_backup().await;
     let refusal =
-        async |start: &Start, count| match site.start("s1", start.clone(), foreign(count)).await {
+        async |start: &Start, count| match cluster.start("s1", start.clone(), foreign(count)).await
+        {
             Err(Failure::MachineAhead { applied, stored, .. }) => (applied, stored),
             other => panic!("{:?}", other.err()),
         };
     assert_eq!(refusal(&Start::Existing, 5).await, (5, 4));
     for (start, stored) in [(&Start::Found, 0), (&Start::Join, 0), (&restore, 2)] {
-        empty(&site, "s1");
+        empty(&cluster, "s1");
         // The first attempt leaves a folder.
         for _ in 0..2 {
             assert_eq!(refusal(start, stored + 1).await, (stored + 1, stored));
         }
     }
-    let log = site.start("s1", restore, foreign(2)).await.unwrap();
+    let log = cluster.start("s1", restore, foreign(2)).await.unwrap();
     assert_eq!(log.read(List::all).await.unwrap(), [(1, 0), (2, 1)]);
 }
 
 #[tokio::test]
 async fn a_backup_is_refused_unless_the_folder_is_new_or_has_begun_with_it() {
-    let (site, restore) = with_backup().await;
-    let start = async |start: &Start| site.start("s1", start.clone(), List::<u32>::default()).await;
-    let backup = site.folder.path().join("backup");
-    let absent = Start::Restore(site.folder.path().join("absent"));
+    let (cluster, restore) = with_backup().await;
+    let start =
+        async |start: &Start| cluster.start("s1", start.clone(), List::<u32>::default()).await;
+    let backup = cluster.folder.path().join("backup");
+    let absent = Start::Restore(cluster.folder.path().join("absent"));
     assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
     assert!(matches!(start(&absent).await, Err(Failure::NotRestored { .. })));
 
-    empty(&site, "s1");
-    let moved = site.folder.path().join("moved");
+    empty(&cluster, "s1");
+    let moved = cluster.folder.path().join("moved");
     for index in 3..=5 {
         let log = start(&restore).await.unwrap();
         assert_eq!(log.propose(7).await, Ok(index));
@@ -114,18 +116,18 @@ async fn a_member_without_a_command_of_its_cluster_needs_a_majority_for_a_backup
     let file = old.folder.path().join("backup");
     let before = fs::read(&file).unwrap();
     for start in [Start::Found, Start::Join, restore] {
-        let mut site = Site::new(2);
-        site.settings.call_timeout = Duration::from_millis(50);
-        let alone = site.start("s1", start, List::<u32>::default()).await.unwrap();
+        let mut cluster = Cluster::new(2);
+        cluster.settings.call_timeout = Duration::from_millis(50);
+        let alone = cluster.start("s1", start, List::<u32>::default()).await.unwrap();
         let failure = alone.backup(&file).await.unwrap_err().to_string();
         assert!(failure.contains("has applied no command of its cluster"), "{failure}");
         assert_eq!(fs::read(&file).unwrap(), before);
     }
-    let site = Site::new(1);
-    assert_eq!(site.list("s1").await.backup(&file).await.unwrap(), 0);
+    let cluster = Cluster::new(1);
+    assert_eq!(cluster.list("s1").await.backup(&file).await.unwrap(), 0);
 }
 
-/// The configuration of a site without its last location.
+/// The configuration of a cluster without its last location.
 fn without_last(config: &Config) -> Config {
     let mut config = config.clone();
     config.places.pop();
@@ -140,16 +142,18 @@ async fn stop(logs: impl IntoIterator<Item = Log<List<u32>>>) {
 
 #[tokio::test]
 async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
-    let mut site = Site::new(3);
-    let all = site.config.clone();
+    let mut cluster = Cluster::new(3);
+    let all = cluster.config.clone();
     let address = all.named("s3").unwrap().address.clone();
-    site.config = without_last(&all);
-    let founders = [site.list("s1").await, site.list("s2").await];
-    let open_third = async |site: &Site, start| {
+    cluster.config = without_last(&all);
+    let founders = [cluster.list("s1").await, cluster.list("s2").await];
+    let open_third = async |cluster: &Cluster, start| {
         let machine = List::<u32>::default();
-        Log::open_with(&all, "s3", &site.folder, start, machine, &site.settings).await.unwrap()
+        Log::open_with(&all, "s3", &cluster.folder, start, machine, &cluster.settings)
+            .await
+            .unwrap()
     };
-    let joined = open_third(&site, Start::Join).await;
+    let joined = open_third(&cluster, Start::Join).await;
     let [first, _] = &founders;
     let name = first.add("s3", &address).await.unwrap();
     assert_eq!(first.add("s3", &address).await, Ok(name));
@@ -157,63 +161,70 @@ async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
     stop(founders).await;
     joined.stop().await.unwrap();
 
-    empty(&site, "s1");
-    empty(&site, "s2");
-    let founders = [site.list("s1").await, site.list("s2").await];
+    empty(&cluster, "s1");
+    empty(&cluster, "s2");
+    let founders = [cluster.list("s1").await, cluster.list("s2").await];
     let [first, second] = &founders;
     assert_eq!(first.propose(2).await, Ok(1));
-    let patient = std::mem::replace(&mut site.settings.call_timeout, Duration::from_secs(2));
-    let stranger = open_third(&site, Start::Existing).await;
-    assert_eq!(stranger.read(List::all).await, Err(CallError::NotSent));
+    let long_timeout =
+        std::mem::replace(&mut cluster.settings.call_timeout, Duration::from_secs(2));
+    let old_member = open_third(&cluster, Start::Existing).await;
+    assert_eq!(old_member.read(List::all).await, Err(CallError::NotSent));
     let refusal = second.add("s3", &address).await.unwrap_err().to_string();
     assert!(refusal.contains("from another founding"), "{refusal}");
     stop(founders).await;
 
-    site.settings.call_timeout = patient;
-    for log in [site.list("s1").await, site.list("s2").await].iter() {
+    cluster.settings.call_timeout = long_timeout;
+    for log in [cluster.list("s1").await, cluster.list("s2").await].iter() {
         assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
 }
 
 #[tokio::test]
 async fn a_founder_of_an_earlier_cluster_does_not_exclude_those_of_the_next() {
-    let mut site = Site::new(3);
-    let found = async |site: &Site| {
-        let logs = [site.list("s1").await, site.list("s2").await, site.list("s3").await];
+    let mut cluster = Cluster::new(3);
+    let found = async |cluster: &Cluster| {
+        let logs = [cluster.list("s1").await, cluster.list("s2").await, cluster.list("s3").await];
         for log in &logs {
             log.read(|_| ()).await.unwrap();
         }
         logs
     };
-    // The stranger knows another run of `s1`, and has retired `s2`.
-    let logs = found(&site).await;
+    // The old member knows another run of `s1`, and has retired `s2`.
+    let logs = found(&cluster).await;
     let [_, _, third] = &logs;
     third.remove("s2").await.unwrap();
     stop(logs).await;
-    let earlier = std::mem::replace(&mut site.folder, tempfile::tempdir().unwrap());
-    let logs = found(&site).await;
+    let earlier = std::mem::replace(&mut cluster.folder, tempfile::tempdir().unwrap());
+    let logs = found(&cluster).await;
     let [first, ..] = &logs;
     first.propose(2).await.unwrap();
     stop(logs).await;
 
     let machine = List::<u32>::default();
-    let stranger =
-        Log::open_with(&site.config, "s3", &earlier, Start::Existing, machine, &site.settings);
-    let _stranger = stranger.await.unwrap();
-    for log in [site.list("s1").await, site.list("s2").await].iter() {
+    let old_member = Log::open_with(
+        &cluster.config,
+        "s3",
+        &earlier,
+        Start::Existing,
+        machine,
+        &cluster.settings,
+    );
+    let _old_member = old_member.await.unwrap();
+    for log in [cluster.list("s1").await, cluster.list("s2").await].iter() {
         assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
 }
 
 #[tokio::test]
 async fn a_founder_asks_again_until_its_peer_has_stored_its_run() {
-    let mut site = Site::new(2);
-    let second = site.list("s2").await;
+    let mut cluster = Cluster::new(2);
+    let second = cluster.list("s2").await;
     // While this folder exists, `s2` cannot write the note about its peers.
-    let obstacle = site.folder.path().join("s2/node/s2/peers.new");
+    let obstacle = cluster.folder.path().join("s2/node/s2/peers.new");
     fs::create_dir(&obstacle).unwrap();
-    site.settings.call_timeout = Duration::from_millis(500);
-    let first = site.list("s1").await;
+    cluster.settings.call_timeout = Duration::from_millis(500);
+    let first = cluster.list("s1").await;
     assert_eq!(first.propose(1).await, Err(CallError::NotSent));
     fs::remove_dir(obstacle).unwrap();
     assert_eq!(second.propose(2).await, Ok(1));

@@ -1,4 +1,4 @@
-//! A place for members, and a state machine that lists its commands.
+//! A cluster for tests, and a state machine that lists its commands.
 
 use std::io::{self, Read};
 use std::sync::{Arc, Mutex};
@@ -50,13 +50,13 @@ impl<C: Serialize + DeserializeOwned + Send + 'static> StateMachine for List<C> 
 }
 
 /// The configuration and the data of some members.
-pub struct Site {
+pub struct Cluster {
     pub config: Config,
     pub folder: TempDir,
     pub settings: Settings,
 }
 
-impl Site {
+impl Cluster {
     pub fn new(members: usize) -> Self {
         let places = (1..=members).map(|number| format!("s{number} = \"127.0.0.1:1\"\n"));
         let text = Addresses::fresh(&format!("[locations]\n{}", places.collect::<String>()));
@@ -64,7 +64,7 @@ impl Site {
         settings.call_timeout = Duration::from_secs(120);
         settings.memory_bytes = 1000;
         settings.snapshot_bytes = 300;
-        let config = Config::parse("site.toml", text.unwrap().text()).unwrap();
+        let config = Config::parse("cluster.toml", text.unwrap().text()).unwrap();
         Self { config, folder: tempfile::tempdir().unwrap(), settings }
     }
 
