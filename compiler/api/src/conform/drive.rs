@@ -6,7 +6,7 @@ use evc_base::counted;
 use evc_chart::sequence::{self, Chart};
 use evc_config::Failures;
 use evc_conform::Origin;
-use evc_conform::drive::{Broken, Driver, Environment, Exchange, Outcome};
+use evc_conform::drive::{Driver, Environment, Exchange, Outcome, ProtocolError};
 use evc_runtime::rng::Probability;
 use evc_runtime::{Value, stack};
 
@@ -59,7 +59,7 @@ pub struct Difference {
     chart: Chart,
     name: String,
     seed: u64,
-    dialogue: Vec<Exchange>,
+    transcript: Vec<Exchange>,
     /// The words that name the answer.
     place: String,
     answer: Answer,
@@ -93,7 +93,7 @@ pub fn drive(
                 // The first answer is that to `start`.
                 Outcome::Followed(count) => answers += count as u64 - 1,
                 Outcome::Differed(found) => {
-                    let found = driver.shorten(found).map_err(|it| broken(it, seed))?;
+                    let found = driver.shrink(found).map_err(|it| broken(it, seed))?;
                     return Ok(Report::Differed(
                         Difference::new(&found, seed, subject, settings).into(),
                     ));
@@ -134,12 +134,12 @@ fn surroundings(settings: &Settings, subject: &Subject) -> Result<Environment> {
     })
 }
 
-fn broken(broken: Broken, seed: u64) -> Error {
+fn broken(broken: ProtocolError, seed: u64) -> Error {
     match broken {
-        Broken::Silent { question, reason } => Error::environment(format!(
+        ProtocolError::Silent { question, reason } => Error::environment(format!(
             "with the seed {seed}, the program does not answer {question}: {reason}"
         )),
-        Broken::Malformed(Exchange { question, answer }, reason) => {
+        ProtocolError::Malformed(Exchange { question, answer }, reason) => {
             let message = format!(
                 "with the seed {seed}, an answer is invalid: {reason}\n  question  {question}\n  \
                  answer    {answer}"
@@ -153,7 +153,7 @@ fn broken(broken: Broken, seed: u64) -> Error {
 
 impl Difference {
     fn new(
-        evc_conform::drive::Difference { dialogue, refusal, .. }: &evc_conform::drive::Difference,
+        evc_conform::drive::Difference { transcript, refusal, .. }: &evc_conform::drive::Difference,
         seed: u64,
         subject: &Subject,
         settings: &Settings,
@@ -170,7 +170,7 @@ impl Difference {
             run: run.refused(refusal, &place),
             name: subject.deployment.name(),
             seed,
-            dialogue: dialogue.clone(),
+            transcript: transcript.clone(),
             place,
             answer: subject::answer(refusal),
             reason: refusal.report(&subject.model, "the program", &name_of),
@@ -180,7 +180,7 @@ impl Difference {
     fn text(&self, Style { palette, columns }: &Style) -> String {
         let Self { name, seed, place, reason, .. } = self;
         let mut text = sequence::painted(&self.chart, *columns, palette) + "\n";
-        for (Exchange { question, answer }, number) in self.dialogue.iter().zip(1..) {
+        for (Exchange { question, answer }, number) in self.transcript.iter().zip(1..) {
             text += &format!("{number:3}  asked     {question}\n     answered  {answer}\n");
         }
         let verdict = match self.answer {

@@ -1,7 +1,7 @@
 //! A first mapping for a log.
 
 use evc_base::SourceMap;
-use evc_conform::{Survey, Unreadable};
+use evc_conform::{LogSample, Unreadable};
 
 use super::examination::{Settings, mapping};
 use super::subject::Subject;
@@ -19,16 +19,16 @@ pub fn propose(deployment: &Deployment, settings: &Settings, host: &dyn Host) ->
     let files = &*deployment.files;
     let subject = Subject::new(deployment, host)?;
     let mapping = mapping(files, settings, &subject.model, &mut SourceMap::new())?;
-    let mut survey = Survey::new(&subject.model, &mapping);
+    let mut sample = LogSample::new(&subject.model, &mapping);
     for path in &settings.logs {
-        source::lines(files, path, |number, line| match survey.line(number, line) {
+        source::lines(files, path, |number, line| match sample.line(number, line) {
             Err(error) if error.reason != Unreadable::Cut => {
                 Err(Error::input(format!("{}:{}: {}", path.display(), error.number, error.reason)))
             }
             _ => Ok(()),
         })?;
     }
-    survey.mapping().ok_or_else(|| {
+    sample.mapping().ok_or_else(|| {
         Error::input("no member of the log can name its lines").help(
             r"for plain text, give `--map` a file with a line such as `pattern = '(?<host>\S+): (?<msg>.*)'`",
         )

@@ -1,8 +1,8 @@
-//! Tests a program by putting it in the place of one node in simulated runs.
+//! Model-based testing: a program takes the place of one node in simulated runs.
 //!
 //! Each step of the environment becomes lines of a log, and so does each answer of the program. So
-//! the [`Search`] both simulates the other nodes and judges the program. A run that shows a
-//! difference is shortened by delta debugging (A. Zeller, R. Hildebrandt, 2002).
+//! the [`Search`] both simulates the other nodes and checks the program. A failing run is shrunk by
+//! delta debugging (A. Zeller, R. Hildebrandt, 2002).
 
 mod schedule;
 
@@ -11,17 +11,17 @@ use evc_runtime::trace::Recovery;
 use evc_runtime::{Loc, Value};
 use serde_json::Value as Json;
 
+use crate::candidates::inputs;
 use crate::json::mismatch;
-use crate::line::{Described, Line, Origin, Statement};
+use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::Model;
 use crate::native;
 use crate::pattern::Pattern;
 use crate::refusal::Refusal;
 use crate::run::Run;
 use crate::search::{Options, Search};
-use crate::ways::inputs;
 pub use schedule::Environment;
-use schedule::{Move, Schedule};
+use schedule::{Schedule, Step};
 
 /// A question to the program, and its answer. Each is one line of JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,23 +35,23 @@ pub struct Exchange {
 /// A run in which the program does not follow the specification.
 pub struct Difference {
     /// The exchanges of the run. The [number](Origin::number) of a line is that of its exchange.
-    pub dialogue: Vec<Exchange>,
+    pub transcript: Vec<Exchange>,
     /// The answer that no run explains.
     pub refusal: Box<Refusal>,
-    moves: Vec<Move>,
+    steps: Vec<Step>,
 }
 
 /// The result of a run.
 pub enum Outcome {
     /// The program has followed the specification; holds the number of its answers.
     Followed(usize),
-    /// It has not.
+    /// The program has deviated from the specification.
     Differed(Difference),
 }
 
-/// Why a run cannot be judged.
+/// A violation of the protocol of questions and answers. The run then has no verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Broken {
+pub enum ProtocolError {
     /// The program gave no answer to a question.
     Silent {
         /// The question.
@@ -63,7 +63,7 @@ pub enum Broken {
     Malformed(Exchange, String),
 }
 
-/// A program at a node.
+/// The test driver for a program that takes the place of one node.
 pub struct Driver<'a> {
     /// The specification.
     pub model: &'a Model,
@@ -77,15 +77,15 @@ pub struct Driver<'a> {
     pub ask: &'a mut dyn FnMut(&str) -> Result<String, String>,
 }
 
-/// A run so far.
+/// The state of the current run.
 struct Session<'m> {
     search: Search<'m>,
-    dialogue: Vec<Exchange>,
-    moves: Vec<Move>,
+    transcript: Vec<Exchange>,
+    steps: Vec<Step>,
 }
 
 impl<'a> Driver<'a> {
-    /// Makes the random run of a seed, with at most `steps` steps.
+    /// Makes the random run of a seed, with at most `steps_max` steps.
     ///
     /// # Errors
     /// If the program breaks the protocol.
@@ -93,23 +93,23 @@ impl<'a> Driver<'a> {
         &mut self,
         environment: &Environment,
         seed: u64,
-        steps: usize,
-    ) -> Result<Outcome, Broken> {
+        steps_max: usize,
+    ) -> Result<Outcome, ProtocolError> {
         let mut schedule = Schedule::new(environment, self.node, seed);
-        self.play(steps, &mut |run| schedule.next(run))
+        self.play(steps_max, &mut |run| schedule.next(run))
     }
 
-    /// Shortens a run with a difference until leaving out any step would remove the difference.
+    /// Shrinks a failing run until it is 1-minimal: without any one of its steps, it would pass.
     ///
     /// # Errors
     /// As [`Self::run`].
-    pub fn shorten(&mut self, mut difference: Difference) -> Result<Difference, Broken> {
-        let mut length = difference.moves.len().div_ceil(2);
+    pub fn shrink(&mut self, mut difference: Difference) -> Result<Difference, ProtocolError> {
+        let mut length = difference.steps.len().div_ceil(2);
         while length > 0 {
-            let before = difference.moves.len();
+            let before = difference.steps.len();
             let mut start = 0;
-            while start < difference.moves.len() {
-                let all = difference.moves.iter().enumerate();
+            while start < difference.steps.len() {
+                let all = difference.steps.iter().enumerate();
                 let mut rest = all
                     .filter(|(at, _)| !(start..start + length).contains(at))
                     .map(|(_, step)| step);
@@ -118,7 +118,7 @@ impl<'a> Driver<'a> {
                     Outcome::Followed(_) => start += length,
                 }
             }
-            if length > 1 || difference.moves.len() == before {
+            if length > 1 || difference.steps.len() == before {
                 length /= 2;
             }
         }
@@ -127,14 +127,14 @@ impl<'a> Driver<'a> {
 
     fn play(
         &mut self,
-        steps: usize,
-        next: &mut dyn FnMut(&Run<'_>) -> Option<Move>,
-    ) -> Result<Outcome, Broken> {
+        steps_max: usize,
+        next: &mut dyn FnMut(&Run<'_>) -> Option<Step>,
+    ) -> Result<Outcome, ProtocolError> {
         let options = Options { has_duplicates: true, ..Options::default() };
         let mut session = Session {
             search: Search::new(self.model, options),
-            dialogue: Vec::new(),
-            moves: Vec::new(),
+            transcript: Vec::new(),
+            steps: Vec::new(),
         };
         let parameters = self
             .parameters
@@ -148,37 +148,37 @@ impl<'a> Driver<'a> {
         self.exchange(&mut session, start, None)?;
         loop {
             if let Err(refusal) = session.search.explain(u64::MAX) {
-                let Session { dialogue, moves, .. } = session;
-                return Ok(Outcome::Differed(Difference { dialogue, refusal, moves }));
+                let Session { transcript, steps, .. } = session;
+                return Ok(Outcome::Differed(Difference { transcript, refusal, steps }));
             }
             let Some(step) =
-                (session.moves.len() < steps).then(|| next(&session.search.run)).flatten()
+                (session.steps.len() < steps_max).then(|| next(&session.search.run)).flatten()
             else {
-                return Ok(Outcome::Followed(session.dialogue.len()));
+                return Ok(Outcome::Followed(session.transcript.len()));
             };
-            session.moves.push(step.clone());
+            session.steps.push(step.clone());
             self.take(&mut session, step)?;
         }
     }
 
-    fn take(&mut self, session: &mut Session<'a>, step: Move) -> Result<(), Broken> {
+    fn take(&mut self, session: &mut Session<'a>, step: Step) -> Result<(), ProtocolError> {
         let (node, statement, question) = match step {
-            Move::Time => {
+            Step::Time => {
                 return self.exchange(session, format!(r#"{{"time":{}}}"#, self.tick_ms), None);
             }
-            Move::Deliver { from, to, message } => {
+            Step::Deliver { from, to, message } => {
                 let name = Json::from(self.model.name_of(&message));
                 let sender = from
                     .map(|from| format!(r#","from":{}"#, text(&Value::Loc(from))))
                     .unwrap_or_default();
                 let question =
                     format!(r#"{{"receives":{name},"value":{}{sender}}}"#, text(&message.body));
-                (to, Statement::Receives(Described::exactly(&message, from)), Some(question))
+                (to, Statement::Receives(MessagePattern::exactly(&message, from)), Some(question))
             }
-            Move::Act(node, action) => {
-                (node, Statement::Does(Described::exactly(&action, None)), None)
+            Step::Act(node, action) => {
+                (node, Statement::Does(MessagePattern::exactly(&action, None)), None)
             }
-            Move::Restart(node, recovery) => {
+            Step::Restart(node, recovery) => {
                 let state = if recovery == Recovery::Kept { "kept" } else { "fresh" };
                 (node, Statement::Restarts(recovery), Some(format!(r#"{{"restarts":"{state}"}}"#)))
             }
@@ -200,16 +200,16 @@ impl<'a> Driver<'a> {
         session: &mut Session<'a>,
         question: String,
         event: Option<Statement>,
-    ) -> Result<(), Broken> {
+    ) -> Result<(), ProtocolError> {
         let answer = match (self.ask)(&question) {
             Ok(answer) => answer.trim().to_owned(),
-            Err(reason) => return Err(Broken::Silent { question, reason }),
+            Err(reason) => return Err(ProtocolError::Silent { question, reason }),
         };
         let exchange = Exchange { question, answer };
-        session.dialogue.push(exchange.clone());
+        session.transcript.push(exchange.clone());
         let lines = self.lines(session.origin(), event, &exchange.answer);
         lines
-            .map_err(|reason| Broken::Malformed(exchange, reason))?
+            .map_err(|reason| ProtocolError::Malformed(exchange, reason))?
             .into_iter()
             .for_each(|line| session.search.add(line));
         Ok(())
@@ -248,37 +248,39 @@ impl<'a> Driver<'a> {
 }
 
 impl Session<'_> {
-    /// The place of the lines of the current step.
+    /// The origin of the lines of the current step.
     fn origin(&self) -> Origin {
-        Origin { file: 0, number: self.dialogue.len(), item: 0, order: self.moves.len() as u64 }
+        Origin { file: 0, number: self.transcript.len(), item: 0, order: self.steps.len() as u64 }
     }
 }
 
 /// Adapts a step of another run so that it can happen in this run. If its message was not sent, the
 /// step delivers the latest message of the same kind on the same link instead.
-fn adapted(run: &Run<'_>, step: &Move) -> Option<Move> {
-    let similar = |message| Described { body: Pattern::Any, ..Described::exactly(message, None) };
+fn adapted(run: &Run<'_>, step: &Step) -> Option<Step> {
+    let similar =
+        |message| MessagePattern { body: Pattern::Any, ..MessagePattern::exactly(message, None) };
     match step {
-        Move::Deliver { from, to, message } => {
-            let wanted = Described::exactly(message, *from);
+        Step::Deliver { from, to, message } => {
+            let wanted = MessagePattern::exactly(message, *from);
             let in_flight = |wanted| {
-                run.inbox(*to)
-                    .fitting(wanted, |envelope| envelope.from == *from && run.is_alive(envelope))
+                run.inbox(*to).matching(wanted, |envelope| {
+                    envelope.from == *from && run.is_deliverable(envelope)
+                })
             };
             if !in_flight(&wanted).is_empty() || !inputs(run.model, *to, &wanted).is_empty() {
                 return Some(step.clone());
             }
             let message = in_flight(&similar(message)).pop()?.message.clone();
-            Some(Move::Deliver { from: *from, to: *to, message })
+            Some(Step::Deliver { from: *from, to: *to, message })
         }
-        Move::Act(node, action) => {
+        Step::Act(node, action) => {
             let offers = run.offers(*node, run.state(*node));
             let same = offers.iter().find(|offer| *offer == action);
             let action =
-                same.or_else(|| offers.iter().find(|offer| similar(action).fits(offer, None)))?;
-            Some(Move::Act(*node, action.clone()))
+                same.or_else(|| offers.iter().find(|offer| similar(action).matches(offer, None)))?;
+            Some(Step::Act(*node, action.clone()))
         }
-        Move::Time | Move::Restart(..) => Some(step.clone()),
+        Step::Time | Step::Restart(..) => Some(step.clone()),
     }
 }
 

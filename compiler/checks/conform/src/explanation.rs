@@ -1,4 +1,4 @@
-//! The run that a search has found, in one order.
+//! The run that a search has found, as a linear sequence of events.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -8,21 +8,20 @@ use evc_runtime::Loc;
 
 use crate::line::Origin;
 use crate::model::Model;
-use crate::pattern::brief;
+use crate::pattern::abbreviated;
 use crate::run::Histories;
 use crate::run::entry::{Entry, Trigger};
 
 /// The events of a run in a causal order that is close to the order of the lines.
 pub struct Explanation {
-    /// Each event with its node, and the node's next line, before which an inferred event is
-    /// reported.
-    events: Vec<Placed>,
+    /// The events, in order.
+    events: Vec<OrderedEvent>,
 }
 
-struct Placed {
+struct OrderedEvent {
     node: Loc,
     entry: Rc<Entry>,
-    /// The next line of the node, if it has one.
+    /// The next line of the node, if it has one. An inferred event is reported before that line.
     next: Option<Origin>,
 }
 
@@ -37,9 +36,10 @@ pub struct Inferred {
     pub before: Option<Origin>,
 }
 
-/// A sentence about an event, without its subject.
-pub(crate) fn predicate(model: &Model, trigger: &Trigger) -> String {
-    let shown = |message: &Message| format!("{} {}", model.name_of(message), brief(&message.body));
+/// Describes an event without naming its node, as in `receives copy 1 from p`.
+pub(crate) fn describe_event(model: &Model, trigger: &Trigger) -> String {
+    let shown =
+        |message: &Message| format!("{} {}", model.name_of(message), abbreviated(&message.body));
     match trigger {
         Trigger::Boot => "boots".to_owned(),
         Trigger::Receipt(envelope) => match envelope.from {
@@ -73,7 +73,7 @@ impl Explanation {
         let mut done: BTreeMap<Loc, usize> = histories.keys().map(|node| (*node, 0)).collect();
         let mut events = Vec::new();
         for (_, node, position) in lines {
-            // The entries that have to come first, the most urgent one last.
+            // The stack of a depth-first search for the entries that have to come first.
             let mut wanted = vec![(node, position)];
             while let Some(&(node, position)) = wanted.last() {
                 assert!(wanted.len() <= senders.len() + 1, "the causal order has no cycle");
@@ -93,7 +93,7 @@ impl Explanation {
                 done.insert(node, next + 1);
                 if entry.event.is_some() {
                     let next = rest.iter().find_map(|entry| Some(entry.line.as_ref()?.origin));
-                    events.push(Placed { node, entry: Rc::clone(entry), next });
+                    events.push(OrderedEvent { node, entry: Rc::clone(entry), next });
                 }
             }
         }
@@ -102,17 +102,17 @@ impl Explanation {
 
     /// The entries that have an event, each with its node.
     pub(crate) fn events(&self) -> impl Iterator<Item = (Loc, &Rc<Entry>)> {
-        self.events.iter().map(|placed| (placed.node, &placed.entry))
+        self.events.iter().map(|ordered| (ordered.node, &ordered.entry))
     }
 
     /// The inferred events, in order.
     pub fn inferred(&self, model: &Model) -> Vec<Inferred> {
-        let inferred = |Placed { node, entry, next }: &Placed| {
+        let inferred = |OrderedEvent { node, entry, next }: &OrderedEvent| {
             let trigger = entry.inferred()?;
             let name = model.name_of(trigger.message()?).to_owned();
             Some(Inferred {
                 name,
-                text: format!("{node} {}", predicate(model, trigger)),
+                text: format!("{node} {}", describe_event(model, trigger)),
                 before: *next,
             })
         };

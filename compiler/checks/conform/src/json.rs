@@ -1,21 +1,21 @@
 //! Patterns from JSON, in the form in which traces write values.
 //!
-//! Programs log less than a trace contains, and use other types. So an object may omit fields, a
-//! value may be in a string, a location or a token may be a number, and `null` stands for anything
-//! where it denotes no value.
+//! Programs log less than a trace contains, and use other types. So the conversion is lenient: an
+//! object may omit fields, a value may be quoted, and a location or a token may be a number. `null`
+//! is a wildcard, unless it is a value of the expected type.
 
 use evc_base::listed;
 use evc_ir::Ty;
 use evc_runtime::{Tok, Value};
 use serde_json::Value as Json;
 
-use crate::model::{Model, Named};
+use crate::model::{Model, TypeDefinition};
 use crate::pattern::{Collection, Pattern, Tag};
 
 /// The number of characters of a value that an error repeats.
 const QUOTED_MAX: usize = 60;
 
-/// The text of a value that is no array and no object.
+/// The text of a scalar; `None` for an array or an object.
 pub fn scalar(json: &Json) -> Option<String> {
     match json {
         Json::String(text) => Some(text.clone()),
@@ -37,7 +37,7 @@ pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
     child(path).or_else(|| path.match_indices('.').find_map(inside))
 }
 
-/// The integer that a text denotes, also with a fraction of zero.
+/// Parses an integer. A form such as `5.0` is accepted, too.
 fn integer(text: &str, json: &Json) -> Result<i64, String> {
     /// Beyond this, a number with a fraction may have been rounded.
     const EXACT_MAX: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
@@ -62,7 +62,7 @@ pub fn mismatch(expected: &str, found: &Json) -> String {
 /// The values of a type that a JSON value may denote.
 ///
 /// # Errors
-/// What was expected and found.
+/// If the JSON does not have this type. The message says what was expected and found.
 pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
     let ty = model.resolved(ty);
     let text = scalar(json).filter(|_| !json.is_null());
@@ -127,7 +127,7 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             }
             _ => Err(mismatch("an object with `signer` and `content`", json)),
         },
-        Ty::Named(name) if let Named::Data(constructors) = model.named(name) => {
+        Ty::Named(name) if let TypeDefinition::Data(constructors) = model.named(name) => {
             let member = only_member(json).or(json.as_str().map(|name| (name, &Json::Null)));
             let found = member.and_then(|(name, inner)| {
                 constructors
@@ -141,9 +141,7 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             };
             tagged(model, Tag::Data(Tok::new(name)), inner, ty)
         }
-        Ty::Named(_) | Ty::Msg | Ty::Digest | Ty::Function(..) => {
-            Ok(Pattern::Written(json.clone()))
-        }
+        Ty::Named(_) | Ty::Msg | Ty::Digest | Ty::Function(..) => Ok(Pattern::Opaque(json.clone())),
     }
 }
 

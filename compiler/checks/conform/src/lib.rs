@@ -5,29 +5,41 @@
 //! lost message is one that no line receives, and the order between nodes follows from the
 //! messages.
 //!
-//! Reading order: a [`Model`] is the specification with its configuration. `records` finds the
-//! objects in the text of a log, and a [`Reader`] turns them into [`Line`]s, which contain
-//! `pattern`s. A [`Mapping`] describes a program's own format, and a [`Survey`] proposes one. `run`
-//! holds the histories and the messages in flight, and `ways` lists how a line can extend a
-//! history. [`Search`] chooses among the ways: by backtracking if the log has all events, and by
-//! editing the past of a node if the log may omit some. The result is a [`Refusal`] or an
-//! [`Explanation`]. The simulator replays an explanation to make its trace, so a bug in the search
-//! cannot make evc accept an impossible run. [`Precedence`] tells which part of the order of that
-//! run the log establishes. [`drive`] produces the lines by asking a program.
-//!
 //! # Terms
 //!
-//! - A *statement* is what a line says about an event or a send.
+//! - A *statement* says that a node receives or sends a message, takes an action, or restarts. A
+//!   [`Line`] holds one statement, so a line of text may become several.
+//! - A *member* is a key of a JSON object with its value, as in RFC 8259.
+//! - A *record* is a line of text, or the lines of one JSON object.
+//! - A *payload* is the part of a record's object that the mapping reads.
 //! - An *entry* is an element of the history of a node: a line, an event, or both.
-//! - A *way* is an entry that would explain the next line of a node.
-//! - An *inferred* event is one that no line states.
+//! - A *candidate* is an entry that would explain the next line of a node.
+//! - An *inferred* event is one that the log omits.
 //! - A *stuttering* event leaves the state of its node unchanged.
-//! - A message is *owed* if its send has been taken back while its receipt is still in the run.
+//! - An *orphan* message is received in the run, but its send has been undone. The term comes from
+//!   rollback recovery.
+//! - A *probe* is a message that asks a process whether it offers one particular action.
+//! - A *refusal* is the verdict that no run explains a line.
+//!
+//! # Reading order
+//!
+//! 1. A [`Model`] is the specification with its configuration.
+//! 2. `records` finds the objects in the text of a log. A [`Reader`] turns them into [`Line`]s,
+//!    which contain `pattern`s. A [`Mapping`] describes a program's own log format, and a
+//!    [`LogSample`] proposes a mapping.
+//! 3. `run` holds the histories and the messages in flight, and `candidates` lists the entries that
+//!    can extend a history.
+//! 4. [`Search`] chooses among the candidates. It backtracks if the log has all events, and edits
+//!    the history of a node if the log may omit some. The result is a [`Refusal`] or an
+//!    [`Explanation`].
+//! 5. The simulator replays an explanation to make its trace, so a bug in the search cannot make
+//!    evc accept an impossible run. [`Precedence`] is the part of the order of that run that the
+//!    log establishes.
+//! 6. [`drive`] gets the lines from a running program instead of a log.
 
-mod actions;
+mod candidates;
+mod container;
 pub mod drive;
-mod envelope;
-mod events;
 mod explanation;
 mod json;
 mod line;
@@ -36,6 +48,7 @@ mod merge;
 mod model;
 mod native;
 mod pattern;
+mod payloads;
 mod precedence;
 mod probes;
 mod proposal;
@@ -45,11 +58,11 @@ mod refusal;
 mod replay;
 mod run;
 mod search;
-mod stamp;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod text;
-mod ways;
+mod timestamp;
 
 pub use explanation::{Explanation, Inferred};
 pub use line::{Line, Origin};
@@ -58,7 +71,7 @@ pub use merge::merge;
 pub use model::{Kind, Model, Setting};
 pub use precedence::Precedence;
 pub use probes::Probes;
-pub use proposal::Survey;
+pub use proposal::LogSample;
 pub use reader::{Content, Reader, Totals, UnknownLine};
 pub use records::LINE_BYTES_MAX;
 pub use refusal::{Certainty, Refusal, Split};

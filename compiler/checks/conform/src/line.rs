@@ -1,4 +1,4 @@
-//! The meaning of a line of a log.
+//! The statements of a log, independent of its format.
 
 use evc_interp::Message;
 use evc_runtime::Loc;
@@ -6,9 +6,9 @@ use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
 use crate::pattern::Pattern;
-use crate::stamp::{Stamp, Vector};
+use crate::timestamp::{Timestamp, VectorClock};
 
-/// The place of a line.
+/// The position of a line in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
     /// The index of its file.
@@ -25,15 +25,16 @@ pub struct Origin {
 #[derive(Clone, Debug)]
 pub struct Line {
     pub(crate) origin: Origin,
-    /// Its place in time, if it has one.
-    pub(crate) stamp: Option<Stamp>,
+    /// Its timestamp, if it has one.
+    pub(crate) timestamp: Option<Timestamp>,
     /// Its vector clock, if it has one.
-    pub(crate) vector: Option<Vector>,
+    pub(crate) vector: Option<VectorClock>,
     pub(crate) node: Loc,
     pub(crate) statement: Statement,
-    /// Whether the statement may be false.
+    /// Whether the line may also have no event, as with `may receive` in a mapping.
     pub(crate) is_optional: bool,
-    /// Whether the node may have another event only after earlier lines have stated all its sends.
+    /// Whether the log is complete about sends: a new event requires that all sends of the previous
+    /// event are logged.
     pub(crate) is_strict: bool,
     /// Whether its event may fault, and then has no effect.
     pub(crate) may_fault: bool,
@@ -41,21 +42,21 @@ pub struct Line {
     pub(crate) state: Vec<(usize, Pattern)>,
 }
 
-/// What a line says that its node does.
+/// A statement of a line about its node.
 #[derive(Clone, Debug)]
 pub enum Statement {
     Nothing,
-    Receives(Described),
-    Does(Described),
-    Sends(Described),
+    Receives(MessagePattern),
+    Does(MessagePattern),
+    Sends(MessagePattern),
     Restarts(Recovery),
-    /// Earlier lines have stated all sends of the latest event.
+    /// The latest event has no sends besides those that are logged.
     SendsNoMore,
 }
 
-/// A message as a line describes it.
+/// A pattern for a message, as a line gives it.
 #[derive(Clone, Debug)]
-pub struct Described {
+pub struct MessagePattern {
     pub kind: Kind,
     pub body: Pattern,
     /// The sender of a receipt, or the destination of a send.
@@ -66,7 +67,7 @@ impl Line {
     pub(crate) fn new(origin: Origin, node: Loc, statement: Statement) -> Self {
         Self {
             origin,
-            stamp: None,
+            timestamp: None,
             vector: None,
             node,
             statement,
@@ -78,29 +79,30 @@ impl Line {
     }
 }
 
-impl Described {
-    /// The description that only one message fits.
+impl MessagePattern {
+    /// The pattern that matches only this message.
     pub fn exactly(message: &Message, peer: Option<Loc>) -> Self {
         let kind = Kind::of(message).expect("no line describes the boot message");
         Self { kind, body: Pattern::Is(message.body.clone()), peer }
     }
 
-    /// Whether a message fits. `peer` is `None` if the message is an action or comes from outside.
-    pub fn fits(&self, message: &Message, peer: Option<Loc>) -> bool {
+    /// Whether a message matches. `peer` is `None` if the message is an action or comes from
+    /// outside.
+    pub fn matches(&self, message: &Message, peer: Option<Loc>) -> bool {
         Kind::of(message) == Some(self.kind)
             && self.peer.zip(peer).is_none_or(|(stated, peer)| stated == peer)
-            && self.body.fits(&message.body)
+            && self.body.matches(&message.body)
     }
 
     /// The text, with a preposition before the peer.
     pub fn text(&self, model: &Model, preposition: &str) -> String {
         let peer = self.peer.map(|peer| format!(" {preposition} {peer}")).unwrap_or_default();
-        format!("{} {}{peer}", model.of(self.kind).name, self.body)
+        format!("{} {}{peer}", model.declaration(self.kind).name, self.body)
     }
 }
 
 impl Statement {
-    /// The predicate of a sentence about the node.
+    /// Describes the statement without naming its node, as in `sends copied 1`.
     pub fn text(&self, model: &Model) -> String {
         match self {
             Self::Nothing => "has no event".to_owned(),

@@ -1,4 +1,4 @@
-//! Mappings: what the lines of a program's own log mean in the words of the specification.
+//! Mappings: translations from a program's own log lines to statements about the specification.
 //!
 //! `template` has the syntax of their patterns, `fill` applies a pattern to a line, and `read`
 //! reads a mapping file. The page `conform.md` of the manual describes that file.
@@ -17,14 +17,14 @@ use evc_runtime::trace::Recovery;
 use serde_json::Value as Json;
 
 use crate::json::{member, mismatch, scalar};
-use crate::line::{Described, Statement};
+use crate::line::{MessagePattern, Statement};
 use crate::model::{Kind, Model};
 use crate::native;
 use crate::pattern::Pattern;
 use crate::records::Format;
-use crate::stamp::Time;
+use crate::timestamp::Time;
 pub(crate) use fill::Usage;
-use fill::{Filler, Words, unknown};
+use fill::{Filler, Substitutions, unknown};
 use template::Template;
 
 /// The description of a format of lines. Without `name` and `[state]`, lines have evc's own form.
@@ -35,15 +35,15 @@ pub struct Mapping {
     name: Vec<Template>,
     node: Option<Template>,
     time: Option<Template>,
-    /// By how much the clocks of two nodes may differ, in the parts of the unit of times.
+    /// The maximum clock skew between two nodes, in billionths of the unit of `time`.
     pub(crate) tolerance: i128,
     from: Option<Template>,
     to: Option<Template>,
-    /// The conditions for lines that say nothing: objects with paths and their values.
+    /// The conditions for skipping a line. Each is an object of paths and their required values.
     skip: Vec<Json>,
     omits: Vec<Kind>,
-    words: Words,
-    /// The values of missing members: the first words of a line's name, a path and a value.
+    substitutions: Substitutions,
+    /// The defaults for missing members: the first words of a line's name, a path and a value.
     missing: Vec<(Vec<String>, String, Json)>,
     /// The parts of states that are not compared: the first words of a line's name, the index of a
     /// variable, and a path of fields.
@@ -56,7 +56,7 @@ pub struct Mapping {
     lines_at: Option<Span>,
 }
 
-/// The template of a statement.
+/// A rule of the table `[lines]`: the template of one statement.
 struct Rule {
     node: Option<Template>,
     is_optional: bool,
@@ -73,20 +73,20 @@ enum Verb {
     Restarts(Recovery),
 }
 
-/// A statement of a line.
-pub(crate) struct Stated {
+/// A statement that the mapping has produced for a line.
+pub(crate) struct MappedStatement {
     /// The name of its node, if that is not the line's.
     pub node: Option<String>,
     pub statement: Statement,
     pub is_optional: bool,
 }
 
-/// The content of a line.
+/// The result of applying the mapping to a line.
 #[derive(Default)]
-pub(crate) struct Meaning {
+pub(crate) struct MappedLine {
     /// The name of its node, if it gives one.
     pub node: Option<String>,
-    pub statements: Vec<Stated>,
+    pub statements: Vec<MappedStatement>,
     pub state: Vec<(usize, Pattern)>,
     /// Its name, if the mapping has no entry for it.
     pub unlisted: Option<String>,
@@ -112,8 +112,9 @@ impl Mapping {
         self.time.is_some()
     }
 
-    /// The texts by which a line that says something can be recognised: the names of messages, or
-    /// the first member of the names of lines.
+    /// The names that mark a relevant line: the names of messages in evc's own form, or else the
+    /// keys of `[lines]` that have statements. If `name` has several parts, only the first word of
+    /// each key counts.
     pub(crate) fn names(&self, model: &Model) -> BTreeSet<String> {
         if self.is_native() {
             return model.messages.iter().map(|message| message.name.clone()).collect();
@@ -126,44 +127,47 @@ impl Mapping {
         stating.filter_map(|(words, _)| first(words)).filter(|name| !name.is_empty()).collect()
     }
 
-    /// The content of an [event](crate::events) of an object, or of an object without any.
-    pub(crate) fn meaning(
+    /// Applies the mapping to a [payload](crate::payloads) of the object `whole`. `payload` is
+    /// `None` if the object has none.
+    pub(crate) fn apply(
         &self,
         model: &Model,
         whole: &Json,
-        event: Option<&Json>,
+        payload: Option<&Json>,
         usage: &mut Usage,
-    ) -> Result<Meaning, String> {
-        let is_skipped = self.skip.iter().any(|it| meets(event.unwrap_or(whole), it));
-        let Some(line) = event.filter(|_| !is_skipped) else {
-            return Ok(Meaning { is_known: is_skipped, ..Meaning::default() });
+    ) -> Result<MappedLine, String> {
+        let is_skipped = self.skip.iter().any(|it| meets(payload.unwrap_or(whole), it));
+        let Some(line) = payload.filter(|_| !is_skipped) else {
+            return Ok(MappedLine { is_known: is_skipped, ..MappedLine::default() });
         };
-        let told = |error: Box<Diagnostic>| match error.help {
+        let error_text = |error: Box<Diagnostic>| match error.help {
             Some(hint) => format!("{}: {hint}", error.message),
             None => error.message,
         };
-        let mut filler = Filler { model, words: &self.words, line: Some(line), usage };
-        let name = self.name(&mut filler).map_err(told)?;
+        let mut filler =
+            Filler { model, substitutions: &self.substitutions, line: Some(line), usage };
+        let name = self.name(&mut filler).map_err(error_text)?;
         let completed = self.completed(line, &name);
         filler.line = Some(&completed);
-        let mut meaning = match self.is_native() {
-            true => native_meaning(model, &completed)?,
-            false => self.filled(&name, &mut filler).map_err(told)?,
+        let mut mapped = if self.is_native() {
+            read_native(model, &completed)?
+        } else {
+            self.filled(&name, &mut filler).map_err(error_text)?
         };
-        let is_stating = meaning.says_something();
-        meaning.node.take_if(|_| self.node.is_some());
+        let is_relevant = mapped.is_relevant();
+        mapped.node.take_if(|_| self.node.is_some());
         // Loggers put the node and the time beside the member that `event` names.
         for line in [&*completed, whole] {
             filler.line = Some(line);
-            if let Some(node) = self.node.as_ref().filter(|_| meaning.node.is_none()) {
-                meaning.node = filler.text(node).map_err(told)?;
+            if let Some(node) = self.node.as_ref().filter(|_| mapped.node.is_none()) {
+                mapped.node = filler.text(node).map_err(error_text)?;
             }
-            if let Some(time) = self.time.as_ref().filter(|_| is_stating && meaning.time.is_none())
+            if let Some(time) = self.time.as_ref().filter(|_| is_relevant && mapped.time.is_none())
             {
-                meaning.time = filler.time(time).map_err(told)?;
+                mapped.time = filler.time(time).map_err(error_text)?;
             }
         }
-        Ok(meaning)
+        Ok(mapped)
     }
 
     /// The words of the name of a line.
@@ -176,7 +180,7 @@ impl Mapping {
         Ok(name)
     }
 
-    /// A line with the values of its missing members. Entries with longer names have priority.
+    /// A line with defaults for its missing members. Entries with longer names have priority.
     fn completed<'j>(&self, line: &'j Json, name: &[String]) -> Cow<'j, Json> {
         let mut line = Cow::Borrowed(line);
         let mut entries: Vec<_> =
@@ -192,27 +196,37 @@ impl Mapping {
         line
     }
 
-    fn filled(&self, name: &[String], filler: &mut Filler<'_>) -> Result<Meaning, Box<Diagnostic>> {
+    fn filled(
+        &self,
+        name: &[String],
+        filler: &mut Filler<'_>,
+    ) -> Result<MappedLine, Box<Diagnostic>> {
         let rules = (1..=name.len()).rev().find_map(|count| self.lines.get(name.get(..count)?));
         let mut statements = Vec::new();
         for rule in rules.into_iter().flatten() {
             let node = rule.node.as_ref().map(|node| filler.text(node)).transpose()?.flatten();
             let statement = self.statement(rule, filler)?;
-            statements.push(Stated { node, statement, is_optional: rule.is_optional });
+            statements.push(MappedStatement { node, statement, is_optional: rule.is_optional });
         }
         let mut state = Vec::new();
         for (index, ty, template) in &self.state {
             let mut pattern = filler.pattern(template, ty)?;
             for (words, variable, path) in &self.uncompared {
                 if variable == index && name.starts_with(words) {
-                    pattern.free(path);
+                    pattern.ignore_at(path);
                 }
             }
             state.push((*index, pattern));
         }
-        state.retain(|(_, pattern)| pattern.says_something());
+        state.retain(|(_, pattern)| pattern.is_restrictive());
         let unlisted = (rules.is_none() && !name.is_empty()).then(|| name.join(" "));
-        Ok(Meaning { statements, state, unlisted, is_known: rules.is_some(), ..Meaning::default() })
+        Ok(MappedLine {
+            statements,
+            state,
+            unlisted,
+            is_known: rules.is_some(),
+            ..MappedLine::default()
+        })
     }
 
     fn statement(
@@ -221,8 +235,8 @@ impl Mapping {
         filler: &mut Filler<'_>,
     ) -> Result<Statement, Box<Diagnostic>> {
         let model = filler.model;
-        let mut described = |kind: Kind, usual: Option<&Template>| {
-            let ty = model.resolved(&model.of(kind).ty);
+        let mut message_pattern = |kind: Kind, usual: Option<&Template>| {
+            let ty = model.resolved(&model.declaration(kind).ty);
             let body =
                 rule.body.as_ref().map_or(Ok(Pattern::any(ty)), |it| filler.pattern(it, ty))?;
             let mut peer = None;
@@ -233,41 +247,41 @@ impl Mapping {
                     |hint| unknown(codes::UNKNOWN_LOCATION, template.span, "location", &name, hint);
                 peer = Some(model.location(&name).map_err(unknown)?);
             }
-            Ok::<_, Box<Diagnostic>>(Described { kind, body, peer })
+            Ok::<_, Box<Diagnostic>>(MessagePattern { kind, body, peer })
         };
         Ok(match rule.verb {
             // The clients of a program need not be locations.
-            Verb::Receives(kind) if model.of(kind).direction == Direction::Input => {
-                Statement::Receives(described(kind, None)?)
+            Verb::Receives(kind) if model.declaration(kind).direction == Direction::Input => {
+                Statement::Receives(message_pattern(kind, None)?)
             }
-            Verb::Receives(kind) => Statement::Receives(described(kind, self.from.as_ref())?),
-            Verb::Does(kind) => Statement::Does(described(kind, None)?),
-            Verb::Sends(kind) => Statement::Sends(described(kind, self.to.as_ref())?),
+            Verb::Receives(kind) => Statement::Receives(message_pattern(kind, self.from.as_ref())?),
+            Verb::Does(kind) => Statement::Does(message_pattern(kind, None)?),
+            Verb::Sends(kind) => Statement::Sends(message_pattern(kind, self.to.as_ref())?),
             Verb::Restarts(recovery) => Statement::Restarts(recovery),
         })
     }
 }
 
-impl Meaning {
+impl MappedLine {
     /// Whether the line states an event, a send or a state.
-    pub fn says_something(&self) -> bool {
+    pub fn is_relevant(&self) -> bool {
         !self.statements.is_empty() || !self.state.is_empty()
     }
 }
 
-/// The content of a line in evc's own form.
-fn native_meaning(model: &Model, line: &Json) -> Result<Meaning, String> {
+/// Reads a line in evc's own form.
+fn read_native(model: &Model, line: &Json) -> Result<MappedLine, String> {
     let name = |it| scalar(it).ok_or_else(|| mismatch("the name of a node", it));
     let node = line.get("node").map(name).transpose()?;
     let statements = native::statements(model, line)?.into_iter();
-    Ok(Meaning {
+    Ok(MappedLine {
         node,
         statements: statements
-            .map(|statement| Stated { node: None, statement, is_optional: false })
+            .map(|statement| MappedStatement { node: None, statement, is_optional: false })
             .collect(),
         state: native::state(model, line)?,
         is_known: line.get("sends").is_some(),
-        ..Meaning::default()
+        ..MappedLine::default()
     })
 }
 

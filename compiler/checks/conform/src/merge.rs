@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use crate::line::{Line, Origin};
-use crate::stamp::Clock;
+use crate::timestamp::Clock;
 
-/// Puts the lines of a whole log, which come file by file, into the order in which the search takes
-/// them.
+/// Sorts the lines of a whole log into the order in which the search takes them. `lines` has the
+/// files one after the other.
 ///
-/// Lines with times are sorted, and one without a time follows the line of its node before it.
-/// Without any times, the files follow each other if a node has lines in several of them. Otherwise
-/// they are interleaved so that they end together.
+/// Lines are sorted by time, and a line without a time stays after the previous line of its node.
+/// If no line has a time, the files are interleaved in proportion to their lengths. They are
+/// concatenated instead if some node has lines in several files.
 pub fn merge(lines: Vec<Line>) -> Vec<Line> {
     let time =
-        |line: &Line| Some(line.stamp.filter(|it| !matches!(it.clock, Clock::File(_)))?.time);
+        |line: &Line| Some(line.timestamp.filter(|it| !matches!(it.clock, Clock::File(_)))?.time);
     let mut files = BTreeMap::new();
     let is_split = lines
         .iter()
@@ -25,9 +25,10 @@ pub fn merge(lines: Vec<Line>) -> Vec<Line> {
     let mut keyed = |line: Line| {
         let Origin { file, number, .. } = line.origin;
         let latest: &mut Option<i128> = latest.entry((file, line.node)).or_default();
-        *latest = match is_interleaved {
-            true => lengths.get(&file).map(|length| ((number as i128) << 32) / *length as i128),
-            false => time(&line).or(*latest),
+        *latest = if is_interleaved {
+            lengths.get(&file).map(|length| ((number as i128) << 32) / *length as i128)
+        } else {
+            time(&line).or(*latest)
         };
         (*latest, line)
     };

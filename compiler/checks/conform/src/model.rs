@@ -7,10 +7,10 @@ use evc_interp::{Machine, Message, Messages};
 use evc_ir::{Direction, MessageId, System, Ty, TypeKind};
 use evc_runtime::{Header, Loc, Schema};
 
-use crate::actions::Summary;
 use crate::probes::Probes;
+use crate::summary::Summary;
 
-/// A configuration.
+/// The parts of a configuration that the search needs.
 #[derive(Clone, Debug, Default)]
 pub struct Setting {
     /// The nodes with their processes, before the first event.
@@ -27,7 +27,7 @@ pub struct Setting {
     pub types: BTreeMap<String, Ty>,
 }
 
-/// A declared message, as the index of its declaration.
+/// The kind of a message: the index of its declaration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Kind(pub(crate) u32);
 
@@ -38,23 +38,23 @@ impl Kind {
     }
 }
 
-/// The facts about a declared message.
-pub(crate) struct Declared {
+/// The declaration of a message.
+pub(crate) struct Declaration {
     pub name: String,
     pub header: Header,
     pub direction: Direction,
     pub ty: Ty,
-    /// What its handler may do.
+    /// The possible effects of its handler.
     pub summary: Summary,
 }
 
-/// The meaning of the name of a type.
-pub(crate) enum Named<'m> {
+/// The definition of a named type.
+pub(crate) enum TypeDefinition<'m> {
     /// Another type.
     Alias(&'m Ty),
     /// A data type with its constructors.
     Data(&'m [(String, Ty)]),
-    /// A type of which nothing is known.
+    /// A type without a known definition.
     Opaque,
 }
 
@@ -62,7 +62,7 @@ pub(crate) enum Named<'m> {
 pub struct Model {
     pub(crate) schema: Messages,
     pub(crate) setting: Setting,
-    pub(crate) messages: Vec<Declared>,
+    pub(crate) messages: Vec<Declaration>,
     /// The state variables of a node, with their types.
     pub(crate) variables: Vec<(String, Ty)>,
     data: BTreeMap<String, Vec<(String, Ty)>>,
@@ -74,7 +74,7 @@ impl Model {
     pub fn new(system: &System, probes: Probes, schema: Messages, setting: Setting) -> Self {
         let root = &system[system.root];
         let declared = system.messages.iter().zip(schema.headers()).zip(0..);
-        let messages = declared.map(|((message, header), index)| Declared {
+        let messages = declared.map(|((message, header), index)| Declaration {
             name: message.name.to_string(),
             header: header.clone(),
             direction: message.direction,
@@ -99,19 +99,21 @@ impl Model {
     /// The message with a name or a header.
     ///
     /// # Errors
-    /// A hint with the existing names.
+    /// If there is no such message. The error is a hint with the existing names.
     pub fn kind(&self, name: &str) -> Result<Kind, String> {
-        let has_header = |message: &Declared| {
+        let has_header = |message: &Declaration| {
             message.header.tokens().iter().map(|token| token.as_str()).eq(name.split_whitespace())
         };
-        let find = |is_it: &dyn Fn(&Declared) -> bool| self.kinds().find(|it| is_it(self.of(*it)));
+        let find = |is_it: &dyn Fn(&Declaration) -> bool| {
+            self.kinds().find(|it| is_it(self.declaration(*it)))
+        };
         find(&|message| message.name == name).or_else(|| find(&has_header)).ok_or_else(|| {
             let names: Vec<_> = self.messages.iter().map(|message| &message.name).collect();
             alternatives(name, "message", "messages", &names)
         })
     }
 
-    /// The messages that a name in a list of omissions denotes: one, or all for `*`.
+    /// The kinds that an element of `omits` denotes: one kind, or all for `*`.
     ///
     /// # Errors
     /// As [`Self::kind`].
@@ -123,7 +125,7 @@ impl Model {
         (0..self.messages.len() as u32).map(Kind)
     }
 
-    pub(crate) fn of(&self, kind: Kind) -> &Declared {
+    pub(crate) fn declaration(&self, kind: Kind) -> &Declaration {
         self.messages.get(kind.0 as usize).expect("a kind comes from the list of messages")
     }
 
@@ -142,7 +144,7 @@ impl Model {
     /// The node with a name.
     ///
     /// # Errors
-    /// A message with the existing ones.
+    /// If there is no such node. The error lists the existing ones.
     pub fn node(&self, name: &str) -> Result<Loc, String> {
         self.nodes().find(|node| node.name() == name).ok_or_else(|| {
             let names: Vec<_> = self.nodes().map(Loc::name).collect();
@@ -159,23 +161,25 @@ impl Model {
         })
     }
 
-    pub(crate) fn named(&self, name: &str) -> Named<'_> {
+    pub(crate) fn named(&self, name: &str) -> TypeDefinition<'_> {
         match (self.setting.types.get(name), self.data.get(name)) {
-            (Some(ty), _) => Named::Alias(ty),
-            (None, Some(constructors)) => Named::Data(constructors),
-            (None, None) => Named::Opaque,
+            (Some(ty), _) => TypeDefinition::Alias(ty),
+            (None, Some(constructors)) => TypeDefinition::Data(constructors),
+            (None, None) => TypeDefinition::Opaque,
         }
     }
 
     /// Resolves a type parameter to its type in the configuration. Other types are unchanged.
     pub(crate) fn resolved<'t>(&'t self, ty: &'t Ty) -> &'t Ty {
         match ty {
-            Ty::Named(name) if let Named::Alias(ty) = self.named(name) => self.resolved(ty),
+            Ty::Named(name) if let TypeDefinition::Alias(ty) = self.named(name) => {
+                self.resolved(ty)
+            }
             _ => ty,
         }
     }
 
-    /// Whether all sums in messages and states have a type `T + Unit`.
+    /// Whether every sum type in messages and states is an option, `T + Unit`.
     pub(crate) fn has_only_options(&self) -> bool {
         fn is_plain(ty: &Ty) -> bool {
             !matches!(ty, Ty::Sum(_, right) if **right != Ty::Unit)
@@ -188,6 +192,6 @@ impl Model {
 
     /// The name of a message.
     pub(crate) fn name_of(&self, message: &Message) -> &str {
-        Kind::of(message).map_or("evc boot", |kind| &self.of(kind).name)
+        Kind::of(message).map_or("evc boot", |kind| &self.declaration(kind).name)
     }
 }

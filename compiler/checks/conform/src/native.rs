@@ -7,17 +7,17 @@ use evc_runtime::trace::Recovery;
 use serde_json::Value as Json;
 
 use crate::json::{self, mismatch};
-use crate::line::{Described, Statement};
+use crate::line::{MessagePattern, Statement};
 use crate::model::{Kind, Model};
 use crate::pattern::Pattern;
 
 /// The message with a name, if a line may use it with a verb: `receives`, `does` or `sends`.
 ///
 /// # Errors
-/// The problem, and a hint.
+/// If there is no such message, or the verb is wrong for it. Returns the problem and a hint.
 pub fn kind(model: &Model, verb: &str, name: &str) -> Result<Kind, (String, String)> {
     let kind = model.kind(name).map_err(|hint| (format!("there is no message `{name}`"), hint))?;
-    match (verb, model.of(kind).direction) {
+    match (verb, model.declaration(kind).direction) {
         ("does", Direction::Action) => Ok(kind),
         ("does", _) => Err((format!("`{name}` is not an action"), "write `receives`".to_owned())),
         (_, Direction::Action) => {
@@ -43,11 +43,11 @@ pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> 
         }));
     }
     if let Some(name) = line.get("receives") {
-        all.push(Statement::Receives(described(model, "receives", name, line, "from")?));
+        all.push(Statement::Receives(message_pattern(model, "receives", name, line, "from")?));
     }
     if let Some(name) = line.get("does") {
-        let action = described(model, "does", name, line, "from")?;
-        all.push(Statement::Does(Described { peer: None, ..action }));
+        let action = message_pattern(model, "does", name, line, "from")?;
+        all.push(Statement::Does(MessagePattern { peer: None, ..action }));
     }
     match line.get("sends") {
         None | Some(Json::Null) => {}
@@ -55,11 +55,11 @@ pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> 
             for send in sends {
                 let name =
                     send.get("header").ok_or_else(|| mismatch("a send with `header`", send))?;
-                all.push(Statement::Sends(described(model, "sends", name, send, "to")?));
+                all.push(Statement::Sends(message_pattern(model, "sends", name, send, "to")?));
             }
         }
         Some(name) if all.is_empty() => {
-            all.push(Statement::Sends(described(model, "sends", name, line, "to")?));
+            all.push(Statement::Sends(message_pattern(model, "sends", name, line, "to")?));
         }
         Some(other) => {
             return Err(mismatch(
@@ -88,37 +88,41 @@ pub fn state(model: &Model, line: &Json) -> Result<Vec<(usize, Pattern)>, String
     members.iter().map(variable).collect()
 }
 
-/// Fails if an object lacks `member` but has a similarly named member whose value `fits`. Unknown
-/// members belong to the program and are ignored, so a misspelt member would otherwise go
-/// unchecked.
-fn check_spelling(object: &Json, member: &str, fits: impl Fn(&Json) -> bool) -> Result<(), String> {
+/// Fails if an object lacks `member`, but has a member with a similar name and a plausible value.
+/// Unknown members are ignored, because they belong to the program. So a misspelt member would
+/// otherwise go unchecked.
+fn check_spelling(
+    object: &Json,
+    member: &str,
+    is_valid: impl Fn(&Json) -> bool,
+) -> Result<(), String> {
     let Some(members) = object.as_object().filter(|it| !it.contains_key(member)) else {
         return Ok(());
     };
     let is_similar = |name: &str| similar(name, [member].into_iter()).is_some();
-    match members.iter().find(|(name, value)| is_similar(name) && fits(value)) {
+    match members.iter().find(|(name, value)| is_similar(name) && is_valid(value)) {
         Some((name, _)) => Err(format!("unknown member `{name}`: did you mean `{member}`?")),
         None => Ok(()),
     }
 }
 
-fn described(
+fn message_pattern(
     model: &Model,
     verb: &str,
     name: &Json,
     message: &Json,
     peer: &str,
-) -> Result<Described, String> {
+) -> Result<MessagePattern, String> {
     let tokens = name.as_array().and_then(|all| all.iter().map(Json::as_str).collect());
     let text = name.as_str().map(str::to_owned).or(tokens.map(|all: Vec<&str>| all.join(" ")));
     let name = text.ok_or_else(|| mismatch("the name of a message", name))?;
     let kind = kind(model, verb, &name).map_err(|(problem, hint)| format!("{problem}: {hint}"))?;
     check_spelling(message, "value", |_| true)?;
     check_spelling(message, peer, |it| it.as_str().is_some_and(|name| model.node(name).is_ok()))?;
-    let ty = model.resolved(&model.of(kind).ty);
+    let ty = model.resolved(&model.declaration(kind).ty);
     let body = message.get("value").map_or(Ok(Pattern::any(ty)), |it| json::pattern(model, it, ty));
     let body = body.map_err(|error| format!("the value of `{name}`: {error}"))?;
     let peer = message.get(peer).filter(|peer| !peer.is_null());
     let peer: Option<Result<Loc, String>> = peer.map(|peer| json::location(model, peer));
-    Ok(Described { kind, body, peer: peer.transpose()? })
+    Ok(MessagePattern { kind, body, peer: peer.transpose()? })
 }

@@ -1,4 +1,4 @@
-//! Patterns: values of which a line gives only some parts.
+//! Patterns: values with wildcards, because a line may give only some parts of a value.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -22,7 +22,7 @@ pub enum Pattern {
     /// A collection with elements that are not completely given. The elements of a map are pairs.
     Collection(Collection, Vec<Pattern>),
     /// A value of an opaque type, as a trace writes it.
-    Written(serde_json::Value),
+    Opaque(serde_json::Value),
 }
 
 /// The constructor of a value with one part.
@@ -42,11 +42,11 @@ pub enum Collection {
     Map,
 }
 
-/// A part of a state that does not fit its pattern.
+/// A part of a state that does not match its pattern.
 pub struct Difference {
     /// The fields and components that lead to it, such as `.log`.
     pub path: String,
-    pub stated: String,
+    pub logged: String,
     pub before: String,
     pub after: String,
 }
@@ -75,7 +75,7 @@ impl Pattern {
             Collection::Bag => Self::Is(Value::bag(values)),
             Collection::Map => {
                 let map: Map<_, _> = values.into_iter().map(entry).collect();
-                // No map fits entries with equal keys.
+                // No map matches entries with equal keys.
                 let has_all = map.len() == elements.len();
                 if has_all { Self::Is(Value::Map(map)) } else { Self::Collection(kind, elements) }
             }
@@ -96,21 +96,22 @@ impl Pattern {
                 Tag::Data(name) => Value::Data(name.clone(), part.into()),
                 Tag::Signed(signer) => Value::Signed(Signed::new(*signer, part)),
             }),
-            Self::Any | Self::Size(_) | Self::Collection(..) | Self::Written(_) => None,
+            Self::Any | Self::Size(_) | Self::Collection(..) | Self::Opaque(_) => None,
         }
     }
 
-    /// The only value that fits. `None` if that contains a bag, as equal bags may differ in order.
+    /// The only matching value, for use as a key in a map. `None` if there are several, or if the
+    /// value contains a bag, because equal bags may differ in order.
     pub fn key(&self) -> Option<Value> {
         self.value().filter(|value| !has_bag(value))
     }
 
-    /// Lets any value fit at a path of components.
-    pub fn free(&mut self, path: &[usize]) {
+    /// Replaces the part at a path of components by a wildcard.
+    pub fn ignore_at(&mut self, path: &[usize]) {
         match (self, path) {
             (whole, []) => *whole = Self::Any,
             (Self::Product(_, parts), [at, rest @ ..]) => {
-                parts.get_mut(*at).expect("the path follows the type").free(rest);
+                parts.get_mut(*at).expect("the path follows the type").ignore_at(rest);
             }
             _ => {}
         }
@@ -125,46 +126,48 @@ impl Pattern {
         }
     }
 
-    /// Whether some value of its type does not fit.
-    pub fn says_something(&self) -> bool {
+    /// Whether the pattern excludes any value of its type.
+    pub fn is_restrictive(&self) -> bool {
         match self {
             Self::Any | Self::Is(Value::Unit) => false,
-            Self::Product(_, parts) => parts.iter().any(Self::says_something),
+            Self::Product(_, parts) => parts.iter().any(Self::is_restrictive),
             _ => true,
         }
     }
 
-    pub fn fits(&self, value: &Value) -> bool {
+    pub fn matches(&self, value: &Value) -> bool {
         match (self, value) {
             (Self::Any, _) => true,
             (Self::Is(wanted), _) => wanted.equals(value) == Some(true),
             (Self::Size(size), Value::List(all) | Value::Bag(all)) => all.len() == *size,
             (Self::Size(size), Value::Map(entries)) => entries.len() == *size,
-            (Self::Product(_, parts), _) => value.components().is_some_and(|all| fit(parts, all)),
+            (Self::Product(_, parts), _) => {
+                value.components().is_some_and(|all| all_match(parts, all))
+            }
             (Self::Tagged(Tag::Inl, part), Value::Inl(inner))
-            | (Self::Tagged(Tag::Inr, part), Value::Inr(inner)) => part.fits(inner),
+            | (Self::Tagged(Tag::Inr, part), Value::Inr(inner)) => part.matches(inner),
             (Self::Tagged(Tag::Data(wanted), part), Value::Data(name, inner)) => {
-                wanted == name && part.fits(inner)
+                wanted == name && part.matches(inner)
             }
             (Self::Tagged(Tag::Signed(signer), part), Value::Signed(signed)) => {
-                signer == signed.signer() && part.fits(signed.content())
+                signer == signed.signer() && part.matches(signed.content())
             }
-            (Self::Collection(_, parts), Value::List(all)) => fit(parts, all),
-            (Self::Collection(_, parts), Value::Bag(all)) => fit_in_any_order(parts, all),
+            (Self::Collection(_, parts), Value::List(all)) => all_match(parts, all),
+            (Self::Collection(_, parts), Value::Bag(all)) => match_in_any_order(parts, all),
             (Self::Collection(_, parts), Value::Map(entries)) => {
                 let pair =
                     |(key, value): (&Value, &Value)| Value::tuple([key.clone(), value.clone()]);
-                fit_in_any_order(parts, &entries.iter().map(pair).collect::<Vec<_>>())
+                match_in_any_order(parts, &entries.iter().map(pair).collect::<Vec<_>>())
             }
-            (Self::Written(text), _) => written(value) == *text,
+            (Self::Opaque(text), _) => to_json(value) == *text,
             _ => false,
         }
     }
 
-    /// Whether some value may fit both patterns.
+    /// Whether some value may match both patterns.
     pub fn overlaps(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Is(value), pattern) | (pattern, Self::Is(value)) => pattern.fits(value),
+            (Self::Is(value), pattern) | (pattern, Self::Is(value)) => pattern.matches(value),
             (Self::Size(one), Self::Size(other)) => one == other,
             (Self::Product(_, these), Self::Product(_, those)) => {
                 these.iter().zip(those).all(|(this, that)| this.overlaps(that))
@@ -176,9 +179,9 @@ impl Pattern {
         }
     }
 
-    /// Whether a value with `part` at a path may fit.
+    /// Whether a value that has `part` at `path` can match.
     pub fn admits(&self, path: &[usize], part: &Value) -> bool {
-        let [at, rest @ ..] = path else { return self.fits(part) };
+        let [at, rest @ ..] = path else { return self.matches(part) };
         match self {
             Self::Product(_, parts) => {
                 parts.get(*at).is_some_and(|pattern| pattern.admits(rest, part))
@@ -191,33 +194,33 @@ impl Pattern {
         }
     }
 
-    /// Whether each component fits the corresponding component of `before` or of `after`.
-    pub fn fits_either(&self, before: &Value, after: &Value) -> bool {
+    /// Whether each component matches the corresponding component of `before` or of `after`.
+    pub fn matches_either(&self, before: &Value, after: &Value) -> bool {
         match (self, before.components().zip(after.components())) {
             (Self::Product(_, parts), Some((before, after))) => {
                 let mut all = parts.iter().zip(before).zip(after);
-                all.all(|((part, before), after)| part.fits_either(before, after))
+                all.all(|((part, before), after)| part.matches_either(before, after))
             }
-            _ => self.fits(after) || self.fits(before),
+            _ => self.matches(after) || self.matches(before),
         }
     }
 
-    /// The components that fit neither of two values.
+    /// The components that match neither of two values.
     pub fn differences(&self, before: &Value, after: &Value) -> Vec<Difference> {
         let (Self::Product(fields, parts), Some(old), Some(new)) =
             (self, before.components(), after.components())
         else {
             let shown = |value: &Value| match (self, value) {
                 (Self::Size(_), Value::Map(entries)) => Self::Size(entries.len()).to_string(),
-                _ => brief(value),
+                _ => abbreviated(value),
             };
             let difference = || Difference {
                 path: String::new(),
-                stated: self.to_string(),
+                logged: self.to_string(),
                 before: shown(before),
                 after: shown(after),
             };
-            return (!self.fits_either(before, after)).then(difference).into_iter().collect();
+            return (!self.matches_either(before, after)).then(difference).into_iter().collect();
         };
         let mut found = Vec::new();
         for (at, ((part, old), new)) in parts.iter().zip(old).zip(new).enumerate() {
@@ -237,12 +240,12 @@ fn has_bag(value: &Value) -> bool {
     found
 }
 
-fn fit(parts: &[Pattern], values: &[Value]) -> bool {
-    parts.len() == values.len() && parts.iter().zip(values).all(|(part, value)| part.fits(value))
+fn all_match(parts: &[Pattern], values: &[Value]) -> bool {
+    parts.len() == values.len() && parts.iter().zip(values).all(|(part, value)| part.matches(value))
 }
 
 /// Whether there is a perfect matching between patterns and values, by augmenting paths.
-fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
+fn match_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
     /// A value, its matched pattern, and whether the search for the current path has visited it.
     struct Slot<'a> {
         value: &'a Value,
@@ -251,7 +254,8 @@ fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
     }
 
     fn augment<'a>(part: &'a Pattern, slots: &mut [Slot<'a>]) -> bool {
-        while let Some(at) = slots.iter().position(|slot| !slot.is_visited && part.fits(slot.value))
+        while let Some(at) =
+            slots.iter().position(|slot| !slot.is_visited && part.matches(slot.value))
         {
             let slot = slots.get_mut(at).expect("it was found");
             slot.is_visited = true;
@@ -274,7 +278,7 @@ fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
 }
 
 /// A value as JSON.
-pub fn written(value: &Value) -> serde_json::Value {
+pub fn to_json(value: &Value) -> serde_json::Value {
     let mut text = String::new();
     json::write_value(value, &mut text);
     // The parser refuses values that are nested very deeply. No line can contain them either.
@@ -282,7 +286,7 @@ pub fn written(value: &Value) -> serde_json::Value {
 }
 
 /// A value as evml text, in which long collections show only their size.
-pub fn brief(value: &Value) -> String {
+pub fn abbreviated(value: &Value) -> String {
     let text = |value: &Value| format!("{value:#}");
     let shortened = |size: usize| {
         let full = (size <= SHOWN_ELEMENTS_MAX).then(|| text(value));
@@ -307,7 +311,7 @@ impl Display for Pattern {
         let texts = |parts: &[Self]| parts.iter().map(Self::to_string).collect::<Vec<_>>();
         match self {
             Self::Any => f.write_str("_"),
-            Self::Is(value) => f.write_str(&brief(value)),
+            Self::Is(value) => f.write_str(&abbreviated(value)),
             Self::Size(size) => write!(f, "size {size}"),
             Self::Product(None, parts) => write!(f, "({})", texts(parts).join(", ")),
             Self::Product(Some(fields), parts) => {
@@ -315,14 +319,16 @@ impl Display for Pattern {
                     fields.names().zip(parts).map(|(field, part)| format!("{field} := {part}"));
                 write!(f, "{{{}}}", all.collect::<Vec<_>>().join("; "))
             }
-            Self::Tagged(_, _) if let Some(value) = self.value() => f.write_str(&brief(&value)),
+            Self::Tagged(_, _) if let Some(value) = self.value() => {
+                f.write_str(&abbreviated(&value))
+            }
             Self::Tagged(Tag::Inl, part) => write!(f, "inl ({part})"),
             Self::Tagged(Tag::Inr, part) => write!(f, "inr ({part})"),
             Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),
             Self::Tagged(Tag::Signed(signer), part) => write!(f, "signed {signer} ({part})"),
             Self::Collection(Collection::List, parts) => write!(f, "[{}]", texts(parts).join("; ")),
             Self::Collection(_, parts) => write!(f, "{{{}}}", texts(parts).join("; ")),
-            Self::Written(text) => write!(f, "{text}"),
+            Self::Opaque(text) => write!(f, "{text}"),
         }
     }
 }

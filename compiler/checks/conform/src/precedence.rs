@@ -1,12 +1,12 @@
 //! The order of events that a log establishes.
 //!
-//! An explanation has its events in one order, and gives each receipt one of the equal messages
-//! that it may have received. The log may allow other choices. So there are three relations, each
-//! stored as vector clocks: the order in time that is certain, the causal order that is certain,
-//! and the causal order that is possible.
+//! An explanation fixes one order of events, and assigns each receipt to one of several equal
+//! messages. The log may allow other choices. So there are three relations, each stored as vector
+//! clocks: the certain order in time, the certain causal order, and the possible causal order.
 //!
-//! A receipt certainly follows the `k`-th of a node's equal messages if the receipts so far cannot
-//! do with fewer of them. It possibly follows the last one that is not certainly later.
+//! A receipt certainly follows the `k`-th of a node's equal sends if fewer than `k` of them cannot
+//! account for the receipts so far. It possibly follows the last send that is not certainly later
+//! than the receipt.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +14,13 @@ use evc_interp::Message;
 use evc_runtime::trace::{Recovery, Trace};
 use evc_runtime::{Header, Loc};
 
+use crate::candidates::inputs;
 use crate::explanation::Explanation;
-use crate::line::{Described, Statement};
+use crate::line::{MessagePattern, Statement};
 use crate::mapping::Mapping;
 use crate::model::Model;
 use crate::run::entry::{Entry, Trigger};
-use crate::stamp::{Clock, Stamp, Vector};
-use crate::ways::inputs;
+use crate::timestamp::{Clock, Timestamp, VectorClock};
 
 /// The order of the events of a trace, by their numbers, as far as a log establishes it.
 #[derive(Debug)]
@@ -30,66 +30,69 @@ pub struct Precedence {
     possible: Relation,
 }
 
-/// For each node, a number of its first events.
-type Counts = BTreeMap<Loc, u32>;
+/// A set of events that contains a prefix of each node's history, as the lengths of these prefixes.
+type Frontier = BTreeMap<Loc, u32>;
 
 /// A relation between events, which includes the order at each node.
 #[derive(Debug, Default)]
 struct Relation {
     /// The node of each event, and the number of earlier events there.
     places: Vec<(Loc, u32)>,
-    /// For each event, the events that precede it or are equal to it.
-    pasts: Vec<Counts>,
+    /// The past of each event: the event itself and all that precede it.
+    pasts: Vec<Frontier>,
 }
 
 /// An event of the trace.
-struct Happened<'e> {
+struct TraceEvent<'e> {
     node: Loc,
     entry: &'e Entry,
-    stamp: Option<Stamp>,
-    /// By how much its stamp may differ from those of other nodes at the same moment.
+    timestamp: Option<Timestamp>,
+    /// The maximum skew between its clock and those of other nodes.
     tolerance: i128,
 }
 
-impl Happened<'_> {
-    /// Its vector clock, if that counts.
-    fn vector(&self) -> Option<&Vector> {
-        self.stamp.and(self.entry.line.as_ref()?.vector.as_ref())
+impl TraceEvent<'_> {
+    /// Its vector clock, unless its timestamp was discarded.
+    fn vector(&self) -> Option<&VectorClock> {
+        self.timestamp.and(self.entry.line.as_ref()?.vector.as_ref())
     }
 }
 
-/// The pasts of the events on a clock.
+/// The pasts of the events whose timestamps come from one clock.
 #[derive(Default)]
-struct Passed {
-    /// For each time that no later event can have, the pasts of all events up to it.
-    settled: Vec<(i128, Counts)>,
+struct ClockHistory {
+    /// For each time that no further event can have, the union of the pasts of all events up to
+    /// that time.
+    closed: Vec<(i128, Frontier)>,
     /// For each later time, the pasts of its events.
-    recent: BTreeMap<i128, Counts>,
+    recent: BTreeMap<i128, Frontier>,
 }
 
-impl Passed {
-    /// The pasts of all events before a time. No event that is added later is before it.
-    fn before(&mut self, time: i128) -> Option<&Counts> {
+impl ClockHistory {
+    /// The union of the pasts of all events before `time`. Events that are added afterwards must
+    /// not be earlier than `time`.
+    fn before(&mut self, time: i128) -> Option<&Frontier> {
         while let Some(first) = self.recent.first_entry().filter(|first| *first.key() < time) {
             let (then, mut past) = first.remove_entry();
-            self.settled.last().into_iter().for_each(|(_, earlier)| join(&mut past, earlier));
-            self.settled.push((then, past));
+            self.closed.last().into_iter().for_each(|(_, earlier)| join(&mut past, earlier));
+            self.closed.push((then, past));
         }
-        let count = self.settled.partition_point(|(then, _)| *then < time);
-        self.settled.get(count.checked_sub(1)?).map(|(_, past)| past)
+        let count = self.closed.partition_point(|(then, _)| *then < time);
+        self.closed.get(count.checked_sub(1)?).map(|(_, past)| past)
     }
 }
 
-/// The events that send the message of an event: at most one of each node in each list.
+/// The send events that certainly, or possibly, precede a receipt. Each list has at most one event
+/// of each node.
 #[derive(Default)]
 struct Causes {
     certain: Vec<usize>,
     possible: Vec<usize>,
 }
 
-/// The equal messages to one node.
+/// The sends and receipts of all equal messages to one node.
 #[derive(Default)]
-struct Copies {
+struct EqualMessages {
     /// The events that send them, by node.
     sends: BTreeMap<Loc, Vec<usize>>,
     /// The number of those that are in flight at the start.
@@ -108,13 +111,13 @@ impl Precedence {
         trace: &Trace,
         has_duplicates: bool,
     ) -> Self {
-        let events = happened(explanation, trace, mapping.tolerance);
-        let roughly = causes(&events, model, has_duplicates, None);
-        let earlier = Relation::closure(&events, &roughly, |event| event.stamp);
+        let events = trace_events(explanation, trace, mapping.tolerance);
+        let approximate = causes(&events, model, has_duplicates, None);
+        let earlier = Relation::closure(&events, &approximate, |event| event.timestamp);
         let causes = causes(&events, model, has_duplicates, Some(&earlier));
         let certain = Relation::closure(&events, &causes, |_| None);
         Self {
-            earlier: Relation::closure(&events, &causes, |event| event.stamp),
+            earlier: Relation::closure(&events, &causes, |event| event.timestamp),
             possible: Relation::reachability(&certain.places, &causes),
             certain,
         }
@@ -134,9 +137,14 @@ impl Precedence {
     }
 }
 
-/// The events of a trace. A clock that contradicts the order of the trace gives no stamps: then
-/// a message is received before it is sent, by more than the tolerance.
-fn happened<'e>(explanation: &'e Explanation, trace: &Trace, tolerance: i128) -> Vec<Happened<'e>> {
+/// The events of a trace, with their timestamps. If a clock contradicts the order of the trace by
+/// more than the tolerance, all its timestamps are discarded. That happens if a message seems to be
+/// received before it is sent.
+fn trace_events<'e>(
+    explanation: &'e Explanation,
+    trace: &Trace,
+    tolerance: i128,
+) -> Vec<TraceEvent<'e>> {
     let mut events = Vec::new();
     for (node, entry) in explanation.events() {
         let record = trace.records().get(events.len());
@@ -149,36 +157,37 @@ fn happened<'e>(explanation: &'e Explanation, trace: &Trace, tolerance: i128) ->
             _ => true,
         };
         if is_recorded {
-            let stamp = entry.line.as_ref().and_then(|line| line.stamp);
-            let is_shared = stamp.is_some_and(|stamp| stamp.clock == Clock::Shared);
+            let timestamp = entry.line.as_ref().and_then(|line| line.timestamp);
+            let is_shared = timestamp.is_some_and(|timestamp| timestamp.clock == Clock::Shared);
             let tolerance = if is_shared { tolerance } else { 0 };
-            events.push(Happened { node, entry, stamp, tolerance });
+            events.push(TraceEvent { node, entry, timestamp, tolerance });
         }
     }
     assert_eq!(events.len(), trace.records().len(), "the trace is that of the explanation");
     // The latest time on each clock; `None` once the clock has gone back.
     let mut clocks: BTreeMap<Clock, Option<i128>> = BTreeMap::new();
     for event in &events {
-        let Some(Stamp { clock, time }) = event.stamp else { continue };
+        let Some(Timestamp { clock, time }) = event.timestamp else { continue };
         let latest = clocks.entry(clock).or_insert(Some(time));
-        let fits = |latest: &i128| latest.saturating_sub(event.tolerance) <= time;
-        *latest = latest.filter(fits).map(|latest| latest.max(time));
+        let is_valid = |latest: &i128| latest.saturating_sub(event.tolerance) <= time;
+        *latest = latest.filter(is_valid).map(|latest| latest.max(time));
     }
     for event in &mut events {
-        event.stamp.take_if(|stamp| clocks.get(&stamp.clock) == Some(&None));
+        event.timestamp.take_if(|timestamp| clocks.get(&timestamp.clock) == Some(&None));
     }
     events
 }
 
-/// The causes of each event. A send that is later in the relation `earlier` is no cause.
+/// The causes of each event. A send that follows the receipt in the relation `earlier` is not a
+/// cause.
 fn causes(
-    events: &[Happened<'_>],
+    events: &[TraceEvent<'_>],
     model: &Model,
     has_duplicates: bool,
     earlier: Option<&Relation>,
 ) -> Vec<Causes> {
-    let mut all: BTreeMap<(Loc, &Message), Copies> = BTreeMap::new();
-    for (at, Happened { node, entry, .. }) in events.iter().enumerate() {
+    let mut all: BTreeMap<(Loc, &Message), EqualMessages> = BTreeMap::new();
+    for (at, TraceEvent { node, entry, .. }) in events.iter().enumerate() {
         for sent in entry.sent() {
             let copies = all.entry((sent.to, &sent.message)).or_default();
             copies.sends.entry(*node).or_default().push(at);
@@ -188,7 +197,7 @@ fn causes(
         all.entry((*to, message)).or_default().initial += 1;
     }
     let mut found = Vec::new();
-    for (at, Happened { node, entry, .. }) in events.iter().enumerate() {
+    for (at, TraceEvent { node, entry, .. }) in events.iter().enumerate() {
         let trigger = entry.event.as_ref().map(|event| &event.trigger);
         let is_input = matches!(trigger, Some(Trigger::Input(_)));
         let message = trigger.filter(|_| is_input || entry.received().is_some());
@@ -205,7 +214,7 @@ fn causes(
         let is_available =
             |send: usize| send != at && earlier.is_none_or(|earlier| !earlier.holds(at, send));
         let mut causes = copies.receive(named, has_duplicates, is_available);
-        if is_input || !inputs(model, *node, &Described::exactly(message, named)).is_empty() {
+        if is_input || !inputs(model, *node, &MessagePattern::exactly(message, named)).is_empty() {
             // The message may come from outside, and then uses up no send.
             *copies.receipts.entry(named).or_default() -= 1;
             causes.certain.clear();
@@ -216,7 +225,7 @@ fn causes(
     found
 }
 
-impl Copies {
+impl EqualMessages {
     /// Counts a receipt whose line may name the sender, and returns its causes.
     fn receive(
         &mut self,
@@ -235,12 +244,11 @@ impl Copies {
         for (sender, sends) in available {
             let others = total - sends.len();
             let is_named = named == Some(sender);
-            let needed = match has_duplicates {
-                true => usize::from(is_named || others == 0),
-                false => {
-                    let own = self.receipts.get(&Some(sender)).copied().unwrap_or(0);
-                    own.max(receipts.saturating_sub(others))
-                }
+            let needed = if has_duplicates {
+                usize::from(is_named || others == 0)
+            } else {
+                let own = self.receipts.get(&Some(sender)).copied().unwrap_or(0);
+                own.max(receipts.saturating_sub(others))
             };
             causes
                 .certain
@@ -252,35 +260,35 @@ impl Copies {
 }
 
 impl Relation {
-    /// The transitive closure of the order at each node, the certain causes, and the stamps.
+    /// The transitive closure of the order at each node, the certain causes, and the timestamps.
     fn closure(
-        events: &[Happened<'_>],
+        events: &[TraceEvent<'_>],
         causes: &[Causes],
-        stamp: fn(&Happened<'_>) -> Option<Stamp>,
+        timestamp: fn(&TraceEvent<'_>) -> Option<Timestamp>,
     ) -> Self {
         let mut relation = Self::default();
-        let mut nodes: BTreeMap<Loc, Counts> = BTreeMap::new();
-        let mut clocks: BTreeMap<Clock, Passed> = BTreeMap::new();
-        let mut vectors: BTreeMap<Loc, Vec<(&Vector, usize)>> = BTreeMap::new();
+        let mut nodes: BTreeMap<Loc, Frontier> = BTreeMap::new();
+        let mut clocks: BTreeMap<Clock, ClockHistory> = BTreeMap::new();
+        let mut vectors: BTreeMap<Loc, Vec<(&VectorClock, usize)>> = BTreeMap::new();
         for (event, causes) in events.iter().zip(causes) {
             let past = nodes.entry(event.node).or_default();
             let count = past.entry(event.node).or_default();
             relation.places.push((event.node, *count));
             *count += 1;
             causes.certain.iter().for_each(|send| join(past, relation.past(*send)));
-            if let Some(vector) = stamp(event).and(event.vector()) {
+            if let Some(vector) = timestamp(event).and(event.vector()) {
                 for earlier in vectors.values() {
-                    let is_earlier = |(other, _): &(&Vector, usize)| other.is_earlier(vector);
+                    let is_earlier = |(other, _): &(&VectorClock, usize)| other.is_earlier(vector);
                     let (before, _) = earlier.split_at(earlier.partition_point(is_earlier));
                     let last = before.last().filter(|last| is_earlier(last));
                     last.into_iter().for_each(|(_, at)| join(past, relation.past(*at)));
                 }
                 vectors.entry(event.node).or_default().push((vector, relation.pasts.len()));
-            } else if let Some(Stamp { clock, time }) = stamp(event) {
-                let passed = clocks.entry(clock).or_default();
-                let before = passed.before(time.saturating_sub(event.tolerance));
+            } else if let Some(Timestamp { clock, time }) = timestamp(event) {
+                let history = clocks.entry(clock).or_default();
+                let before = history.before(time.saturating_sub(event.tolerance));
                 before.into_iter().for_each(|before| join(past, before));
-                join(passed.recent.entry(time).or_default(), past);
+                join(history.recent.entry(time).or_default(), past);
             }
             relation.pasts.push(past.clone());
         }
@@ -297,7 +305,7 @@ impl Relation {
                 successors.entry(*cause).or_default().push(at);
             }
         }
-        let mut pasts = vec![Counts::new(); places.len()];
+        let mut pasts = vec![Frontier::new(); places.len()];
         // The latest event of a node that reaches another event is the first to visit it.
         for (start, (node, earlier)) in places.iter().enumerate().rev() {
             let mut left = vec![start];
@@ -312,7 +320,7 @@ impl Relation {
         Self { places: places.to_vec(), pasts }
     }
 
-    fn past(&self, event: usize) -> &Counts {
+    fn past(&self, event: usize) -> &Frontier {
         self.pasts.get(event).expect("the event is one of the trace")
     }
 
@@ -323,10 +331,10 @@ impl Relation {
     }
 }
 
-/// Adds the events of `other` to `counts`.
-fn join(counts: &mut Counts, other: &Counts) {
+/// Adds the events of `other` to `frontier`.
+fn join(frontier: &mut Frontier, other: &Frontier) {
     for (node, count) in other {
-        let known = counts.entry(*node).or_default();
+        let known = frontier.entry(*node).or_default();
         *known = (*known).max(*count);
     }
 }

@@ -1,9 +1,10 @@
 //! Probes: messages that ask a process whether it offers one action.
 //!
-//! A process may offer as many actions as its state has entries, and listing them at each event
-//! takes quadratic time. The handler of a probe is the code of the offers without the other kinds
-//! of actions. If a loop over a range only varies one component of the action, the probe tests that
-//! component instead. Code that may fault remains, so a probe faults if the offers do.
+//! A process may offer one action for each entry of its state, so listing all offers at each event
+//! takes quadratic time. The handler of a probe is a program slice: the code that computes the
+//! offers, reduced to one kind of action. A loop over a range that only varies one component of the
+//! action becomes a range test of that component. Code that may fault stays in the slice, so a
+//! probe faults if the offers do.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +16,13 @@ use evc_ir::{
 };
 use evc_runtime::{Effects, Fault, Process, Value};
 
-/// The probes of a system, by the index of their action. That of `None` asks for no action.
+/// The message indices of a system's probes, by the index of their action. The probe for `None`
+/// only checks whether computing the offers faults.
 #[derive(Clone, Debug, Default)]
 pub struct Probes(BTreeMap<Option<u32>, u32>);
 
 impl Probes {
-    /// A system with further messages that are its probes.
+    /// Returns a copy of the system with an additional message for each probe.
     pub fn add(system: &System) -> (System, Self) {
         let mut probed = system.clone();
         let mut probes = BTreeMap::new();
@@ -36,7 +38,7 @@ impl Probes {
             let handler = handler(offers, wanted.map(MessageId), &ty);
             let root = probed.machines.get_mut(system.root.index()).expect("a system has its root");
             root.actions.push(Action { trigger: Trigger::Receive(MessageId(index)), ..handler });
-            // No text can have this name.
+            // The space prevents a clash with a name in a specification.
             let name = format!("probe {index}");
             probed.messages.push(ir::Message {
                 header: Header::Literal(vec!["evc".into(), name.as_str().into()]),
@@ -54,10 +56,10 @@ impl Probes {
         (probed, Self(probes))
     }
 
-    /// Records offers of a process, among them the `wanted` action if the process offers it.
+    /// Records some offers of a process in `fx`. They include `wanted` if the process offers it.
     ///
     /// # Errors
-    /// The fault of the offers.
+    /// If computing the offers faults.
     pub(crate) fn offer(
         &self,
         machine: &Machine,
@@ -74,12 +76,12 @@ impl Probes {
     }
 }
 
-/// The handler of the probe for an action whose body has a type.
+/// The handler of the probe for the action `wanted`, whose body has the type `ty`.
 fn handler(offers: &Action, wanted: Option<MessageId>, ty: &Ty) -> Action {
     let mut action = offers.clone();
     let body = local(&mut action.locals, ty.clone());
     action.pattern = Pat::Local(body);
-    narrow(&mut action.body, &mut action.locals, wanted, body);
+    slice(&mut action.body, &mut action.locals, wanted, body);
     dead::run(&mut action);
     action
 }
@@ -89,35 +91,30 @@ fn local(locals: &mut Vec<Local>, ty: Ty) -> LocalId {
     LocalId(locals.len() as u32 - 1)
 }
 
-/// Removes from a block what cannot offer the wanted action, whose body is in a local.
-fn narrow(
-    block: &mut Vec<Stmt>,
-    locals: &mut Vec<Local>,
-    wanted: Option<MessageId>,
-    body: LocalId,
-) {
+/// Removes the statements that cannot offer the wanted action. The local `body` holds its body.
+fn slice(block: &mut Vec<Stmt>, locals: &mut Vec<Local>, wanted: Option<MessageId>, body: LocalId) {
     block.retain(|stmt| {
         !matches!(stmt.kind, StmtKind::Send { message, .. } if Some(message) != wanted)
             || may_fault(stmt)
     });
     for mut stmt in std::mem::take(block) {
         for inner in visit::blocks_mut(&mut stmt) {
-            narrow(inner, locals, wanted, body);
+            slice(inner, locals, wanted, body);
         }
-        block.extend(tested(&stmt, locals, body).unwrap_or_else(|| vec![stmt]));
+        block.extend(range_test(&stmt, locals, body).unwrap_or_else(|| vec![stmt]));
     }
 }
 
 fn may_fault(stmt: &Stmt) -> bool {
-    let is_pace = |delay: &Expr| matches!(delay.kind, ExprKind::Int(0..));
-    matches!(&stmt.kind, StmtKind::Send { delay: Some(delay), .. } if !is_pace(delay))
+    let is_valid_delay = |delay: &Expr| matches!(delay.kind, ExprKind::Int(0..));
+    matches!(&stmt.kind, StmtKind::Send { delay: Some(delay), .. } if !is_valid_delay(delay))
         || matches!(stmt.kind, StmtKind::Perform(_))
         || visit::exprs(stmt).into_iter().any(Expr::may_fault)
 }
 
-/// The statements that replace a loop over a range, if each of its actions has the number in the
-/// same component.
-fn tested(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stmt>> {
+/// The range test that replaces a loop over a range. `None` unless all actions in the loop have the
+/// loop variable in the same component.
+fn range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stmt>> {
     let StmtKind::For(pat, source, block) = &stmt.kind else { return None };
     let mut source = source;
     while let ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) = &source.kind {
@@ -163,7 +160,7 @@ fn tested(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stm
     Some(kinds.map(statement).into())
 }
 
-/// The pattern that binds the variable of a loop to the component in which a body has it.
+/// A pattern for `body` that binds the loop variable to the component that contains it.
 fn component(variable: &Pat, body: &Expr) -> Option<Pat> {
     let is_it =
         |part: &Expr| matches!(part.kind, ExprKind::Local(id) if *variable == Pat::Local(id));

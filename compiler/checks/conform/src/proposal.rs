@@ -1,5 +1,5 @@
-//! A first mapping for a log: its kinds of lines with their members, and the statements that the
-//! specification allows.
+//! The draft of a mapping, for `--propose`: the kinds of lines in a log with their members, and the
+//! statements that the specification allows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,13 +8,13 @@ use evc_deployment::columns::{printable, shortened};
 use evc_ir::{Direction, Ty};
 use serde_json::Value as Json;
 
-use crate::events::events;
 use crate::json::scalar;
 use crate::mapping::Mapping;
-use crate::model::{Declared, Model};
+use crate::model::{Declaration, Model};
+use crate::payloads::payloads;
 use crate::records::Assembler;
-use crate::stamp::Time;
 use crate::text::Unread;
+use crate::timestamp::Time;
 
 /// The greatest numbers of lines of a file that are looked at, and of kinds that are listed.
 const LINES_MAX: usize = 50_000;
@@ -34,17 +34,17 @@ const TIMES: [&str; 8] =
 /// The members of a line by their paths.
 type Members = BTreeMap<String, Json>;
 
-/// The members of the first lines of a log.
-pub struct Survey<'m> {
+/// A sample of a log: the members of its first lines.
+pub struct LogSample<'m> {
     model: &'m Model,
-    /// It says where the objects are.
+    /// The mapping, which is used only to find the payloads.
     mapping: &'m Mapping,
     assembler: Assembler,
     lines: Vec<Members>,
 }
 
-impl<'m> Survey<'m> {
-    /// A survey without lines. Of the mapping, only `event` and `pattern` count.
+impl<'m> LogSample<'m> {
+    /// An empty sample. Only the keys `event` and `pattern` of the mapping are used.
     pub fn new(model: &'m Model, mapping: &'m Mapping) -> Self {
         Self { model, mapping, assembler: Assembler::default(), lines: Vec::new() }
     }
@@ -61,9 +61,11 @@ impl<'m> Survey<'m> {
         let record =
             if number > LINES_MAX { None } else { self.assembler.line(format, number, text)? };
         for (number, object) in record.iter().flat_map(|record| &record.objects) {
-            for event in events(object, &format.event).map_err(|error| error.at(*number))? {
+            for payload in
+                payloads(object, &format.payload_path).map_err(|error| error.at(*number))?
+            {
                 let mut members = Members::new();
-                flatten(&event, "", 0, &mut members);
+                flatten(&payload, "", 0, &mut members);
                 self.lines.push(members);
             }
         }
@@ -84,7 +86,8 @@ impl<'m> Survey<'m> {
             text += &format!("pattern = [{}]\n", patterns.join(", "));
         }
         text.extend(
-            (!format.event.is_empty()).then(|| format!("event = {}\n", quoted(&format.event))),
+            (!format.payload_path.is_empty())
+                .then(|| format!("event = {}\n", quoted(&format.payload_path))),
         );
         text += &format!("name = \"${name}\"\n");
         text += &match &node {
@@ -147,11 +150,13 @@ impl<'m> Survey<'m> {
         values
     }
 
-    /// The common member with the first of some names whose values fit.
-    fn first(&self, names: &[&str], fits: impl Fn(&[&Json]) -> bool) -> Option<&str> {
+    /// The path of a common member that has one of `names`, and whose values satisfy `is_valid`.
+    /// Earlier names have priority.
+    fn first(&self, names: &[&str], is_valid: impl Fn(&[&Json]) -> bool) -> Option<&str> {
         let common = self.common();
-        let named =
-            |name: &&str| common.iter().find(|(path, values)| last(path) == *name && fits(values));
+        let named = |name: &&str| {
+            common.iter().find(|(path, values)| last(path) == *name && is_valid(values))
+        };
         names.iter().find_map(named).map(|(path, _)| *path)
     }
 
@@ -174,7 +179,8 @@ impl<'m> Survey<'m> {
         Some((path, prefix(common.get(path)?)?))
     }
 
-    /// The member that names a line: a usual one, or the text with the fewest different values.
+    /// The member that names a line: one with a usual name, or else the string member with the
+    /// fewest distinct values. A constant member is the last choice.
     fn name(&self, node: Option<&str>) -> Option<&str> {
         let are_texts = |values: &[&Json]| values.iter().all(|value| value.is_string());
         let counted = self.common().into_iter().filter(|(path, values)| {
@@ -204,12 +210,12 @@ impl<'m> Survey<'m> {
         kinds
     }
 
-    /// A statement about the message with the longest name in the name of a line; empty without
-    /// one.
+    /// A guess for the statement of a line: it is about the longest message name that occurs in the
+    /// line's name. Empty if no message name occurs there.
     fn statement(&self, kind: &str, members: &Members) -> String {
-        let kind = letters(kind);
+        let kind = normalised(kind);
         let named =
-            self.model.messages.iter().filter(|message| kind.contains(&letters(&message.name)));
+            self.model.messages.iter().filter(|message| kind.contains(&normalised(&message.name)));
         let Some(message) = named.max_by_key(|message| message.name.len()) else {
             return String::new();
         };
@@ -221,7 +227,7 @@ impl<'m> Survey<'m> {
     }
 }
 
-fn verbs(message: &Declared) -> &'static [&'static str] {
+fn verbs(message: &Declaration) -> &'static [&'static str] {
     match message.direction {
         Direction::Input => &["receives"],
         Direction::Internal => &["receives", "sends"],
@@ -235,29 +241,30 @@ fn last(path: &str) -> &str {
     path.rsplit('.').next().expect("a text has a last part")
 }
 
-/// A name without what differs between the conventions of languages.
-fn letters(name: &str) -> String {
+/// Normalises a name, so that `last_index` and `lastIndex` are equal.
+fn normalised(name: &str) -> String {
     name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
 }
 
-/// A pattern for a value with a name, which has the members that are named like its parts.
+/// A template for a value of type `ty`. Each part gets a placeholder if a member has the same name,
+/// and `_` otherwise.
 fn template(ty: &Ty, name: &str, members: &Members) -> String {
-    let hole = |name: &str| {
-        let path = members.keys().find(|path| letters(last(path)) == letters(name));
+    let placeholder = |name: &str| {
+        let path = members.keys().find(|path| normalised(last(path)) == normalised(name));
         path.map_or("_".to_owned(), |path| format!("${path}"))
     };
     match ty {
         Ty::Unit => "()".to_owned(),
         Ty::Tuple(types) => format!("({})", vec!["_"; types.len()].join(", ")),
         Ty::Record(fields, _) => {
-            let fields = fields.iter().map(|field| format!("{field} := {}", hole(field)));
+            let fields = fields.iter().map(|field| format!("{field} := {}", placeholder(field)));
             format!("{{{}}}", fields.collect::<Vec<_>>().join("; "))
         }
-        _ => hole(name),
+        _ => placeholder(name),
     }
 }
 
-/// Adds the members of a value that a hole can name. A vector clock stays whole.
+/// Adds the members of a value that a placeholder can name. A vector clock stays whole.
 fn flatten(json: &Json, path: &str, depth: usize, members: &mut Members) {
     match json {
         Json::Object(inner) if depth < DEPTH_MAX && !TIMES.contains(&last(path)) => {

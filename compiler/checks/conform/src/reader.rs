@@ -6,13 +6,13 @@ use evc_base::Diagnostic;
 use evc_deployment::columns::{printable, shortened};
 use serde_json::Value as Json;
 
-use crate::events::events;
 use crate::line::{Line, Origin, Statement};
-use crate::mapping::{Mapping, Meaning, Stated, Usage};
+use crate::mapping::{MappedLine, MappedStatement, Mapping, Usage};
 use crate::model::Model;
+use crate::payloads::payloads;
 use crate::records::{Assembler, Record};
-use crate::stamp::{Clock, Stamp, Time};
 use crate::text::{self, Unread, Unreadable};
+use crate::timestamp::{Clock, Time, Timestamp};
 
 /// The greatest number of names to keep for lines that have no entry in the mapping.
 const UNLISTED_MAX: usize = 100;
@@ -25,7 +25,7 @@ const QUOTED_COLUMNS_MAX: usize = 100;
 pub struct Totals {
     /// Lines that state an event, a send or a state.
     pub stating: u64,
-    /// Lines that say nothing about the specification.
+    /// Lines that are irrelevant to the specification.
     pub skipped: u64,
     /// The first skipped line that the mapping neither lists nor skips.
     pub first_unknown: Option<Origin>,
@@ -35,7 +35,7 @@ pub struct Totals {
 pub struct Reader<'m> {
     model: &'m Model,
     mapping: &'m Mapping,
-    /// The texts by which a line that says something can be recognised.
+    /// The names that mark a relevant line; see [`Mapping::names`].
     names: BTreeSet<String>,
     assemblers: BTreeMap<usize, Assembler>,
     /// The files with content.
@@ -47,7 +47,7 @@ pub struct Reader<'m> {
     unknown: Vec<UnknownLine>,
 }
 
-/// What is known about a file with content.
+/// A summary of a file that is not empty.
 #[derive(Clone, Debug)]
 pub struct Content {
     /// The number of its first line, and the beginning of that line.
@@ -61,7 +61,7 @@ pub struct Content {
 /// A skipped line that the mapping neither lists nor skips.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownLine {
-    /// Its place.
+    /// Its position in the log.
     pub origin: Origin,
     /// Its name, if the mapping finds one in it.
     pub name: Option<String>,
@@ -120,7 +120,7 @@ impl<'m> Reader<'m> {
     /// its extensions.
     ///
     /// # Errors
-    /// Why the record has no meaning.
+    /// If the record is malformed, or the mapping cannot be applied to it.
     pub fn line(
         &mut self,
         file: usize,
@@ -150,10 +150,11 @@ impl<'m> Reader<'m> {
         let wrong = |reason: String| Unreadable::from(reason).at(record.number);
         let items = self.items(record)?;
         let is_known = items.iter().any(Item::is_known);
-        // An escape sequence that does not end hides the text after it.
+        // Without objects, check the raw text: an unfinished escape sequence hides what follows it
+        // from the plain text.
         let has_objects = !items.is_empty();
         if text::has_member(if has_objects { &record.rest } else { &record.text })
-            && !(record.is_tentative && has_objects)
+            && !(record.is_guessed && has_objects)
         {
             return Err(wrong("this line has a JSON member outside any complete object".into()));
         }
@@ -175,17 +176,19 @@ impl<'m> Reader<'m> {
         for item in items {
             let origin = origin(self, item.number, item.index);
             let wrong = |reason| unread(item.number, item.index, reason);
-            let unlisted = item.meaning.unlisted.clone();
+            let unlisted = item.mapped.unlisted.clone();
             self.unlisted.extend(unlisted.clone().filter(|_| self.unlisted.len() < UNLISTED_MAX));
             if !item.is_known() {
-                // A line with a name of its own may mention another name.
+                // If the line has a name, check only that name: its other members may mention known
+                // names.
                 self.check_skipped(unlisted.as_ref().unwrap_or(&item.text)).map_err(wrong)?;
-                // Loggers put objects with a context beside that of the event.
+                // Loggers put context objects next to the event's object. These do not count as
+                // skipped lines.
                 if !is_known || unlisted.is_some() {
                     self.skip(origin, unlisted);
                 }
-            } else if item.meaning.says_something() {
-                lines.extend(self.statements(origin, stem, item.meaning).map_err(wrong)?);
+            } else if item.mapped.is_relevant() {
+                lines.extend(self.statements(origin, stem, item.mapped).map_err(wrong)?);
                 self.totals.stating += 1;
             } else {
                 self.totals.skipped += 1;
@@ -194,38 +197,39 @@ impl<'m> Reader<'m> {
         Ok(lines)
     }
 
-    /// The events of a record, with their meanings.
+    /// The payloads of a record, with the mapping applied to each.
     fn items(&mut self, record: &Record) -> Result<Vec<Item>, Unread> {
         let mut items = Vec::new();
         for line in record.objects.chunk_by(|(one, _), (other, _)| one == other) {
             let mut found = Vec::new();
             for (number, object) in line {
-                let events =
-                    events(object, &self.mapping.format.event).map_err(|it| it.at(*number))?;
-                found.extend(events.is_empty().then_some((*number, object, None)));
-                found.extend(events.into_iter().map(|event| (*number, object, Some(event))));
+                let payloads = payloads(object, &self.mapping.format.payload_path)
+                    .map_err(|it| it.at(*number))?;
+                found.extend(payloads.is_empty().then_some((*number, object, None)));
+                found.extend(payloads.into_iter().map(|payload| (*number, object, Some(payload))));
             }
             let indices = usize::from(found.len() > 1)..;
-            for ((number, object, event), index) in found.into_iter().zip(indices) {
-                let event: Option<&Json> = event.as_deref();
-                let meaning = self.mapping.meaning(self.model, object, event, &mut self.usage);
-                let meaning = meaning.map_err(|reason| unread(number, index, reason))?;
-                let mut item = Item { number, index, meaning, text: String::new() };
+            for ((number, object, payload), index) in found.into_iter().zip(indices) {
+                let payload: Option<&Json> = payload.as_deref();
+                let mapped = self.mapping.apply(self.model, object, payload, &mut self.usage);
+                let mapped = mapped.map_err(|reason| unread(number, index, reason))?;
+                let mut item = Item { number, index, mapped, text: String::new() };
                 if !item.is_known() {
                     item.text = match index {
                         0 => text::plain(&record.text).into_owned(),
-                        _ => event.unwrap_or(object).to_string(),
+                        _ => payload.unwrap_or(object).to_string(),
                     };
                 }
                 items.push(item);
             }
         }
-        // Any text may have something like `port=80`.
-        items.retain(|Item { meaning, .. }| {
-            let is_named = meaning.is_known || meaning.unlisted.is_some();
-            let is_stating = !meaning.statements.is_empty()
-                || meaning.node.is_some() && meaning.says_something();
-            !record.is_tentative || is_named || is_stating
+        // Plain text may contain something like `port=80`, so guessed pairs count only if the
+        // mapping recognises them.
+        items.retain(|Item { mapped, .. }| {
+            let is_named = mapped.is_known || mapped.unlisted.is_some();
+            let is_relevant =
+                !mapped.statements.is_empty() || mapped.node.is_some() && mapped.is_relevant();
+            !record.is_guessed || is_named || is_relevant
         });
         Ok(items)
     }
@@ -241,7 +245,8 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Fails if a text that was not understood has the name of a line as a value.
+    /// Fails if a skipped text has a relevant name as a value. The line is probably relevant then,
+    /// and skipping it would hide an event.
     fn check_skipped(&self, text: &str) -> Result<(), String> {
         match self.names.iter().find(|name| text::has_value(text, name)) {
             Some(name) => Err(format!(
@@ -252,7 +257,7 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Fails if a plain text that no regular expression matches has the name of a line in it.
+    /// Fails if a plain text contains a relevant name, although no regular expression matches it.
     fn check_unmatched(&self, text: &str) -> Result<(), String> {
         let is_plain = !self.mapping.format.patterns.is_empty();
         match self.names.iter().find(|name| is_plain && text::has_word(text, name)) {
@@ -263,14 +268,14 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// The statements of an event that says something.
+    /// The statements of a relevant payload.
     fn statements(
         &self,
         origin: Origin,
         stem: &str,
-        meaning: Meaning,
+        mapped: MappedLine,
     ) -> Result<Vec<Line>, String> {
-        let Meaning { node, mut statements, state, time, .. } = meaning;
+        let MappedLine { node, mut statements, state, time, .. } = mapped;
         let node_of = |name: Option<&String>| match name.or(node.as_ref()) {
             Some(name) => self.model.node(name),
             None => self.model.node(stem).map_err(|_| {
@@ -279,45 +284,45 @@ impl<'m> Reader<'m> {
             }),
         };
         let place = ((origin.number as i128) << 32) + origin.item as i128;
-        let (stamp, vector) = match time {
-            Some(Time { stamp, vector }) => (Some(stamp), vector),
+        let (timestamp, vector) = match time {
+            Some(Time { timestamp, vector }) => (Some(timestamp), vector),
             None if self.mapping.has_time() => (None, None),
-            None => (Some(Stamp { clock: Clock::File(origin.file), time: place }), None),
+            None => (Some(Timestamp { clock: Clock::File(origin.file), time: place }), None),
         };
         // The state is that of the line's node, or else of the node of its last statement.
         let is_elsewhere =
-            |last: &Stated| node.is_some() && last.node.is_some() && last.node != node;
+            |last: &MappedStatement| node.is_some() && last.node.is_some() && last.node != node;
         if statements.last().is_none_or(|last| is_elsewhere(last) && !state.is_empty()) {
-            statements.push(Stated {
+            statements.push(MappedStatement {
                 node: None,
                 statement: Statement::Nothing,
                 is_optional: false,
             });
         }
         let mut lines = Vec::new();
-        for Stated { node, statement, is_optional } in statements {
+        for MappedStatement { node, statement, is_optional } in statements {
             let line = Line::new(origin, node_of(node.as_ref())?, statement);
-            lines.push(Line { is_optional, stamp, vector: vector.clone(), ..line });
+            lines.push(Line { is_optional, timestamp, vector: vector.clone(), ..line });
         }
         lines.last_mut().expect("there is a statement").state = state;
         Ok(lines)
     }
 }
 
-/// An event of a record.
+/// A payload of a record.
 struct Item {
     /// The number of its line.
     number: usize,
     /// As [`Origin::item`].
     index: usize,
-    meaning: Meaning,
+    mapped: MappedLine,
     /// Its text, unless it is known.
     text: String,
 }
 
 impl Item {
     fn is_known(&self) -> bool {
-        self.meaning.is_known || self.meaning.says_something()
+        self.mapped.is_known || self.mapped.is_relevant()
     }
 }
 

@@ -1,44 +1,45 @@
 //! Records: the objects in the lines of one file, whatever their form.
 //!
-//! An object is JSON, which may span lines, or consists of the pairs of logfmt or the groups of a
-//! regular expression. Around JSON, such pairs and groups are further members.
+//! An object is JSON, which may span lines, or is made from logfmt pairs or from the groups of a
+//! regular expression. Pairs and groups that surround a JSON object become further members of it.
 
 use std::collections::BTreeMap;
 
 use regex::Regex;
 use serde_json::{Map, Value as Json};
 
-use crate::envelope::Envelope;
+use crate::container::ContainerLine;
 use crate::text::{self, Parts, Unread, Unreadable};
 
 /// The greatest length of a line, and of an object over several lines.
 pub const LINE_BYTES_MAX: usize = 64 << 20;
 
-/// What a mapping says about the form of lines.
+/// The settings of a mapping for parsing lines.
 #[derive(Default)]
 pub struct Format {
     /// Regular expressions for plain text. The first one that matches counts.
     pub patterns: Vec<Regex>,
     /// The path of the part of an object that is read; empty for the whole object.
-    pub event: String,
+    pub payload_path: String,
 }
 
 /// A line, or the lines of one object.
 pub struct Record {
     /// The number of its first line.
     pub number: usize,
-    /// Its text, without an envelope.
+    /// Its text, without the wrapping of a container runtime.
     pub text: String,
     /// Its objects, each with the number of the line in which it begins.
     pub objects: Vec<(usize, Json)>,
     /// The text outside the objects.
     pub rest: String,
-    /// Whether its one object consists of pairs that any text might have.
-    pub is_tentative: bool,
+    /// Whether its only object was made from `key=value` pairs, which may just be part of plain
+    /// text.
+    pub is_guessed: bool,
 }
 
-/// The beginning of a record.
-struct Open {
+/// A record whose JSON object is not closed yet.
+struct PartialRecord {
     number: usize,
     text: String,
     /// The number of braces that are open.
@@ -52,7 +53,7 @@ struct Open {
 pub struct Assembler {
     /// For each stream, the parts of a line so far, with the number of the first.
     partial: BTreeMap<String, (usize, String)>,
-    open: Option<Open>,
+    open: Option<PartialRecord>,
 }
 
 impl Assembler {
@@ -67,20 +68,20 @@ impl Assembler {
         line: &str,
     ) -> Result<Option<Record>, Unread> {
         let line = line.trim_start_matches('\u{feff}');
-        let is_named = format.event.split('.').next() == Some("log");
-        let docker = || Envelope::of_docker(line).filter(|_| !is_named);
-        let Some(envelope) = Envelope::of_kubernetes(line).or_else(docker) else {
+        let is_log_payload = format.payload_path.split('.').next() == Some("log");
+        let docker = || ContainerLine::of_docker(line).filter(|_| !is_log_payload);
+        let Some(wrapped) = ContainerLine::of_kubernetes(line).or_else(docker) else {
             return self.unwrapped(format, number, line, None);
         };
         let (first, mut text) =
-            self.partial.remove(&envelope.stream).unwrap_or((number, String::new()));
-        text.push_str(&envelope.text);
+            self.partial.remove(&wrapped.stream).unwrap_or((number, String::new()));
+        text.push_str(&wrapped.text);
         check_length(first, &text)?;
-        if envelope.is_partial {
-            self.partial.insert(envelope.stream, (first, text));
+        if wrapped.is_partial {
+            self.partial.insert(wrapped.stream, (first, text));
             return Ok(None);
         }
-        self.unwrapped(format, first, &text, Some(envelope.time))
+        self.unwrapped(format, first, &text, Some(wrapped.time))
     }
 
     /// Ends the file.
@@ -131,8 +132,12 @@ impl Assembler {
             Err(Unreadable::Cut)
                 if let Some(depth @ 1..) = text::braces(text::from_object(&plain)) =>
             {
-                self.open =
-                    Some(Open { number, text: plain.into_owned(), depth, is_indented: true });
+                self.open = Some(PartialRecord {
+                    number,
+                    text: plain.into_owned(),
+                    depth,
+                    is_indented: true,
+                });
                 return Ok(None);
             }
             Err(error) => return Err(error.at(number)),
@@ -141,8 +146,9 @@ impl Assembler {
     }
 }
 
-impl Open {
-    /// The error for a record that does not end. It may be ignored only if it hides no other.
+impl PartialRecord {
+    /// The error for an unfinished record. Callers may ignore `Unreadable::Cut`, so that is the
+    /// reason only if the unfinished record cannot have swallowed another one.
     fn cut(self) -> Unread {
         let cut = Unreadable::Cut;
         if self.is_indented { cut } else { cut.to_string().into() }.at(self.number)
@@ -163,7 +169,7 @@ fn groups(pattern: &Regex, text: &str) -> Option<Map<String, Json>> {
     Some(pattern.capture_names().flatten().filter_map(group).collect())
 }
 
-/// Gives the objects of a text the members around them.
+/// Builds a record. The pairs and groups around its objects become members of each object.
 fn record(
     number: usize,
     text: String,
@@ -171,7 +177,7 @@ fn record(
     groups: Option<Map<String, Json>>,
     time: Option<String>,
 ) -> Record {
-    let is_tentative = objects.is_empty() && groups.is_none();
+    let is_guessed = objects.is_empty() && groups.is_none();
     let has_groups = groups.is_some();
     let mut around = text::pairs(&rest);
     // A pair may have the object as its value.
@@ -192,7 +198,7 @@ fn record(
             members.entry(name).or_insert_with(|| value.clone());
         }
     }
-    // A regular expression says all about its line.
+    // A regular expression accounts for the whole line, so no rest has to be checked.
     let rest = if has_groups { String::new() } else { rest };
-    Record { number, text, objects, rest, is_tentative }
+    Record { number, text, objects, rest, is_guessed }
 }

@@ -1,4 +1,5 @@
-//! The report on a line that no run explains: what it says, and what was possible instead.
+//! The report on a line that no run explains. It compares the line with what the specification
+//! allows.
 
 use std::rc::Rc;
 
@@ -7,13 +8,13 @@ use evc_ir::Direction;
 use evc_runtime::Loc;
 use regex::{Captures, Regex};
 
-use crate::explanation::{Explanation, predicate};
-use crate::line::{Described, Line, Origin, Statement};
+use crate::candidates::{candidates_ignoring_state, senders, variable};
+use crate::explanation::{Explanation, describe_event};
+use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
-use crate::pattern::{Difference, Pattern, brief};
+use crate::pattern::{Difference, Pattern, abbreviated};
 use crate::run::entry::{Entry, Envelope, Trigger};
 use crate::run::{Histories, Run};
-use crate::ways::{senders, variable, whatever_the_state};
 
 /// The number of alternatives that a refusal shows.
 const SHOWN_MAX: usize = 3;
@@ -21,7 +22,7 @@ const SHOWN_MAX: usize = 3;
 /// The number of actions that are tried to find alternatives.
 const TRIED_MAX: usize = 2_000;
 
-/// The extent of the search behind a refusal.
+/// How conclusive a refusal is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Certainty {
     /// No run explains the log.
@@ -35,7 +36,7 @@ pub enum Certainty {
     Assumed(Split),
 }
 
-/// Two lines of a node that are in different files, and that no times order.
+/// Two lines of one node that are in different files, and whose order no timestamps determine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Split {
     /// The node.
@@ -48,7 +49,7 @@ pub struct Split {
 
 /// A line that the search cannot explain.
 pub struct Refusal {
-    /// The extent of the search.
+    /// How conclusive the refusal is.
     pub certainty: Certainty,
     pub(crate) line: Rc<Line>,
     /// The run up to the dead end.
@@ -60,8 +61,8 @@ pub struct Refusal {
 
 /// Two lists of sentences: those of the log, and those of the specification.
 #[derive(Default)]
-struct Contrast {
-    stated: Vec<String>,
+struct Comparison {
+    logged: Vec<String>,
     possible: Vec<String>,
     help: Option<String>,
 }
@@ -75,14 +76,14 @@ impl Refusal {
             arrived: run
                 .inbox(line.node)
                 .all()
-                .filter(|envelope| run.is_alive(envelope))
+                .filter(|envelope| run.is_deliverable(envelope))
                 .cloned()
                 .collect(),
             has_duplicates: run.has_duplicates,
         }
     }
 
-    /// The place of the line.
+    /// The position of the line in the log.
     pub fn origin(&self) -> Origin {
         self.line.origin
     }
@@ -92,7 +93,7 @@ impl Refusal {
         self.line.node
     }
 
-    /// The run up to the line. There is none after [`Search::forget`](crate::Search::forget).
+    /// The run up to the line. It is not available after [`Search::forget`](crate::Search::forget).
     pub fn explanation(&self) -> Explanation {
         Explanation::new(&self.histories, self.line.origin.order + 1)
     }
@@ -102,9 +103,9 @@ impl Refusal {
     pub fn report(&self, model: &Model, source: &str, place: &dyn Fn(Origin) -> String) -> String {
         let node = self.line.node;
         let run = Run::of(model, &self.histories, &self.arrived, self.has_duplicates);
-        let Contrast { stated, possible, help } = contrast(&run, &self.line, place);
+        let Comparison { logged, possible, help } = compare(&run, &self.line, place);
         let mut lines = Vec::new();
-        for (subject, sentences) in [(source, stated), ("the specification", possible)] {
+        for (subject, sentences) in [(source, logged), ("the specification", possible)] {
             let labels =
                 std::iter::once(format!("{subject}:")).chain(std::iter::repeat(String::new()));
             lines.extend(
@@ -120,7 +121,7 @@ impl Refusal {
             let at = at(entry).unwrap_or_else(|| "inferred".to_owned());
             lines.push(format!(
                 "the latest event of {node} ({at}): it {}",
-                predicate(model, &event.trigger)
+                describe_event(model, &event.trigger)
             ));
         }
         let process = &run.state(node).after;
@@ -143,11 +144,13 @@ impl Refusal {
             .zip(origin)
             .flat_map(|(now, then)| now.variables().iter().zip(then.variables()));
         let changed = model.variables.iter().zip(values).filter(|(_, (now, then))| now != then);
-        let changed: Vec<_> =
-            changed.map(|((name, _), (now, _))| format!("  {name} = {}", brief(now))).collect();
-        match changed.is_empty() {
-            true => lines.push(format!("{node} is in its initial state")),
-            false => lines.push(format!("the state of {node} since {since}:")),
+        let changed: Vec<_> = changed
+            .map(|((name, _), (now, _))| format!("  {name} = {}", abbreviated(now)))
+            .collect();
+        if changed.is_empty() {
+            lines.push(format!("{node} is in its initial state"))
+        } else {
+            lines.push(format!("the state of {node} since {since}:"))
         }
         lines.extend(changed);
         lines.extend(help.map(|help| format!("help: {help}")));
@@ -156,7 +159,7 @@ impl Refusal {
     }
 }
 
-/// A text with `some` and `none` for the injections outside strings and tokens.
+/// Rewrites `inl` to `some` and `inr ()` to `none`, except in strings and tokens.
 fn as_options(text: &str) -> String {
     let injections =
         Regex::new(r#""(?:[^"\\\n]|\\.)*"|`[^`\n]*`|\(inr \(\)\)|\b(?:inr \(\)|inl )"#);
@@ -168,20 +171,20 @@ fn as_options(text: &str) -> String {
     injections.expect("the pattern is valid").replace_all(text, word).into_owned()
 }
 
-fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Contrast {
-    let ways = whatever_the_state(run, line, &|_| true);
-    let closest = ways
+fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comparison {
+    let candidates = candidates_ignoring_state(run, line, &|_| true);
+    let closest = candidates
         .iter()
-        .filter(|way| way.fault().is_none())
-        .map(|way| differences(run.model, line, way))
-        .min_by_key(|contrast| contrast.stated.len());
-    if let Some(mut contrast) = closest.filter(|contrast| !contrast.stated.is_empty()) {
+        .filter(|candidate| candidate.fault().is_none())
+        .map(|candidate| differences(run.model, line, candidate))
+        .min_by_key(|comparison| comparison.logged.len());
+    if let Some(mut comparison) = closest.filter(|comparison| !comparison.logged.is_empty()) {
         if !matches!(line.statement, Statement::Nothing | Statement::SendsNoMore) {
-            contrast
-                .stated
+            comparison
+                .logged
                 .insert(0, format!("{} {}, and", line.node, line.statement.text(run.model)));
         }
-        return contrast;
+        return comparison;
     }
     let node = line.node;
     let state = run.state(node);
@@ -197,24 +200,24 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
             ));
             vec![format!("no process runs at {node}")]
         }
-        _ if let Some(fault) = ways.iter().find_map(Entry::fault) => {
+        _ if let Some(fault) = candidates.iter().find_map(Entry::fault) => {
             vec![format!("this event faults: {fault}")]
         }
-        _ if line.is_strict && !state.unstated.is_empty() => {
-            state.unstated.iter().map(|sent| sends(sent)).collect()
+        _ if line.is_strict && !state.unlogged.is_empty() => {
+            state.unlogged.iter().map(|sent| sends(sent)).collect()
         }
         Statement::Sends(wanted) => {
-            let similar = Described { body: Pattern::Any, ..wanted.clone() };
+            let similar = MessagePattern { body: Pattern::Any, ..wanted.clone() };
             let actions = senders(run, node, state, &similar).into_iter().take(TRIED_MAX);
-            let mut all = state.unstated.clone();
+            let mut all = state.unlogged.clone();
             if all.iter().all(|sent| Kind::of(&sent.message) != Some(wanted.kind)) {
                 let sent = actions
-                    .flat_map(|it| run.event(node, state, Trigger::Action(it)).state.unstated);
+                    .flat_map(|it| run.event(node, state, Trigger::Action(it)).state.unlogged);
                 all.extend(sent.filter(|sent| Kind::of(&sent.message) == Some(wanted.kind)));
             }
             let all = closest_of(wanted, all, |sent| (&sent.message, Some(sent.to)));
             let is_repeated = |entry: &&Rc<Entry>| {
-                entry.sent().iter().any(|it| wanted.fits(&it.message, Some(it.to)))
+                entry.sent().iter().any(|it| wanted.matches(&it.message, Some(it.to)))
             };
             if let Some(earlier) =
                 run.history(node).iter().rev().find(is_repeated).and_then(|it| it.line.as_ref())
@@ -248,7 +251,8 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
                     shown(model, &envelope.message, "from", envelope.from)
                 )
             };
-            let none = || format!("no `{}` is in flight to {node}", model.of(wanted.kind).name);
+            let none =
+                || format!("no `{}` is in flight to {node}", model.declaration(wanted.kind).name);
             or_else(all.iter().map(sentence).collect(), none)
         }
         Statement::Does(wanted) => {
@@ -259,75 +263,77 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
         Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => Vec::new(),
     };
     possible.truncate(SHOWN_MAX);
-    Contrast { stated: vec![format!("{node} {}", line.statement.text(model))], possible, help }
+    Comparison { logged: vec![format!("{node} {}", line.statement.text(model))], possible, help }
 }
 
-/// Compares the state after a way with the state that a line gives, and lists the differences.
-fn differences(model: &Model, line: &Line, way: &Entry) -> Contrast {
+/// Compares the state after a candidate with the state that a line gives, and lists the
+/// differences.
+fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
     let node = line.node;
-    let mut contrast = Contrast::default();
+    let mut comparison = Comparison::default();
     for (index, pattern) in &line.state {
         let (name, _) = model.variables.get(*index).expect("a line gives variables of the model");
-        let Some((before, after)) = variable(&way.state, *index) else {
-            contrast.stated.push(format!("{node} has {name} = {pattern}"));
-            contrast.possible = vec![format!("no process runs at {node}")];
+        let Some((before, after)) = variable(&candidate.state, *index) else {
+            comparison.logged.push(format!("{node} has {name} = {pattern}"));
+            comparison.possible = vec![format!("no process runs at {node}")];
             continue;
         };
-        for Difference { path, stated, before, after } in pattern.differences(before, after) {
-            contrast.stated.push(format!("{node} has {name}{path} = {stated}"));
-            let earlier = match (before == after, &way.event) {
+        for Difference { path, logged, before, after } in pattern.differences(before, after) {
+            comparison.logged.push(format!("{node} has {name}{path} = {logged}"));
+            let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
                 (false, Some(_)) => format!(", and {before} before this event"),
                 (false, None) => format!(", and {before} before its latest event"),
             };
-            contrast.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
+            comparison.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
         }
     }
-    contrast
+    comparison
 }
 
 fn receipt_hint(
     run: &Run<'_>,
     node: Loc,
-    wanted: &Described,
+    wanted: &MessagePattern,
     place: &dyn Fn(Origin) -> String,
 ) -> Option<String> {
-    let declared = run.model.of(wanted.kind);
+    let declared = run.model.declaration(wanted.kind);
     if declared.direction == Direction::Input && wanted.body.value().is_none() {
         return Some(format!(
             "the line gives only a part of the input `{}`: give all of it, or list its values under `[[clients]]`",
             declared.name
         ));
     }
-    let is_same = |sent: &Rc<Envelope>| !sent.is_local() && wanted.fits(&sent.message, sent.from);
+    let is_same =
+        |sent: &Rc<Envelope>| !sent.is_local() && wanted.matches(&sent.message, sent.from);
     let earlier =
         run.history(node).iter().rev().find(|entry| entry.received().is_some_and(is_same));
     let earlier = place(earlier?.line.as_ref()?.origin);
     Some(format!("{node} has received such a message at {earlier}; `--dup` allows duplicates"))
 }
 
-/// The candidates that differ least from a description; only those of its kind if there are any.
+/// The messages that differ least from a pattern. Those of the same kind have priority.
 fn closest_of<T>(
-    wanted: &Described,
+    wanted: &MessagePattern,
     mut all: Vec<T>,
     parts: impl Fn(&T) -> (&Message, Option<Loc>),
 ) -> Vec<T> {
-    let distance = |candidate: &T| {
-        let (message, peer) = parts(candidate);
+    let distance = |item: &T| {
+        let (message, peer) = parts(item);
         let is_other = Kind::of(message) != Some(wanted.kind);
-        let elsewhere = wanted.peer.zip(peer).is_some_and(|(stated, peer)| stated != peer);
+        let elsewhere = wanted.peer.zip(peer).is_some_and(|(logged, peer)| logged != peer);
         let differences =
             if is_other { 0 } else { wanted.body.differences(&message.body, &message.body).len() };
         (is_other, differences + usize::from(elsewhere))
     };
     let least = all.iter().map(distance).min();
-    all.retain(|candidate| Some(distance(candidate)) == least);
+    all.retain(|item| Some(distance(item)) == least);
     all.dedup_by(|later, first| parts(later) == parts(first));
     all
 }
 
 fn shown(model: &Model, message: &Message, preposition: &str, peer: Option<Loc>) -> String {
-    Described::exactly(message, peer).text(model, preposition)
+    MessagePattern::exactly(message, peer).text(model, preposition)
 }
 
 fn or_else(sentences: Vec<String>, none: impl FnOnce() -> String) -> Vec<String> {

@@ -15,24 +15,25 @@ use crate::model::Model;
 use crate::probes::Probes;
 use crate::run::entry::{Event, Trigger};
 
-/// Whether a trace has to give the place of each action among all that its node offers. Only such
-/// a trace can be replayed, but listing the offers may take quadratic time.
+/// Whether a trace needs the *place* of each action: its index among the offers of its node. Only a
+/// trace with places can be replayed, but listing the offers may take quadratic time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Places {
-    /// The trace is written.
+    /// The trace will be written to a file.
     Needed,
-    /// It is only judged and drawn.
+    /// The trace is only used for checking claims and for charts.
     Unneeded,
 }
 
-/// The events of a node, each with its action if it is one.
+/// The events of a node in order: `Some` for an action, and `None` for any other event.
 #[derive(Debug)]
 struct Script {
     actions: Vec<Option<Message>>,
     probes: Probes,
 }
 
-/// A process that is asked only for its next action, if it has a script.
+/// A process with an optional script. With a script, it probes only for its next action, and does
+/// not list all offers.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Scripted {
     machine: Machine,

@@ -1,7 +1,7 @@
 //! A run under construction: the history of each node, and the messages in flight.
 //!
-//! An entry can be taken back even if other nodes have received its messages. These messages are
-//! then owed, until the node sends equal messages, which take their place.
+//! An entry can be undone even if other nodes have received its messages. These messages are then
+//! orphans, until the node sends equal messages, which take their place.
 
 pub mod entry;
 mod inbox;
@@ -30,11 +30,11 @@ pub struct Run<'m> {
     pub model: &'m Model,
     pub histories: Histories,
     inboxes: BTreeMap<Loc, Inbox>,
-    /// The messages whose receipts are in the run, but whose sends have been taken back.
-    pub owed: Vec<Rc<Envelope>>,
+    /// The orphans: messages whose receipts are in the run, but whose sends have been undone.
+    pub orphans: Vec<Rc<Envelope>>,
     /// Whether a message may be received several times.
     pub has_duplicates: bool,
-    /// For each node, the latest process whose actions were listed.
+    /// A cache of the offers of each node, for the process that was asked last.
     offers: RefCell<BTreeMap<Loc, Offers>>,
     next_id: Cell<u64>,
     /// The number of steps that processes have taken.
@@ -51,11 +51,17 @@ impl<'m> Run<'m> {
         for (node, machine) in &model.setting.nodes {
             let after = Snapshot::new(machine.clone());
             let before = Rc::clone(&after);
-            let state =
-                NodeState { before, after, unstated: Vec::new(), life: 0, faulted: Vec::new() };
-            let first = match model.setting.boot {
-                true => run.event(*node, &state, Trigger::Boot),
-                false => Entry { line: None, event: None, state },
+            let state = NodeState {
+                before,
+                after,
+                unlogged: Vec::new(),
+                incarnation: 0,
+                faulted: Vec::new(),
+            };
+            let first = if model.setting.boot {
+                run.event(*node, &state, Trigger::Boot)
+            } else {
+                Entry { line: None, event: None, state }
             };
             run.histories.insert(*node, Vec::new());
             run.push(*node, first);
@@ -74,7 +80,7 @@ impl<'m> Run<'m> {
             model,
             histories: histories.clone(),
             inboxes: model.nodes().map(|node| (node, Inbox::default())).collect(),
-            owed: Vec::new(),
+            orphans: Vec::new(),
             has_duplicates,
             offers: RefCell::default(),
             next_id: Cell::new(0),
@@ -93,7 +99,7 @@ impl<'m> Run<'m> {
     }
 
     pub fn state(&self, node: Loc) -> &NodeState {
-        &self.history(node).last().expect("the first entry is never taken back").state
+        &self.history(node).last().expect("the first entry is never undone").state
     }
 
     pub fn inbox(&self, node: Loc) -> &Inbox {
@@ -115,9 +121,10 @@ impl<'m> Run<'m> {
         self.steps.set(self.steps.get() + 1);
     }
 
-    /// Whether the destination of a message in flight can still receive it.
-    pub fn is_alive(&self, envelope: &Envelope) -> bool {
-        !envelope.is_local() || envelope.life == self.state(envelope.to).life
+    /// Whether a message in flight can still be delivered. A message from a node to itself is lost
+    /// when the node loses its state.
+    pub fn is_deliverable(&self, envelope: &Envelope) -> bool {
+        !envelope.is_local() || envelope.incarnation == self.state(envelope.to).incarnation
     }
 
     /// The actions that a node offers in a state.
@@ -137,11 +144,10 @@ impl<'m> Run<'m> {
                 offers
             }
         };
-        match state.faulted.is_empty() {
-            true => offers,
-            false => {
-                offers.iter().filter(|offer| !state.faulted.contains(offer)).cloned().collect()
-            }
+        if state.faulted.is_empty() {
+            offers
+        } else {
+            offers.iter().filter(|offer| !state.faulted.contains(offer)).cloned().collect()
         }
     }
 
@@ -183,13 +189,14 @@ impl<'m> Run<'m> {
                 _ => faulted.clone_from(&state.faulted),
             }
         }
-        let life = state.life + u32::from(is_fresh);
-        let sent = effects.drain().map(|send| self.envelope(Some(node), send.to, send.msg, life));
+        let incarnation = state.incarnation + u32::from(is_fresh);
+        let sent =
+            effects.drain().map(|send| self.envelope(Some(node), send.to, send.msg, incarnation));
         let sent: Vec<_> = sent.collect();
         let before = Rc::clone(&state.after);
         let after =
             if machine == before.machine { Rc::clone(&before) } else { Snapshot::new(machine) };
-        let state = NodeState { before, after, unstated: sent.clone(), life, faulted };
+        let state = NodeState { before, after, unlogged: sent.clone(), incarnation, faulted };
         Entry { line: None, event: Some(Event { trigger, sent, fault: fault.map(Rc::new) }), state }
     }
 
@@ -200,29 +207,35 @@ impl<'m> Run<'m> {
         let mut entry = self.event(node, state, trigger);
         if Rc::ptr_eq(&entry.state.after, &state.after) {
             entry.state.before = Rc::clone(&state.before);
-            entry.state.unstated.splice(0..0, state.unstated.iter().cloned());
+            entry.state.unlogged.splice(0..0, state.unlogged.iter().cloned());
         }
         entry
     }
 
-    fn envelope(&self, from: Option<Loc>, to: Loc, message: Message, life: u32) -> Rc<Envelope> {
+    fn envelope(
+        &self,
+        from: Option<Loc>,
+        to: Loc,
+        message: Message,
+        incarnation: u32,
+    ) -> Rc<Envelope> {
         let id = self.next_id.replace(self.next_id.get() + 1);
-        Envelope::new(id, from, to, message, life)
+        Envelope::new(id, from, to, message, incarnation)
     }
 
-    /// Appends a new entry to the history of a node. If the entry sends a message equal to an owed
-    /// one, that message is no longer owed.
+    /// Appends a new entry to the history of a node. If the entry sends a message that equals an
+    /// orphan, that orphan becomes its message.
     pub fn push(&mut self, node: Loc, mut entry: Entry) {
-        let mut owed: Vec<_> = self.owed.iter().collect();
+        let mut orphans: Vec<_> = self.orphans.iter().collect();
         for sent in entry.event.iter_mut().flat_map(|event| &mut event.sent) {
-            if let Some(at) = owed.iter().position(|other| other.is_like(sent)) {
-                *sent = Rc::clone(owed.remove(at));
+            if let Some(at) = orphans.iter().position(|other| other.is_like(sent)) {
+                *sent = Rc::clone(orphans.remove(at));
             }
         }
         self.insert(node, self.history(node).len(), Rc::new(entry));
     }
 
-    /// Inserts an entry as it is: one that was taken back, or one that stutters.
+    /// Inserts an entry without changing it. It has to be an undone entry, or a stuttering one.
     pub fn insert(&mut self, node: Loc, position: usize, entry: Rc<Entry>) {
         if let Some(received) = entry.received() {
             received.receipts.set(received.receipts.get() + 1);
@@ -233,24 +246,24 @@ impl<'m> Run<'m> {
         for sent in entry.sent() {
             match sent.receipts.get() {
                 0 => self.put(sent),
-                _ => self.owed.retain(|other| other.id != sent.id),
+                _ => self.orphans.retain(|other| other.id != sent.id),
             }
         }
         self.history_mut(node).insert(position, entry);
     }
 
-    /// Takes the last entry of a node back.
+    /// Undoes the last entry of a node.
     pub fn pop(&mut self, node: Loc) -> Rc<Entry> {
         self.remove(node, self.history(node).len() - 1)
     }
 
-    /// Takes an entry back: the last one, or one that stutters.
+    /// Undoes an entry. It has to be the last one, or a stuttering one.
     pub fn remove(&mut self, node: Loc, position: usize) -> Rc<Entry> {
         let entry = self.history_mut(node).remove(position);
         for sent in entry.sent().iter().rev() {
             match sent.receipts.get() {
                 0 => self.take(sent),
-                _ => self.owed.insert(0, Rc::clone(sent)),
+                _ => self.orphans.insert(0, Rc::clone(sent)),
             }
         }
         if let Some(received) = entry.received() {
@@ -260,19 +273,19 @@ impl<'m> Run<'m> {
         entry
     }
 
-    /// Takes back the entries of a node from `position` on, and all dependent entries of other
-    /// nodes. Returns their lines, for each node the latest first.
+    /// A cascading rollback: undoes the entries of a node from `position` on, and all entries of
+    /// other nodes that depend on them. Returns their lines, for each node the latest first.
     pub fn retract(&mut self, node: Loc, position: usize) -> Vec<Rc<Line>> {
         let mut lines = Vec::new();
         while self.history(node).len() > position {
             lines.extend(self.pop(node).line.clone());
         }
-        while let Some(owed) = self.owed.pop() {
-            // A receipt that is forgotten cannot be taken back.
-            while owed.receipts.get() > 0 && self.history(owed.to).len() > 1 {
-                lines.extend(self.pop(owed.to).line.clone());
+        while let Some(orphan) = self.orphans.pop() {
+            // A receipt that `forget` has dropped cannot be undone.
+            while orphan.receipts.get() > 0 && self.history(orphan.to).len() > 1 {
+                lines.extend(self.pop(orphan.to).line.clone());
             }
-            self.take(&owed);
+            self.take(&orphan);
         }
         lines
     }

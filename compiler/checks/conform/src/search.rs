@@ -1,15 +1,15 @@
 //! The search for a run that explains a log.
 //!
-//! It takes the earliest line that has a way, so the receipt of a message waits for its send. At a
-//! dead end, it goes back to the latest choice (`backtrack`) or, if the log may omit events, edits
-//! the past of a node (`infer`).
+//! The search takes the earliest line that has a candidate, so the receipt of a message waits for
+//! its send. At a dead end, it goes back to the latest choice (`backtrack`) or, if the log may omit
+//! events, edits the history of a node (`infer`).
 
 mod backtrack;
 mod infer;
 mod repair;
 mod revise;
-mod supply;
-mod withdrawn;
+mod stuttering;
+mod undone;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -17,14 +17,14 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Loc;
 
+use crate::candidates::candidates;
 use crate::explanation::Explanation;
 use crate::line::{Line, Origin, Statement};
 use crate::model::{Kind, Model};
 use crate::refusal::{Certainty, Refusal, Split};
 use crate::run::Run;
 use crate::run::entry::Envelope;
-use crate::stamp::Stamp;
-use crate::ways::ways;
+use crate::timestamp::Timestamp;
 use backtrack::Trail;
 
 /// The limit on the steps of all inference in a log: `INFERENCE_FACTOR` times the limit at one dead
@@ -32,7 +32,7 @@ use backtrack::Trail;
 const INFERENCE_FACTOR: u64 = 4;
 const STEPS_PER_LINE: u64 = 200;
 
-/// What a log may leave out, and the limit of the search.
+/// The options of a search.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The messages whose events may be missing.
@@ -53,15 +53,17 @@ impl Default for Options {
 #[derive(Default)]
 struct Queue {
     lines: VecDeque<Rc<Line>>,
-    /// If the first line had no way when it was tried: the inbox's count of additions at that time.
+    /// If the first line had no candidate at its last attempt: the value of the inbox's `additions`
+    /// at that time.
     blocked_at: Option<u64>,
-    /// The lowest message number that the first line may receive.
-    awaited: u64,
-    /// Whether inference has failed for the first line before the other nodes went on.
+    /// The lowest ID of a message that the first line may receive. It is above 0 if the line has to
+    /// wait for a later send.
+    min_message_id: u64,
+    /// Whether `infer_in_order` has already been tried for the first line.
     is_deferred: bool,
 }
 
-/// A search that takes lines as they come.
+/// An incremental search: lines can be added between the calls of [`Self::explain`].
 pub struct Search<'m> {
     pub(crate) run: Run<'m>,
     options: Options,
@@ -72,11 +74,12 @@ pub struct Search<'m> {
     /// Whether all lines come from one file. If so, they are probably in the order of the events.
     is_one_file: bool,
     /// The latest line that was added for each node.
-    latest: BTreeMap<Loc, (Origin, Option<Stamp>)>,
+    latest: BTreeMap<Loc, (Origin, Option<Timestamp>)>,
     split: Option<Split>,
-    /// The number of steps at which inference ends.
-    deadline: u64,
-    /// The replacements of inputs so far: the line that needed it, the event, and the new input.
+    /// The value of the step counter at which inference gives up.
+    step_limit: u64,
+    /// The replacements of inputs so far, so that none is repeated. Each has the order of the line
+    /// that needed it, the index of the event, and the new input.
     revisions: BTreeSet<(u64, usize, Message)>,
 }
 
@@ -99,19 +102,22 @@ impl<'m> Search<'m> {
             is_one_file: true,
             latest: BTreeMap::new(),
             split: None,
-            deadline: 0,
+            step_limit: 0,
             revisions: BTreeSet::new(),
             options,
         }
     }
 
-    /// Adds a line behind the others of its node.
+    /// Appends a line to the queue of its node.
     pub fn add(&mut self, line: Line) {
         self.added += 1;
         self.is_one_file &= line.origin.file == 0;
-        if let Some((first, stamp)) = self.latest.insert(line.node, (line.origin, line.stamp))
+        if let Some((first, timestamp)) =
+            self.latest.insert(line.node, (line.origin, line.timestamp))
             && first.file != line.origin.file
-            && !stamp.zip(line.stamp).is_some_and(|(first, second)| first.is_earlier(second))
+            && !timestamp
+                .zip(line.timestamp)
+                .is_some_and(|(first, second)| first.is_earlier(second))
         {
             self.split.get_or_insert(Split { node: line.node, first, second: line.origin });
         }
@@ -123,12 +129,13 @@ impl<'m> Search<'m> {
         self.split
     }
 
-    /// Explains all lines whose [order](crate::Origin::order) is below `due`, and as many later
-    /// lines as can be explained without a revision. The later lines may wait for lines that are
+    /// Explains all lines whose [order](crate::Origin::order) is below `due`. Also explains later
+    /// lines as far as that needs no backtracking or inference; they may depend on lines that are
     /// not added yet.
     ///
     /// # Errors
-    /// The farthest line that no way explains. The search cannot be continued.
+    /// If the search finds no run. The refusal names the line at the farthest dead end. The search
+    /// cannot be continued then.
     pub fn explain(&mut self, due: u64) -> Result<(), Box<Refusal>> {
         self.explain_in_order(due).map_err(|mut refusal| {
             refusal.certainty = self.split.map_or(refusal.certainty, Certainty::Assumed);
@@ -140,7 +147,7 @@ impl<'m> Search<'m> {
         self.trail.begin();
         let lines = (self.added - self.explained()) as u64;
         let steps = self.options.steps_max.saturating_mul(INFERENCE_FACTOR);
-        self.deadline = steps.saturating_add(self.run.steps() + lines * STEPS_PER_LINE);
+        self.step_limit = steps.saturating_add(self.run.steps() + lines * STEPS_PER_LINE);
         loop {
             match self.advance(due) {
                 Progress::Advanced => {}
@@ -191,25 +198,27 @@ impl<'m> Search<'m> {
         self.added - self.queues.values().map(|queue| queue.lines.len()).sum::<usize>()
     }
 
-    /// Explains the earliest line that has a way.
+    /// Explains the earliest line that has a candidate.
     fn advance(&mut self, due: u64) -> Progress {
         let heads = self.heads();
         for (index, line) in heads.iter().enumerate() {
             let node = line.node;
             let additions = self.run.inbox(node).additions;
             let is_receipt = matches!(line.statement, Statement::Receives(_));
-            let Queue { blocked_at, awaited, .. } = *self.queue(node);
+            let Queue { blocked_at, min_message_id, .. } = *self.queue(node);
             if blocked_at.is_none_or(|then| is_receipt && then != additions) {
-                let mut ways = ways(&self.run, line, &|envelope| envelope.id >= awaited);
-                ways.retain(|way| awaited == 0 || way.received().is_some());
-                if !ways.is_empty() {
-                    return self.choose(line, ways);
+                let mut candidates =
+                    candidates(&self.run, line, &|envelope| envelope.id >= min_message_id);
+                candidates
+                    .retain(|candidate| min_message_id == 0 || candidate.received().is_some());
+                if !candidates.is_empty() {
+                    return self.choose(line, candidates);
                 }
                 self.queue(node).blocked_at = Some(additions);
             }
             // No other node can help a line that is not a receipt.
-            let is_hopeless = !is_receipt && self.options.omits.is_empty();
-            if is_hopeless && line.origin.order < due && !self.trail.is_thorough {
+            let needs_backtracking = !is_receipt && self.options.omits.is_empty();
+            if needs_backtracking && line.origin.order < due && !self.trail.is_second_pass {
                 return Progress::DeadEnd;
             }
             let is_next = index == 0 && self.is_one_file && line.origin.order < due;
@@ -235,13 +244,14 @@ impl<'m> Search<'m> {
         self.queues.values_mut().for_each(|queue| queue.blocked_at = None);
     }
 
-    /// The line to blame for a dead end. Other lines wait for messages that depend on it.
+    /// The line to blame for a dead end. The other blocked lines probably wait for messages that
+    /// depend on it.
     fn culprit(&self) -> Rc<Line> {
         let heads = self.heads();
         let is_blocked = |line: &&Rc<Line>| {
             self.queues.get(&line.node).is_some_and(|it| it.blocked_at.is_some())
         };
-        let is_own_fault = |line: &&Rc<Line>| match &line.statement {
+        let is_suspect = |line: &&Rc<Line>| match &line.statement {
             Statement::Receives(wanted) => {
                 let is_finished = |peer| heads.iter().all(|head| head.node != peer);
                 let is_similar = |envelope: &Rc<Envelope>| {
@@ -261,7 +271,7 @@ impl<'m> Search<'m> {
         let is_one_file = self.is_one_file;
         let local = blocked().find(|line| !matches!(line.statement, Statement::Receives(_)));
         let local = local.filter(|_| self.options.omits.is_empty() || !is_one_file);
-        let likely = local.or_else(|| blocked().find(is_own_fault).filter(|_| !is_one_file));
+        let likely = local.or_else(|| blocked().find(is_suspect).filter(|_| !is_one_file));
         Rc::clone(
             likely.or_else(|| blocked().next()).or(heads.first()).expect("a dead end has a line"),
         )

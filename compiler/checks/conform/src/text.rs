@@ -1,7 +1,7 @@
 //! Finds the JSON objects in a line of text, and recognises data that is not in an object.
 //!
 //! Container runtimes and syslog put text before an object, and loggers colour it. Programs also
-//! print banners and stack traces, which say nothing.
+//! print banners and stack traces, which are irrelevant.
 
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -12,15 +12,15 @@ use serde_json::{Deserializer, Map, Value as Json};
 /// Why a line cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
-    /// The line is only the beginning of one, as a program leaves it when it is killed.
+    /// The line is truncated, for example because the program was killed while writing it.
     #[error("this line ends within its JSON object")]
     Cut,
-    /// It has no meaning, for this reason.
+    /// The line is malformed, or the mapping cannot be applied to it. Holds the reason.
     #[error("{0}")]
     Meaningless(String),
 }
 
-/// A line that cannot be read.
+/// An error in a line: its number, and the reason why it cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unread {
     /// Its number in its file.
@@ -30,7 +30,7 @@ pub struct Unread {
 }
 
 impl Unreadable {
-    /// This reason for the line with a number.
+    /// Adds the line number to this reason.
     pub(crate) fn at(self, number: usize) -> Unread {
         Unread { number, reason: self }
     }
@@ -59,7 +59,8 @@ pub fn plain(text: &str) -> Cow<'_, str> {
     anstream::adapter::strip_str(text).to_string().trim().to_owned().into()
 }
 
-/// Whether an object begins at a brace: it has a member, or only the signs of an array precede it.
+/// Whether a brace begins a JSON object. It does if a quoted key follows, if it is first in the
+/// text, or if it ends a line that otherwise has only `[` and `,`.
 fn begins_object(before: &str, from_brace: &str) -> bool {
     let after = from_brace.split_at(1).1.trim_start();
     let is_item = before.chars().all(|c| c.is_whitespace() || "[,".contains(c));
@@ -72,9 +73,9 @@ pub fn from_object(text: &str) -> &str {
     splits.find(|(before, from)| begins_object(before, from)).map_or("", |(_, from)| from)
 }
 
-/// Takes a [plain] line apart.
+/// Splits a [plain] line into its objects and the remaining text.
 pub fn parts(text: &str) -> Result<Parts, Unreadable> {
-    strict_parts(text).or_else(|error| match tolerated(text) {
+    strict_parts(text).or_else(|error| match without_python_extensions(text) {
         Cow::Owned(changed) if changed != text => strict_parts(&changed),
         _ => Err(error),
     })
@@ -113,9 +114,9 @@ fn strict_parts(text: &str) -> Result<Parts, Unreadable> {
     Ok(parts)
 }
 
-/// A text without what Python writes and JSON does not have. `NaN` and `Infinity` become strings,
-/// and half a surrogate pair becomes the replacement character.
-fn tolerated(text: &str) -> Cow<'_, str> {
+/// Turns Python's extensions into valid JSON. `NaN` and `Infinity` become strings, and a lone
+/// surrogate becomes the replacement character.
+fn without_python_extensions(text: &str) -> Cow<'_, str> {
     static WORDS: LazyLock<Regex> =
         LazyLock::new(|| regex(r#""(?:[^"\\]|\\.)*"|-?(?:NaN|Infinity)"#));
     static ESCAPES: LazyLock<Regex> = LazyLock::new(|| {
@@ -188,15 +189,16 @@ pub fn has_value(text: &str, word: &str) -> bool {
             !after.split_at(word.len()).1.starts_with(|c: char| c.is_alphanumeric() || c == '_');
         let unquoted = before.trim_end_matches(['"', '\'', '\\']);
         let is_quoted = unquoted.len() < before.len();
-        let has_key = match is_quoted {
-            true => unquoted.trim_end().ends_with(['=', ':', '>']),
-            false => before.ends_with('='),
+        let has_key = if is_quoted {
+            unquoted.trim_end().ends_with(['=', ':', '>'])
+        } else {
+            before.ends_with('=')
         };
         is_whole && has_key
     })
 }
 
-/// Whether a text has a word that is no part of a longer one.
+/// Whether a text contains `word` as a whole word.
 pub fn has_word(text: &str, word: &str) -> bool {
     let is_letter = |c: char| c.is_alphanumeric() || c == '_';
     text.match_indices(word).any(|(at, _)| {

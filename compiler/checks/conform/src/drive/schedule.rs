@@ -1,4 +1,4 @@
-//! The random environment of a program: which message arrives next, and what fails.
+//! The random scheduler: it chooses which message arrives next, and which failures happen.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -29,16 +29,16 @@ pub struct Environment {
     pub is_ordered: bool,
     /// The greatest number of restarts in a run.
     pub restarts: u32,
-    /// The nodes that may restart, each with the state that it then has.
+    /// The nodes that may restart, and whether each keeps its state.
     pub restarting: Vec<(Loc, Recovery)>,
     /// The clients, each with its greatest number of requests and the requests that it may send.
     pub clients: Vec<(u32, Vec<(Loc, Message)>)>,
 }
 
-/// A step of the environment. It names messages by their content, so it keeps its meaning when
-/// earlier steps are left out.
+/// A step of the environment. It identifies messages by their content, so it keeps its meaning when
+/// shrinking removes earlier steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Move {
+pub enum Step {
     /// A message arrives; without a sender, it comes from outside.
     Deliver {
         from: Option<Loc>,
@@ -54,7 +54,7 @@ pub enum Move {
 
 /// The random choices of one run.
 pub struct Schedule {
-    /// What may still happen.
+    /// The environment, with the remaining numbers of restarts and requests.
     left: Environment,
     rng: Rng,
     /// The node of the program.
@@ -69,13 +69,16 @@ impl Schedule {
     }
 
     /// The next step; `None` if nothing can happen.
-    pub fn next(&mut self, run: &Run<'_>) -> Option<Move> {
+    pub fn next(&mut self, run: &Run<'_>) -> Option<Step> {
         let in_flight = self.in_flight(run);
         let has_actions =
             run.model.messages.iter().any(|message| message.direction == Direction::Action);
-        let acting = run.model.nodes().filter(|node| match *node == self.driven {
-            true => has_actions,
-            false => !run.offers(*node, run.state(*node)).is_empty(),
+        let acting = run.model.nodes().filter(|node| {
+            if *node == self.driven {
+                has_actions
+            } else {
+                !run.offers(*node, run.state(*node)).is_empty()
+            }
         });
         let acting: Vec<Loc> = acting.collect();
         let clients = self.left.clients.iter().filter(|(times, _)| *times > 0).count();
@@ -88,21 +91,21 @@ impl Schedule {
         if self.left.restarts > 0 && self.rng.below(RESTART_GAP) == 0 {
             self.left.restarts -= 1;
             let (node, recovery) = *any(&self.left.restarting, &mut self.rng);
-            return Some(Move::Restart(node, recovery));
+            return Some(Step::Restart(node, recovery));
         }
         let mut chosen = self.rng.below(total);
         for envelope in in_flight {
             let Some(rest) = chosen.checked_sub(weight(&envelope)) else {
                 *self.arrivals.get_mut(&envelope.id).expect("it was seen") -= 1;
                 let message = envelope.message.clone();
-                return Some(Move::Deliver { from: envelope.from, to: envelope.to, message });
+                return Some(Step::Deliver { from: envelope.from, to: envelope.to, message });
             };
             chosen = rest;
         }
         Some(match acting.get(chosen as usize) {
-            Some(node) if *node == self.driven => Move::Time,
+            Some(node) if *node == self.driven => Step::Time,
             Some(node) => {
-                Move::Act(*node, any(&run.offers(*node, run.state(*node)), &mut self.rng).clone())
+                Step::Act(*node, any(&run.offers(*node, run.state(*node)), &mut self.rng).clone())
             }
             None => {
                 let mut clients = self.left.clients.iter_mut().filter(|(times, _)| *times > 0);
@@ -110,7 +113,7 @@ impl Schedule {
                     clients.nth(chosen as usize - acting.len()).expect("it was counted");
                 *times -= 1;
                 let (to, message) = any(requests, &mut self.rng).clone();
-                Move::Deliver { from: None, to, message }
+                Step::Deliver { from: None, to, message }
             }
         })
     }
@@ -121,12 +124,16 @@ impl Schedule {
         let all = run.model.nodes().flat_map(|node| run.inbox(node).all());
         let mut links = BTreeSet::new();
         let mut found = Vec::new();
-        for envelope in all.filter(|envelope| run.is_alive(envelope)) {
+        for envelope in all.filter(|envelope| run.is_deliverable(envelope)) {
             let is_linked = envelope.from.is_some() && !envelope.is_local();
-            let count = *arrivals.entry(envelope.id).or_insert_with(|| match is_linked {
-                true if rng.chance(left.loss) => 0,
-                true if !left.is_ordered && rng.chance(left.duplication) => 2,
-                _ => 1,
+            let count = *arrivals.entry(envelope.id).or_insert_with(|| {
+                if is_linked && rng.chance(left.loss) {
+                    0
+                } else if is_linked && !left.is_ordered && rng.chance(left.duplication) {
+                    2
+                } else {
+                    1
+                }
             });
             if count > 0
                 && (!left.is_ordered || !is_linked || links.insert((envelope.from, envelope.to)))

@@ -1,6 +1,6 @@
-//! Fills the holes of templates with the members of a line, and checks their types.
+//! Fills the placeholders of templates with the members of a line, and checks their types.
 //!
-//! Without a line, every hole is `_`. That is how a mapping is checked when it is read.
+//! Without a line, every placeholder is `_`. That is how a mapping is checked when it is read.
 
 use std::collections::BTreeMap;
 
@@ -11,21 +11,22 @@ use serde_json::Value as Json;
 
 use super::template::{Form, Template};
 use crate::json::{self, member, mismatch, scalar};
-use crate::model::{Model, Named};
+use crate::model::{Model, TypeDefinition};
 use crate::pattern::{Collection, Pattern, Tag};
-use crate::stamp::Time;
+use crate::timestamp::Time;
 
-/// For the path of a member, the template that replaces each value; `*` matches any other value.
-pub type Words = BTreeMap<String, BTreeMap<String, Template>>;
+/// The table `[words]` of a mapping. For the path of a member, it has the template that replaces
+/// each value; `*` matches any other value.
+pub type Substitutions = BTreeMap<String, BTreeMap<String, Template>>;
 
 type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
 
-/// The holes that were filled, each with its path and whether some line had the member.
+/// The placeholders that were used, each with its path and whether any line had that member.
 #[derive(Default)]
 pub struct Usage(BTreeMap<Span, (String, bool)>);
 
 impl Usage {
-    /// The warnings for members that no line had, each at its first hole.
+    /// The warnings for members that no line had, each at its first placeholder.
     pub fn warnings(&self) -> Vec<Diagnostic> {
         let mut missing = BTreeMap::new();
         for (span, (path, _)) in &self.0 {
@@ -44,10 +45,10 @@ impl Usage {
     }
 }
 
-/// The context of a template.
+/// The context in which templates are filled.
 pub struct Filler<'a> {
     pub model: &'a Model,
-    pub words: &'a Words,
+    pub substitutions: &'a Substitutions,
     /// The line, if there is one.
     pub line: Option<&'a Json>,
     pub usage: &'a mut Usage,
@@ -61,8 +62,8 @@ impl<'a> Filler<'a> {
         let span = template.span;
         Ok(match (&template.form, ty) {
             (Form::Wild, _) => Pattern::any(ty),
-            (Form::Hole { prefix, path }, _) => match self.member(path, span) {
-                Some(json) => self.hole(prefix, path, json, span, ty)?,
+            (Form::Placeholder { prefix, path }, _) => match self.member(path, span) {
+                Some(json) => self.placeholder(prefix, path, json, span, ty)?,
                 None => self.absent(path, ty)?,
             },
             (Form::Int(integer), Ty::Int) => Pattern::Is(Value::Int(*integer)),
@@ -101,7 +102,7 @@ impl<'a> Filler<'a> {
                 Pattern::Tagged(Tag::Inr, self.pattern(inner, ty)?.into())
             }
             (Form::Applied(name, inner), Ty::Named(data))
-                if let Named::Data(constructors) = model.named(data) =>
+                if let TypeDefinition::Data(constructors) = model.named(data) =>
             {
                 let Some((_, ty)) = constructors.iter().find(|(known, _)| known == name) else {
                     let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
@@ -142,17 +143,17 @@ impl<'a> Filler<'a> {
         })
     }
 
-    /// The text of a template that is a name or a hole; `None` if the line lacks the member.
+    /// The text of a template that is a name or a placeholder; `None` if the line lacks the member.
     pub fn text(&mut self, template: &Template) -> Filled<Option<String>> {
         match &template.form {
             Form::Name(name) => Ok(Some(name.clone())),
-            Form::Hole { prefix, path } => {
+            Form::Placeholder { prefix, path } => {
                 let Some(json) = self.member(path, template.span) else { return Ok(None) };
-                if let Some(word) = self.word(path, json, template.span)? {
-                    return self.within(Some(json), |inner| inner.text(word));
+                if let Some(substitution) = self.substitution(path, json, template.span)? {
+                    return self.within(Some(json), |inner| inner.text(substitution));
                 }
-                let text =
-                    scalar(json).ok_or_else(|| bad(path, template.span, mismatch("a name", json)));
+                let text = scalar(json)
+                    .ok_or_else(|| member_error(path, template.span, mismatch("a name", json)));
                 Ok(Some(format!("{prefix}{}", text?)))
             }
             _ => {
@@ -163,13 +164,13 @@ impl<'a> Filler<'a> {
         }
     }
 
-    /// The time that a hole gives; `None` if the line lacks the member.
+    /// The time that a placeholder gives; `None` if the line lacks the member.
     pub fn time(&mut self, template: &Template) -> Filled<Option<Time>> {
         let span = template.span;
         match &template.form {
-            Form::Hole { prefix, path } if prefix.is_empty() => {
+            Form::Placeholder { prefix, path } if prefix.is_empty() => {
                 let time = self.member(path, span).map(Time::of);
-                time.transpose().map_err(|error| bad(path, span, error))
+                time.transpose().map_err(|error| member_error(path, span, error))
             }
             _ => {
                 let found =
@@ -186,49 +187,62 @@ impl<'a> Filler<'a> {
         found
     }
 
-    /// Runs `fill` on the template of a word, with `value` in the place of the line.
+    /// Runs `fill` for a substitution, in which `$` refers to `value` instead of the line.
     fn within<T>(&mut self, value: Option<&Json>, fill: impl FnOnce(&mut Filler<'_>) -> T) -> T {
         fill(&mut Filler {
             model: self.model,
-            words: &Words::new(),
+            substitutions: &Substitutions::new(),
             line: value,
             usage: self.usage,
         })
     }
 
-    /// The template that replaces the value of a member, if there are words for it.
-    fn word(&self, path: &str, json: &Json, span: Span) -> Filled<Option<&'a Template>> {
-        let Some(words) = self.words.get(path) else { return Ok(None) };
-        let word = scalar(json).and_then(|text| words.get(&text)).or(words.get("*"));
-        word.map(Some).ok_or_else(|| {
-            let known = evc_base::listed(&words.keys().collect::<Vec<_>>());
-            bad(path, span, mismatch(&format!("one of the values in `[words]`: {known}"), json))
+    /// The substitution for the value of a member, if `[words]` has an entry for that member.
+    fn substitution(&self, path: &str, json: &Json, span: Span) -> Filled<Option<&'a Template>> {
+        let Some(substitutions) = self.substitutions.get(path) else { return Ok(None) };
+        let substitution =
+            scalar(json).and_then(|text| substitutions.get(&text)).or(substitutions.get("*"));
+        substitution.map(Some).ok_or_else(|| {
+            let known = evc_base::listed(&substitutions.keys().collect::<Vec<_>>());
+            member_error(
+                path,
+                span,
+                mismatch(&format!("one of the values in `[words]`: {known}"), json),
+            )
         })
     }
 
-    /// The pattern of a hole without a value. If there is no line, checks the words for the hole.
+    /// The pattern of a placeholder whose member is missing. While the mapping is being checked,
+    /// this also checks the types of the member's substitutions.
     fn absent(&mut self, path: &str, ty: &Ty) -> Filled {
-        let words = self.words.get(path).filter(|_| self.line.is_none());
-        for word in words.into_iter().flat_map(BTreeMap::values) {
-            self.within(None, |inner| inner.pattern(word, ty))?;
+        let substitutions = self.substitutions.get(path).filter(|_| self.line.is_none());
+        for substitution in substitutions.into_iter().flat_map(BTreeMap::values) {
+            self.within(None, |inner| inner.pattern(substitution, ty))?;
         }
         Ok(Pattern::any(ty))
     }
 
-    fn hole(&mut self, prefix: &str, path: &str, json: &Json, span: Span, ty: &Ty) -> Filled {
-        if let Some(word) = self.word(path, json, span)? {
-            return self.within(Some(json), |inner| inner.pattern(word, ty));
+    fn placeholder(
+        &mut self,
+        prefix: &str,
+        path: &str,
+        json: &Json,
+        span: Span,
+        ty: &Ty,
+    ) -> Filled {
+        if let Some(substitution) = self.substitution(path, json, span)? {
+            return self.within(Some(json), |inner| inner.pattern(substitution, ty));
         }
         let prefixed = match scalar(json) {
             _ if prefix.is_empty() || json.is_null() => None,
             Some(text) => Some(Json::String(format!("{prefix}{text}"))),
-            None => return Err(bad(path, span, mismatch("a number or a string", json))),
+            None => return Err(member_error(path, span, mismatch("a number or a string", json))),
         };
         let pattern = json::pattern(self.model, prefixed.as_ref().unwrap_or(json), ty);
-        pattern.map_err(|error| bad(path, span, error))
+        pattern.map_err(|error| member_error(path, span, error))
     }
 
-    /// A collection. A hole that is its only element stands for all elements of an array.
+    /// A collection. A placeholder that is its only element stands for all elements of an array.
     fn collection(
         &mut self,
         elements: &[(Template, Option<Template>)],
@@ -246,14 +260,14 @@ impl<'a> Filler<'a> {
             Collection::List | Collection::Bag => key,
         };
         let any_value = || value.map_or(Pattern::Any, Pattern::any);
-        if let [(Template { form: Form::Hole { prefix, path }, span }, None)] = elements {
+        if let [(Template { form: Form::Placeholder { prefix, path }, span }, None)] = elements {
             let all = match self.member(path, *span) {
                 None => return self.absent(path, element).map(|_| Pattern::Any),
                 Some(Json::Array(all)) => &all[..],
                 Some(Json::Null) => &[],
                 Some(only) => std::slice::from_ref(only),
             };
-            let all = all.iter().map(|json| self.hole(prefix, path, json, *span, element));
+            let all = all.iter().map(|json| self.placeholder(prefix, path, json, *span, element));
             let all = all.map(|key| Ok(entry(key?, any_value())));
             return Ok(Pattern::collection(kind, all.collect::<Filled<_>>()?));
         }
@@ -300,7 +314,7 @@ pub fn unknown(code: Code, span: Span, noun: &str, name: &str, hint: String) -> 
 }
 
 /// The error for a member of a line.
-fn bad(path: &str, span: Span, error: String) -> Box<Diagnostic> {
+fn member_error(path: &str, span: Span, error: String) -> Box<Diagnostic> {
     let message = if path.is_empty() { error } else { format!("the member `{path}`: {error}") };
     Diagnostic::error(codes::TYPE_MISMATCH, span, message).into()
 }

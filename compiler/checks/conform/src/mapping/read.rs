@@ -8,10 +8,10 @@ use regex::Regex;
 use serde_json::Value as Json;
 
 use super::fill::{Filler, Usage, unknown};
-use super::template::{Parser, Sentence, Template};
+use super::template::{ParsedStatement, Parser, Template};
 use super::{Mapping, Rule, Verb};
 use crate::model::Model;
-use crate::{native, stamp};
+use crate::{native, timestamp};
 
 const KEYS: [&str; 15] = [
     "event",
@@ -67,7 +67,8 @@ impl Reader<'_> {
     fn key(&mut self, field: Field<'_>) -> Read {
         match field.key {
             "event" => {
-                self.mapping.format.event = text(field)?.as_str().trim_start_matches('$').into();
+                self.mapping.format.payload_path =
+                    text(field)?.as_str().trim_start_matches('$').into();
             }
             "pattern" => {
                 for pattern in field.one_or_more() {
@@ -75,11 +76,11 @@ impl Reader<'_> {
                 }
             }
             "tolerance" => {
-                let number = field.as_scalar().and_then(|text| stamp::of_number(&text));
+                let number = field.as_scalar().and_then(|text| timestamp::of_number(&text));
                 let help =
                     "write it in the unit of `time`; for dates, 5 ms are `tolerance = 0.005`";
                 let wrong = || field.wrong_form("a number that is not negative", help);
-                self.mapping.tolerance = number.filter(|parts| *parts >= 0).ok_or_else(wrong)?;
+                self.mapping.tolerance = number.filter(|ticks| *ticks >= 0).ok_or_else(wrong)?;
             }
             "missing" => self.entries(field.table("missing")?, Self::missing),
             "uncompared" => self.entries(field.table("uncompared")?, Self::uncompared),
@@ -122,7 +123,7 @@ impl Reader<'_> {
         let path = field.key.trim_start_matches('$');
         self.entries(field.table(&format!("words.{:?}", field.key))?, |this, word| {
             let template = template(word)?;
-            let words = this.mapping.words.entry(path.to_owned()).or_default();
+            let words = this.mapping.substitutions.entry(path.to_owned()).or_default();
             words.insert(word.key.to_owned(), template);
             Ok(())
         });
@@ -175,8 +176,8 @@ impl Reader<'_> {
             if text.as_str().trim().is_empty() {
                 continue;
             }
-            let Sentence { node, is_optional, verb, name: (name, span), body, peer } =
-                Parser::whole(&text, Parser::sentence)?;
+            let ParsedStatement { node, is_optional, verb, name: (name, span), body, peer } =
+                Parser::whole(&text, Parser::statement)?;
             let error =
                 |code, problem, hint| Box::new(Diagnostic::error(code, span, problem).help(hint));
             let kind = || {
@@ -206,7 +207,7 @@ impl Reader<'_> {
     fn check(&mut self) {
         let Self { model, mapping, found, .. } = self;
         let usage = &mut Usage::default();
-        let mut filler = Filler { model, words: &mapping.words, line: None, usage };
+        let mut filler = Filler { model, substitutions: &mapping.substitutions, line: None, usage };
         let mut report = |error: Option<Box<Diagnostic>>| found.0.extend(error.map(|error| *error));
         let names = [&mapping.node, &mapping.from, &mapping.to].into_iter().flatten();
         names.chain(&mapping.name).for_each(|name| report(filler.text(name).err()));
@@ -230,7 +231,7 @@ impl Reader<'_> {
     }
 }
 
-/// The first words of the names of lines that a key stands for. `*` stands for all lines.
+/// The prefix of line names that a key selects, as words. `*` selects all lines.
 fn line_name(field: Field<'_>) -> Vec<String> {
     field.key.split_whitespace().filter(|word| *word != "*").map(str::to_owned).collect()
 }

@@ -1,4 +1,5 @@
-//! The syntax of the texts in a mapping: evml patterns, with holes for the members of a line.
+//! The syntax of the texts in a mapping: evml patterns, with placeholders for the members of a
+//! line.
 
 use std::iter::Peekable;
 use std::vec::IntoIter;
@@ -14,7 +15,7 @@ const DEPTH_MAX: usize = 100;
 #[logos(skip r"\s+")]
 enum Token {
     #[regex(r"[A-Za-z0-9_\-]*\$[A-Za-z0-9_.@\-]*")]
-    Hole,
+    Placeholder,
     #[regex(r"[A-Za-z][A-Za-z0-9_'\-]*")]
     Name,
     #[regex(r"[~\-]?[0-9]+")]
@@ -27,7 +28,7 @@ enum Token {
     Symbol,
 }
 
-/// A pattern with holes, and its place in the mapping.
+/// A pattern with placeholders, and its place in the mapping.
 #[derive(Clone, Debug)]
 pub struct Template {
     pub form: Form,
@@ -43,7 +44,7 @@ pub enum Form {
     Str(String),
     Name(String),
     /// The member of the line at a path, after a prefix.
-    Hole {
+    Placeholder {
         prefix: String,
         path: String,
     },
@@ -58,9 +59,9 @@ pub enum Form {
     Elements(Vec<(Template, Option<Template>)>),
 }
 
-/// A statement about a message.
+/// The syntax of a statement, such as `sends vote $term to n$peer`.
 #[derive(Clone, Debug)]
-pub struct Sentence {
+pub struct ParsedStatement {
     /// The node before the verb.
     pub node: Option<Template>,
     pub is_optional: bool,
@@ -76,11 +77,11 @@ pub struct Sentence {
 type Parsed<T> = Result<T, Box<Diagnostic>>;
 
 /// A token with its text and its place.
-type Word<'t> = (Token, &'t str, Span);
+type Lexeme<'t> = (Token, &'t str, Span);
 
 /// A recursive-descent parser.
 pub struct Parser<'t> {
-    words: Peekable<IntoIter<Word<'t>>>,
+    lexemes: Peekable<IntoIter<Lexeme<'t>>>,
     end: Span,
     depth: usize,
 }
@@ -88,7 +89,7 @@ pub struct Parser<'t> {
 impl<'t> Parser<'t> {
     /// Parses a whole text with `rule`.
     pub fn whole<T>(text: &'t Text, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<T> {
-        let mut words = Vec::new();
+        let mut lexemes = Vec::new();
         let mut lexer = Token::lexer(text.as_str());
         while let Some(token) = lexer.next() {
             let span = text.place(lexer.span().start, lexer.span().end);
@@ -98,30 +99,30 @@ impl<'t> Parser<'t> {
                     "a pattern has values, `_` and members such as `$msg.term`, but no operators";
                 Diagnostic::error(codes::UNKNOWN_CHARACTER, span, message).help(help)
             })?;
-            words.push((token, lexer.slice(), span));
+            lexemes.push((token, lexer.slice(), span));
         }
         let end = text.span().after();
-        let mut parser = Self { words: words.into_iter().peekable(), end, depth: 0 };
+        let mut parser = Self { lexemes: lexemes.into_iter().peekable(), end, depth: 0 };
         let parsed = rule(&mut parser)?;
-        if parser.words.peek().is_some() { Err(parser.unexpected("the end")) } else { Ok(parsed) }
+        if parser.lexemes.peek().is_some() { Err(parser.unexpected("the end")) } else { Ok(parsed) }
     }
 
     /// Any number of templates.
     pub fn atoms(&mut self) -> Parsed<Vec<Template>> {
         let mut all = Vec::new();
-        while self.words.peek().is_some() {
+        while self.lexemes.peek().is_some() {
             all.push(self.atom()?);
         }
         Ok(all)
     }
 
-    pub fn sentence(&mut self) -> Parsed<Sentence> {
+    pub fn statement(&mut self) -> Parsed<ParsedStatement> {
         let verbs =
             [("receives", "receive"), ("does", "do"), ("sends", "send"), ("restarts", "restart")];
-        let is_verb = |(_, word, _): Word<'_>| {
+        let is_verb = |(_, word, _): Lexeme<'_>| {
             word == "may" || verbs.iter().any(|(verb, plain)| [verb, plain].contains(&&word))
         };
-        let mut ahead = self.words.clone().map(is_verb);
+        let mut ahead = self.lexemes.clone().map(is_verb);
         let has_node = ahead.next() == Some(false) && ahead.next() == Some(true);
         let node = if has_node { Some(self.atom()?) } else { None };
         let is_optional = self.takes("may");
@@ -129,7 +130,8 @@ impl<'t> Parser<'t> {
         let Some((verb, _)) = verb else {
             return Err(self.unexpected("`receives`, `does`, `sends` or `restarts`"));
         };
-        let Some((_, name, span)) = self.words.next_if(|(token, ..)| *token == Token::Name) else {
+        let Some((_, name, span)) = self.lexemes.next_if(|(token, ..)| *token == Token::Name)
+        else {
             let is_restart = verb == "restarts";
             return Err(self.unexpected(if is_restart {
                 "`fresh` or `kept`"
@@ -141,7 +143,7 @@ impl<'t> Parser<'t> {
         let has_peer =
             verb == "receives" && self.takes("from") || verb == "sends" && self.takes("to");
         let peer = if has_peer { Some(self.atom()?) } else { None };
-        Ok(Sentence { node, is_optional, verb, name: (name.to_owned(), span), body, peer })
+        Ok(ParsedStatement { node, is_optional, verb, name: (name.to_owned(), span), body, peer })
     }
 
     pub fn template(&mut self) -> Parsed<Template> {
@@ -157,7 +159,7 @@ impl<'t> Parser<'t> {
     }
 
     fn is_at_atom(&mut self) -> bool {
-        self.words.peek().is_some_and(|(token, text, _)| match token {
+        self.lexemes.peek().is_some_and(|(token, text, _)| match token {
             Token::Symbol => ["_", "!", "(", "[", "{", "{|"].contains(text),
             _ => !["from", "to"].contains(text),
         })
@@ -167,7 +169,7 @@ impl<'t> Parser<'t> {
         if !self.is_at_atom() {
             return Err(self.unexpected("a pattern"));
         }
-        let (token, text, start) = self.words.next().expect("it is at an atom");
+        let (token, text, start) = self.lexemes.next().expect("it is at an atom");
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             let message = "this pattern is nested too deeply";
@@ -176,9 +178,9 @@ impl<'t> Parser<'t> {
         let quoted = || text.get(1..text.len() - 1).expect("it has quotes").to_owned();
         let mut span = start;
         let form = match (token, text) {
-            (Token::Hole, _) => {
-                let (prefix, path) = text.split_once('$').expect("a hole has a `$`");
-                Form::Hole { prefix: prefix.to_owned(), path: path.to_owned() }
+            (Token::Placeholder, _) => {
+                let (prefix, path) = text.split_once('$').expect("a placeholder has a `$`");
+                Form::Placeholder { prefix: prefix.to_owned(), path: path.to_owned() }
             }
             (Token::Name, _) => Form::Name(text.to_owned()),
             (Token::Int, _) => Form::Int(text.replace('~', "-").parse().map_err(|_| {
@@ -205,7 +207,7 @@ impl<'t> Parser<'t> {
                 Form::Elements(self.list(";", "|}", &mut span, Self::element)?)
             }
             (Token::Symbol, _)
-                if self.words.clone().nth(1).is_some_and(|(_, it, _)| it == ":=") =>
+                if self.lexemes.clone().nth(1).is_some_and(|(_, it, _)| it == ":=") =>
             {
                 Form::Record(self.list(";", "}", &mut span, Self::field)?)
             }
@@ -229,7 +231,7 @@ impl<'t> Parser<'t> {
     ) -> Parsed<Vec<T>> {
         let mut items = Vec::new();
         loop {
-            if let Some((.., end)) = self.words.next_if(|(_, text, _)| *text == close) {
+            if let Some((.., end)) = self.lexemes.next_if(|(_, text, _)| *text == close) {
                 *span = span.to(end);
                 return Ok(items);
             }
@@ -247,7 +249,8 @@ impl<'t> Parser<'t> {
     }
 
     fn field(&mut self) -> Parsed<(String, Span, Template)> {
-        let Some((_, name, span)) = self.words.next_if(|(token, ..)| *token == Token::Name) else {
+        let Some((_, name, span)) = self.lexemes.next_if(|(token, ..)| *token == Token::Name)
+        else {
             return Err(self.unexpected("a field"));
         };
         if !self.takes(":=") {
@@ -257,11 +260,11 @@ impl<'t> Parser<'t> {
     }
 
     fn takes(&mut self, word: &str) -> bool {
-        self.words.next_if(|(_, text, _)| *text == word).is_some()
+        self.lexemes.next_if(|(_, text, _)| *text == word).is_some()
     }
 
     fn unexpected(&mut self, expected: &str) -> Box<Diagnostic> {
-        let (found, span) = match self.words.peek() {
+        let (found, span) = match self.lexemes.peek() {
             Some((_, text, span)) => (format!("`{text}`"), *span),
             None => ("the end".to_owned(), self.end),
         };

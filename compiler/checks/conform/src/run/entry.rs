@@ -18,22 +18,28 @@ pub struct Envelope {
     pub from: Option<Loc>,
     pub to: Loc,
     pub message: Message,
-    /// The number of times that the sender had lost its state. A node that loses its state also
-    /// loses its messages to itself.
-    pub life: u32,
+    /// The incarnation of the sender. A node that loses its state also loses its messages to
+    /// itself.
+    pub incarnation: u32,
     /// The number of events that receive it.
     pub receipts: Cell<u32>,
     fingerprint: OnceCell<u64>,
 }
 
 impl Envelope {
-    pub fn new(id: u64, from: Option<Loc>, to: Loc, message: Message, life: u32) -> Rc<Self> {
+    pub fn new(
+        id: u64,
+        from: Option<Loc>,
+        to: Loc,
+        message: Message,
+        incarnation: u32,
+    ) -> Rc<Self> {
         Rc::new(Self {
             id,
             from,
             to,
             message,
-            life,
+            incarnation,
             receipts: Cell::new(0),
             fingerprint: OnceCell::new(),
         })
@@ -77,7 +83,7 @@ impl Trigger {
     }
 }
 
-/// An event, with what it has sent.
+/// An event, with the messages that it has sent.
 #[derive(Clone)]
 pub struct Event {
     pub trigger: Trigger,
@@ -110,26 +116,26 @@ pub fn fingerprint(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-/// Everything about a node that its next line depends on.
+/// The state of a node, with all that is needed to explain its next line.
 #[derive(Clone)]
 pub struct NodeState {
     /// The process before its latest event.
     pub before: Rc<Snapshot>,
     pub after: Rc<Snapshot>,
-    /// The sends of its latest event that no line has stated.
-    pub unstated: Vec<Rc<Envelope>>,
-    /// How often it has lost its state.
-    pub life: u32,
+    /// The sends of its latest event that no line has matched yet.
+    pub unlogged: Vec<Rc<Envelope>>,
+    /// Its incarnation: the number of restarts in which it has lost its state.
+    pub incarnation: u32,
     /// The actions that have faulted in this state. The node no longer offers them in this state.
     pub faulted: Vec<Message>,
 }
 
 impl Hash for NodeState {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (self.before.fingerprint(), self.after.fingerprint(), self.life, &self.faulted)
+        (self.before.fingerprint(), self.after.fingerprint(), self.incarnation, &self.faulted)
             .hash(hasher);
-        self.unstated.len().hash(hasher);
-        self.unstated.iter().for_each(|sent| sent.fingerprint().hash(hasher));
+        self.unlogged.len().hash(hasher);
+        self.unlogged.iter().for_each(|sent| sent.fingerprint().hash(hasher));
     }
 }
 

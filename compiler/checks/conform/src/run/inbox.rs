@@ -7,7 +7,7 @@ use evc_interp::Message;
 use evc_runtime::Value;
 
 use super::entry::{Envelope, fingerprint};
-use crate::line::Described;
+use crate::line::MessagePattern;
 
 /// The messages in flight to one node.
 #[derive(Default)]
@@ -25,7 +25,7 @@ impl Inbox {
         let equal = self.by_content.entry(envelope.message.clone()).or_default();
         equal.insert(envelope.id, Rc::clone(envelope));
         if self.by_age.insert(envelope.id, Rc::clone(envelope)).is_none() {
-            self.fingerprint = self.fingerprint.wrapping_add(term(envelope));
+            self.fingerprint = self.fingerprint.wrapping_add(summand(envelope));
         }
         self.additions += 1;
     }
@@ -34,7 +34,7 @@ impl Inbox {
         if self.by_age.remove(&envelope.id).is_none() {
             return;
         }
-        self.fingerprint = self.fingerprint.wrapping_sub(term(envelope));
+        self.fingerprint = self.fingerprint.wrapping_sub(summand(envelope));
         let equal = self.by_content.get_mut(&envelope.message).expect("both indices have it");
         equal.remove(&envelope.id);
         if equal.is_empty() {
@@ -57,11 +57,11 @@ impl Inbox {
         self.by_age.values()
     }
 
-    /// The messages that fit a description and a condition, the oldest first, and duplicates last.
+    /// The messages that match a pattern and a condition, the oldest first, and duplicates last.
     /// If a sender has sent equal messages, only the oldest is included.
-    pub fn fitting(
+    pub fn matching(
         &self,
-        wanted: &Described,
+        wanted: &MessagePattern,
         allows: impl Fn(&Envelope) -> bool,
     ) -> Vec<Rc<Envelope>> {
         let body = wanted.body.key();
@@ -71,13 +71,14 @@ impl Inbox {
             message.index == index && body.as_ref().is_none_or(|body| *body == message.body)
         });
         let mut found = Vec::new();
-        for (_, equal) in contents.filter(|(message, _)| wanted.body.fits(&message.body)) {
+        for (_, equal) in contents.filter(|(message, _)| wanted.body.matches(&message.body)) {
             let start = found.len();
             for envelope in equal.values() {
                 let is_new = || {
                     found.iter().skip(start).all(|other: &Rc<Envelope>| other.from != envelope.from)
                 };
-                if wanted.fits(&envelope.message, envelope.from) && allows(envelope) && is_new() {
+                if wanted.matches(&envelope.message, envelope.from) && allows(envelope) && is_new()
+                {
                     found.push(Rc::clone(envelope));
                     if wanted.peer.is_some() {
                         break;
@@ -90,7 +91,7 @@ impl Inbox {
     }
 }
 
-/// The term that a message adds to the fingerprint of its inbox.
-fn term(envelope: &Envelope) -> u64 {
-    fingerprint(&(envelope.fingerprint(), envelope.is_local().then_some(envelope.life)))
+/// The summand of a message in the fingerprint of its inbox.
+fn summand(envelope: &Envelope) -> u64 {
+    fingerprint(&(envelope.fingerprint(), envelope.is_local().then_some(envelope.incarnation)))
 }

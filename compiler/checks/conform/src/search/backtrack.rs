@@ -2,18 +2,18 @@
 //!
 //! A line that gives only a part of a message may refer to a message that is sent later. As in
 //! dynamic partial-order reduction (C. Flanagan, P. Godefroid, 2005), such a line waits only if
-//! some continuation has sent another message that fits it.
+//! some continuation has sent another message that matches it.
 //!
-//! The first pass backtracks as soon as a line has no way, and so can miss such a message. The
-//! second pass therefore lets the other nodes go on first. A refusal is certain when the search has
-//! no choice left.
+//! The first pass backtracks as soon as a line has no candidate, and so can miss such a message.
+//! The second pass therefore lets the other nodes go on first. A refusal is certain when the search
+//! has no choice left.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 use evc_runtime::Loc;
 
-use super::withdrawn::Withdrawn;
+use super::undone::UndoneSends;
 use super::{Progress, Queue, Search};
 use crate::line::{Line, Statement};
 use crate::refusal::{Certainty, Refusal};
@@ -22,47 +22,47 @@ use crate::run::entry::{Entry, Envelope, fingerprint};
 /// A decision about the first line of a node.
 struct Choice {
     line: Rc<Line>,
-    /// The ways that are left, the next one last; `None` if the line was made to wait.
+    /// The untried candidates, the next one last; `None` if the decision was that the line waits.
     others: Option<Vec<Entry>>,
-    /// Whether there was more than one way, or the line might wait.
-    is_open: bool,
-    /// The lowest message number that the line could receive before this choice.
-    awaited: u64,
+    /// Whether the line had several candidates, or might wait.
+    has_alternatives: bool,
+    /// The queue's `min_message_id` before this choice.
+    min_message_id: u64,
 }
 
-/// The choices so far, and what is known about those that have failed.
+/// The stack of choices, and a cache of the states from which the search has failed.
 #[derive(Default)]
 pub struct Trail {
     choices: VecDeque<Choice>,
     /// The fingerprints of states without a continuation, by their numbers of explained lines.
     failed: BTreeSet<(usize, u64)>,
-    withdrawn: Withdrawn,
+    undone: UndoneSends,
     /// The farthest dead end, with the order of its earliest unexplained line, and the number of
     /// explained lines.
     farthest: Option<((u64, usize), Refusal)>,
-    /// The number of steps at which the search stops.
-    deadline: u64,
+    /// The value of the step counter at which the search gives up.
+    step_limit: u64,
     /// Whether this is the second pass.
-    pub is_thorough: bool,
-    /// Whether a line that might wait was taken back.
+    pub is_second_pass: bool,
+    /// Whether a line that might wait was undone.
     has_races: bool,
-    /// Whether open choices or messages in flight were forgotten.
+    /// Whether `forget` has dropped choices with alternatives, or messages in flight.
     pub is_truncated: bool,
 }
 
 impl Trail {
-    /// Forgets the failures, because lines that were added since may send further messages.
+    /// Clears the cache of failures, because newly added lines may send further messages.
     pub fn begin(&mut self) {
         self.failed.clear();
-        self.withdrawn = Withdrawn::default();
+        self.undone = UndoneSends::default();
         self.farthest = None;
-        self.is_thorough = false;
+        self.is_second_pass = false;
     }
 
     /// Keeps only the last `count` choices.
     pub fn forget(&mut self, count: usize) {
         let old = self.choices.drain(..self.choices.len().saturating_sub(count));
-        self.is_truncated |= old.into_iter().any(|choice| choice.is_open);
+        self.is_truncated |= old.into_iter().any(|choice| choice.has_alternatives);
     }
 }
 
@@ -73,24 +73,29 @@ fn may_wait(line: &Line) -> bool {
 }
 
 impl Search<'_> {
-    /// Takes the first way of a line, and remembers the others.
-    pub(super) fn choose(&mut self, line: &Rc<Line>, mut ways: Vec<Entry>) -> Progress {
-        let is_open = ways.len() > 1 || may_wait(line);
-        if is_open && self.has_failed() {
+    /// Takes the first candidate of a line, and remembers the others.
+    pub(super) fn choose(&mut self, line: &Rc<Line>, mut candidates: Vec<Entry>) -> Progress {
+        let has_alternatives = candidates.len() > 1 || may_wait(line);
+        if has_alternatives && self.has_failed() {
             return Progress::DeadEnd;
         }
-        ways.reverse();
-        let awaited = self.queue(line.node).awaited;
-        self.take(Choice { line: Rc::clone(line), others: Some(ways), is_open, awaited });
+        candidates.reverse();
+        let min_message_id = self.queue(line.node).min_message_id;
+        self.take(Choice {
+            line: Rc::clone(line),
+            others: Some(candidates),
+            has_alternatives,
+            min_message_id,
+        });
         Progress::Advanced
     }
 
-    /// Takes the next way of a choice.
+    /// Takes the next candidate of a choice.
     fn take(&mut self, mut choice: Choice) {
         let node = choice.line.node;
-        let way = choice.others.as_mut().and_then(Vec::pop).expect("there is a way");
+        let candidate = choice.others.as_mut().and_then(Vec::pop).expect("there is a candidate");
         choice.others.iter_mut().for_each(Vec::shrink_to_fit);
-        self.run.push(node, way);
+        self.run.push(node, candidate);
         self.dequeue(node);
         if self.options.omits.is_empty() {
             self.trail.choices.push_back(choice);
@@ -102,25 +107,25 @@ impl Search<'_> {
         let earliest = self.heads().first().expect("a dead end has a line").origin.order;
         let progress = (earliest, self.explained());
         let is_farther = self.trail.farthest.as_ref().is_none_or(|(known, _)| progress > *known);
-        if is_farther && !self.trail.is_thorough {
+        if is_farther && !self.trail.is_second_pass {
             self.trail.farthest = Some((progress, Refusal::new(&self.run, &self.culprit())));
-            self.trail.deadline = self.run.steps().saturating_add(self.options.steps_max);
+            self.trail.step_limit = self.run.steps().saturating_add(self.options.steps_max);
         }
-        if self.run.steps() >= self.trail.deadline {
+        if self.run.steps() >= self.trail.step_limit {
             return Err(self.refusal(Certainty::Limited));
         }
         self.unblock();
         while let Some(choice) = self.trail.choices.pop_back() {
-            let is_open = choice.is_open;
+            let has_alternatives = choice.has_alternatives;
             self.undo(&choice);
             match &choice.others {
                 Some(others) if !others.is_empty() => self.take(choice),
                 Some(_) if self.has_race(&choice.line) => {
-                    self.queue(choice.line.node).awaited = self.run.next_id();
+                    self.queue(choice.line.node).min_message_id = self.run.next_id();
                     self.trail.choices.push_back(Choice { others: None, ..choice });
                 }
                 _ => {
-                    if is_open {
+                    if has_alternatives {
                         self.trail.failed.insert((self.explained(), self.fingerprint()));
                     }
                     continue;
@@ -128,8 +133,8 @@ impl Search<'_> {
             }
             return Ok(());
         }
-        if self.trail.has_races && !self.trail.is_thorough {
-            self.trail.is_thorough = true;
+        if self.trail.has_races && !self.trail.is_second_pass {
+            self.trail.is_second_pass = true;
             self.trail.failed.clear();
             return Ok(());
         }
@@ -142,24 +147,27 @@ impl Search<'_> {
 
     fn undo(&mut self, choice: &Choice) {
         let node = choice.line.node;
-        self.queue(node).awaited = choice.awaited;
+        self.queue(node).min_message_id = choice.min_message_id;
         if choice.others.is_some() {
             let entry = self.run.pop(node);
-            entry.sent().iter().for_each(|sent| self.trail.withdrawn.add(sent));
+            entry.sent().iter().for_each(|sent| self.trail.undone.add(sent));
             self.queue(node).lines.push_front(Rc::clone(&choice.line));
         }
     }
 
-    /// Whether a continuation has sent a message that fits a line and is not in flight now.
+    /// Whether an undone continuation has sent a message that matches a line and is not in flight
+    /// now.
     fn has_race(&mut self, line: &Line) -> bool {
         let Statement::Receives(wanted) = &line.statement else { return false };
         if !may_wait(line) {
             return false;
         }
         self.trail.has_races = true;
-        let present =
-            self.run.inbox(line.node).fitting(wanted, |envelope| self.run.is_alive(envelope));
-        let mut later = self.trail.withdrawn.fitting(line.node, wanted);
+        let present = self
+            .run
+            .inbox(line.node)
+            .matching(wanted, |envelope| self.run.is_deliverable(envelope));
+        let mut later = self.trail.undone.matching(line.node, wanted);
         later
             .any(|sent| present.iter().all(|other| !other.is_like(sent) || other.from != sent.from))
     }
@@ -180,9 +188,10 @@ impl Search<'_> {
         self.run.count_step();
         let node = |(node, queue): (&Loc, &Queue)| {
             let inbox = self.run.inbox(*node);
-            let is_awaited = |sent: &&Rc<Envelope>| queue.awaited > 0 && sent.id >= queue.awaited;
+            let is_awaited =
+                |sent: &&Rc<Envelope>| queue.min_message_id > 0 && sent.id >= queue.min_message_id;
             let awaited = inbox.all().rev().take_while(is_awaited).map(|sent| sent.fingerprint());
-            let awaited = (queue.awaited > 0).then(|| awaited.fold(0, u64::wrapping_add));
+            let awaited = (queue.min_message_id > 0).then(|| awaited.fold(0, u64::wrapping_add));
             fingerprint(&(queue.lines.len(), self.run.state(*node), inbox.fingerprint, awaited))
         };
         fingerprint(&self.queues.iter().map(node).collect::<Vec<_>>())

@@ -1,33 +1,34 @@
-//! Resolves a dead end in a log that may omit events: chooses whose past to edit, and how far back.
+//! Inference of omitted events at a dead end. This module chooses the node whose history is edited,
+//! and how far back.
 
 use std::rc::Rc;
 
 use evc_runtime::Loc;
 
 use super::Search;
-use super::repair::{Effort, Goal, Repair};
-use super::supply::Supply;
-use crate::line::{Described, Line, Statement};
-use crate::ways::inputs;
+use super::repair::{Budget, Goal, Repair};
+use super::stuttering::StutteringSend;
+use crate::candidates::inputs;
+use crate::line::{Line, MessagePattern, Statement};
 
-/// The efforts, in the order in which they are tried. Most missing events are close to the line
+/// The budgets, in the order in which they are tried. Most missing events are close to the line
 /// that reveals them, and most of the others need one edit.
-const EFFORTS: [Effort; 9] = [
-    Effort { lines: 0, messages: 48, states: 0, share: 1 },
-    Effort { lines: 6, messages: 24, states: 0, share: 2 },
-    Effort { lines: 60, messages: 24, states: 0, share: 2 },
-    Effort { lines: 400, messages: 24, states: 0, share: 3 },
-    Effort { lines: 0, messages: 48, states: 16, share: 20 },
-    Effort { lines: 20, messages: 24, states: 16, share: 40 },
-    Effort { lines: 0, messages: 96, states: 256, share: 100 },
-    Effort { lines: 80, messages: 48, states: 64, share: 200 },
-    Effort { lines: 400, messages: 64, states: 256, share: 400 },
+const BUDGETS: [Budget; 9] = [
+    Budget { lines: 0, messages: 48, states: 0, share: 1 },
+    Budget { lines: 6, messages: 24, states: 0, share: 2 },
+    Budget { lines: 60, messages: 24, states: 0, share: 2 },
+    Budget { lines: 400, messages: 24, states: 0, share: 3 },
+    Budget { lines: 0, messages: 48, states: 16, share: 20 },
+    Budget { lines: 20, messages: 24, states: 16, share: 40 },
+    Budget { lines: 0, messages: 96, states: 256, share: 100 },
+    Budget { lines: 80, messages: 48, states: 64, share: 200 },
+    Budget { lines: 400, messages: 64, states: 256, share: 400 },
 ];
 
-/// The number of efforts that are made before other nodes go on to later lines.
-const CHEAP: usize = 6;
+/// The number of cheap budgets, which are tried before other nodes go on to later lines.
+const CHEAP_LEVELS: usize = 6;
 
-/// The number of nodes for which the other efforts are made.
+/// The number of nodes for which the other budgets are tried.
 const COSTLY_NODES_MAX: usize = 2;
 
 /// The number of a sender's states that are searched for an action that sends a missing message.
@@ -45,7 +46,7 @@ impl Search<'_> {
         {
             return false;
         }
-        (0..CHEAP).any(|level| self.infer_line(line, level)) || self.revise(line)
+        (0..CHEAP_LEVELS).any(|level| self.infer_line(line, level)) || self.revise(line)
     }
 
     /// Explains one line with inferred events, when no node can go on. Returns whether that has
@@ -61,25 +62,25 @@ impl Search<'_> {
         heads.sort_by_key(|line| {
             !self.is_one_file && matches!(line.statement, Statement::Receives(_))
         });
-        (0..EFFORTS.len()).any(|level| {
-            let count = if level < CHEAP { heads.len() } else { COSTLY_NODES_MAX };
+        (0..BUDGETS.len()).any(|level| {
+            let count = if level < CHEAP_LEVELS { heads.len() } else { COSTLY_NODES_MAX };
             let mut first = heads.iter().take(count);
-            level == CHEAP && first.clone().any(|line| self.revise(line))
+            level == CHEAP_LEVELS && first.clone().any(|line| self.revise(line))
                 || first.any(|line| self.infer_line(line, level))
         })
     }
 
     fn revise(&mut self, line: &Line) -> bool {
-        self.run.steps() < self.deadline && self.revise_input(line)
+        self.run.steps() < self.step_limit && self.revise_input(line)
     }
 
     fn infer_line(&mut self, line: &Rc<Line>, level: usize) -> bool {
-        if self.run.steps() >= self.deadline {
+        if self.run.steps() >= self.step_limit {
             return false;
         }
-        let effort = EFFORTS.get(level).expect("a level is that of an effort");
-        let is_found = self.provide(line, effort, level >= CHEAP)
-            && self.repair(line.node, Goal::Line(line), effort);
+        let budget = BUDGETS.get(level).expect("each level has a budget");
+        let is_found = self.make_available(line, budget, level >= CHEAP_LEVELS)
+            && self.repair(line.node, Goal::Line(line), budget);
         if is_found {
             self.dequeue(line.node);
         }
@@ -95,7 +96,7 @@ impl Search<'_> {
             let lines = self.queues.get(&node).into_iter().flat_map(|queue| &queue.lines);
             lines.take(RECENT_ENTRIES).map(|line| &line.statement)
         };
-        let is_alike = |other: &Described, peer: Option<Loc>| {
+        let is_alike = |other: &MessagePattern, peer: Option<Loc>| {
             other.kind == wanted.kind
                 && other.body.overlaps(&wanted.body)
                 && other.peer.zip(peer).is_none_or(|(a, b)| a == b)
@@ -115,9 +116,9 @@ impl Search<'_> {
     }
 
     /// If a line is a receipt whose message is not available, makes some node send the message.
-    /// Returns whether the line may now be explainable at its node. Unless `is_late` holds, a
-    /// message that an inferred event has received counts as available.
-    fn provide(&mut self, line: &Line, effort: &Effort, is_late: bool) -> bool {
+    /// Returns whether the line may now be explainable at its node. At the cheap levels, a message
+    /// that an inferred event has received counts as available.
+    fn make_available(&mut self, line: &Line, budget: &Budget, is_costly: bool) -> bool {
         let Statement::Receives(wanted) = &line.statement else { return true };
         if line.is_optional {
             return true;
@@ -127,31 +128,32 @@ impl Search<'_> {
         let recent = run.history(node).iter().rev().take(RECENT_ENTRIES);
         let mut taken =
             recent.filter(|entry| entry.line.is_none()).filter_map(|entry| entry.received());
-        if !run.inbox(node).fitting(wanted, |envelope| run.is_alive(envelope)).is_empty()
+        if !run.inbox(node).matching(wanted, |envelope| run.is_deliverable(envelope)).is_empty()
             || !inputs(run.model, node, wanted).is_empty()
-            || !is_late && taken.any(|envelope| wanted.fits(&envelope.message, envelope.from))
+            || !is_costly && taken.any(|envelope| wanted.matches(&envelope.message, envelope.from))
         {
             return true;
         }
         let may_send =
             |sender: &Loc| *sender != node && wanted.peer.is_none_or(|peer| peer == *sender);
         let senders: Vec<Loc> = run.model.nodes().filter(may_send).collect();
-        let send = Described { peer: Some(node), ..wanted.clone() };
+        let send = MessagePattern { peer: Some(node), ..wanted.clone() };
         let omits = &self.options.omits;
-        let supply = |sender: &Loc| Supply::of(run, omits, *sender, &send, SENDER_STATES_MAX);
-        if let Some(supply) = senders.iter().find_map(supply) {
-            supply.insert(&mut self.run);
+        let stuttering_send =
+            |sender: &Loc| StutteringSend::of(run, omits, *sender, &send, SENDER_STATES_MAX);
+        if let Some(stuttering) = senders.iter().find_map(stuttering_send) {
+            stuttering.insert(&mut self.run);
             return true;
         }
         let is_sent =
-            senders.into_iter().any(|sender| self.repair(sender, Goal::Send(&send), effort));
+            senders.into_iter().any(|sender| self.repair(sender, Goal::Send(&send), budget));
         is_sent || wanted.peer.is_none_or(|peer| peer == node)
     }
 
-    fn repair(&mut self, node: Loc, goal: Goal<'_>, effort: &Effort) -> bool {
+    fn repair(&mut self, node: Loc, goal: Goal<'_>, budget: &Budget) -> bool {
         let upcoming: Vec<Rc<Line>> =
             self.queue(node).lines.iter().take(RECENT_ENTRIES).cloned().collect();
-        let steps = self.options.steps_max / 1_000 * effort.share;
-        Repair::attempt(&mut self.run, &self.options.omits, node, goal, &upcoming, effort, steps)
+        let steps = self.options.steps_max / 1_000 * budget.share;
+        Repair::attempt(&mut self.run, &self.options.omits, node, goal, &upcoming, budget, steps)
     }
 }

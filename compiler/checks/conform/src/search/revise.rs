@@ -1,9 +1,9 @@
 //! Replaces a guessed input whose value has reached other nodes before a line contradicts it.
 //!
-//! Editing the past of one node does not help then. The search tries each other input in place of
-//! the guess, and repeats the later events with the same choices. If these events still fit their
-//! lines, and now fit the state that the next line gives, the search takes back everything that
-//! depends on the guess, and goes on from there.
+//! Editing the history of one node does not help then. The search tries each other input in place
+//! of the guess, and replays the later events with the same choices. The input is accepted if these
+//! events still match their lines, and lead to the state that the next line gives. The search then
+//! undoes everything that depends on the guess, and continues from there.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -12,11 +12,11 @@ use evc_interp::Message;
 use evc_runtime::Loc;
 
 use super::Search;
+use crate::candidates::{all_inputs, matches_state};
 use crate::line::Line;
 use crate::model::Kind;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
-use crate::ways::{all_inputs, fits_state};
 
 /// The number of guessed inputs that are considered.
 const GUESSES_MAX: usize = 30;
@@ -27,7 +27,7 @@ const ACTIONS_MAX: usize = 2;
 const OFFERS_MAX: usize = 8;
 
 /// An event of the run, with its node and the state before it.
-struct Past {
+struct PastEvent {
     node: Loc,
     before: NodeState,
     entry: Rc<Entry>,
@@ -62,7 +62,7 @@ impl Search<'_> {
     }
 
     /// The events in a causal order.
-    fn past(&self) -> Vec<Past> {
+    fn past(&self) -> Vec<PastEvent> {
         let first = |(node, history): (&Loc, &Vec<Rc<Entry>>)| {
             Some((*node, history.first()?.state.clone()))
         };
@@ -70,13 +70,13 @@ impl Search<'_> {
         let past = |(node, entry): (Loc, &Rc<Entry>)| {
             let before =
                 states.insert(node, entry.state.clone()).expect("each node has a first entry");
-            Past { node, before, entry: Rc::clone(entry) }
+            PastEvent { node, before, entry: Rc::clone(entry) }
         };
         self.explanation().events().map(past).collect()
     }
 
-    /// Takes back an event and all that depend on it, and infers an input in its place.
-    fn replace(&mut self, guess: &Past, input: Message) {
+    /// Undoes an event and all that depend on it, and infers an input in its place.
+    fn replace(&mut self, guess: &PastEvent, input: Message) {
         let node = guess.node;
         let position =
             self.run.history(node).iter().rposition(|entry| Rc::ptr_eq(entry, &guess.entry));
@@ -103,7 +103,7 @@ fn is_guessed_input(entry: &Entry) -> bool {
 fn reaches(run: &Run<'_>, line: &Line, state: &NodeState, actions: usize) -> bool {
     let after =
         |action: &Message| run.event(line.node, state, Trigger::Action(action.clone())).state;
-    fits_state(line, state)
+    matches_state(line, state)
         || actions > 0 && {
             let offers = run.offers(line.node, state);
             let changing = offers.iter().filter(|action| may_change(run, action)).take(OFFERS_MAX);
@@ -112,21 +112,21 @@ fn reaches(run: &Run<'_>, line: &Line, state: &NodeState, actions: usize) -> boo
 }
 
 fn may_change(run: &Run<'_>, action: &Message) -> bool {
-    Kind::of(action).is_some_and(|kind| run.model.of(kind).summary.may_change)
+    Kind::of(action).is_some_and(|kind| run.model.declaration(kind).summary.may_change)
 }
 
 /// Repeats `events` with `input` in the place of the first event. Returns the final state of the
 /// node `last`, if the change affects that node and no repeated event contradicts its line.
 fn repeat<'p>(
     run: &Run<'_>,
-    events: impl Iterator<Item = &'p Past>,
+    events: impl Iterator<Item = &'p PastEvent>,
     input: &Message,
     last: Loc,
 ) -> Option<NodeState> {
     let mut input = Some(Trigger::Input(input.clone()));
     let mut states: BTreeMap<Loc, NodeState> = BTreeMap::new();
     let mut messages: BTreeMap<u64, Rc<Envelope>> = BTreeMap::new();
-    for Past { node, before, entry } in events {
+    for PastEvent { node, before, entry } in events {
         let event = entry.event.as_ref().expect("the past consists of events");
         let other = entry.received().and_then(|received| messages.get(&received.id)).cloned();
         let other = input.take().or(other.map(Trigger::Receipt));
@@ -146,7 +146,8 @@ fn repeat<'p>(
         } else {
             run.inferred(*node, state, trigger)
         };
-        let is_contradicted = entry.line.as_ref().is_some_and(|line| !fits_state(line, &new.state));
+        let is_contradicted =
+            entry.line.as_ref().is_some_and(|line| !matches_state(line, &new.state));
         if is_contradicted || new.fault().is_some() {
             return None;
         }

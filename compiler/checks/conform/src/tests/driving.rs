@@ -13,15 +13,15 @@ use crate::{Model, Setting};
 
 /// The ways in which the program may behave.
 #[derive(Clone, Copy, PartialEq)]
-enum Manner {
+enum Behaviour {
     /// It names its action.
     Explicit,
     /// It only sends, and repeats all its open requests at once.
     Implicit,
     /// It repeats requests that are confirmed.
-    Stubborn,
+    RepeatsConfirmed,
     /// It does not send a new request.
-    Lazy,
+    OmitsSend,
     /// It keeps its state when it should have lost it.
     Persistent,
 }
@@ -33,12 +33,12 @@ struct Primary {
 }
 
 impl Primary {
-    fn answer(&mut self, question: &Json, manner: Manner) -> Json {
+    fn answer(&mut self, question: &Json, behaviour: Behaviour) -> Json {
         let request =
             |(position, amount): (&i64, &i64)| json!({"position": position, "amount": amount});
         let copy = |value| json!({"to": "b", "header": "copy", "value": value});
         if question["start"].is_string()
-            || question["restarts"] == "fresh" && manner != Manner::Persistent
+            || question["restarts"] == "fresh" && behaviour != Behaviour::Persistent
         {
             *self = Self::default();
         }
@@ -46,17 +46,18 @@ impl Primary {
             (Some("add"), Some(amount)) => {
                 self.last += 1;
                 self.open.insert(self.last, amount);
-                let sent = (manner != Manner::Lazy).then(|| copy(request((&self.last, &amount))));
+                let sent = (behaviour != Behaviour::OmitsSend)
+                    .then(|| copy(request((&self.last, &amount))));
                 return json!({"sends": Vec::from_iter(sent)});
             }
-            (Some("copied"), Some(upto)) if manner != Manner::Stubborn => {
+            (Some("copied"), Some(upto)) if behaviour != Behaviour::RepeatsConfirmed => {
                 self.open.retain(|at, _| *at > upto)
             }
             _ => {}
         }
         let mut open = self.open.iter().map(request).filter(|_| question["time"].is_number());
-        match manner {
-            Manner::Explicit if let Some(first) = open.next() => {
+        match behaviour {
+            Behaviour::Explicit if let Some(first) = open.next() => {
                 json!({"does": "repeat", "value": first, "sends": [copy(first.clone())]})
             }
             _ => json!({"sends": open.map(copy).collect::<Vec<_>>()}),
@@ -64,8 +65,8 @@ impl Primary {
     }
 }
 
-/// The questions of the shortened run in which the program differs, if there is one.
-fn difference(manner: Manner) -> Option<Vec<String>> {
+/// The questions of the shrunk run in which the program differs, if there is one.
+fn difference(behaviour: Behaviour) -> Option<Vec<String>> {
     let [p, b, ann] = ["p", "b", "ann"].map(Loc::new);
     let text = include_str!("../../../../../examples/counter/counter.evml");
     let (system, probes, program) = compile(text, |_| [p, b, ann].map(Value::Loc).into());
@@ -86,16 +87,23 @@ fn difference(manner: Manner) -> Option<Vec<String>> {
     };
     let mut primary = Primary::default();
     let ask = &mut |question: &str| {
-        Ok(primary.answer(&serde_json::from_str(question).expect("it is JSON"), manner).to_string())
+        Ok(primary
+            .answer(&serde_json::from_str(question).expect("it is JSON"), behaviour)
+            .to_string())
     };
     let mut driver = Driver { model: &model, node: p, parameters: &[], tick_ms: 50, ask };
     (0..20).find_map(|seed| match driver.run(&environment, seed, 40).expect("it answers") {
         Outcome::Followed(_) => None,
         Outcome::Differed(difference) => {
-            let difference = driver.shorten(difference).expect("it answers");
+            let difference = driver.shrink(difference).expect("it answers");
             difference.refusal.explanation().trace(&model, None, crate::Places::Needed);
             Some(
-                difference.dialogue.into_iter().skip(1).map(|exchange| exchange.question).collect(),
+                difference
+                    .transcript
+                    .into_iter()
+                    .skip(1)
+                    .map(|exchange| exchange.question)
+                    .collect(),
             )
         }
     })
@@ -106,22 +114,22 @@ const TIME: &str = r#"{"time":50}"#;
 
 #[test]
 fn a_program_chooses_its_actions() {
-    assert_eq!(difference(Manner::Explicit), None);
-    assert_eq!(difference(Manner::Implicit), None);
+    assert_eq!(difference(Behaviour::Explicit), None);
+    assert_eq!(difference(Behaviour::Implicit), None);
 }
 
 #[test]
 fn an_action_that_is_not_offered_is_found() {
     let confirmation = r#"{"receives":"copied","value":1,"from":"b"}"#;
-    assert_eq!(difference(Manner::Stubborn).unwrap(), [ADD, confirmation, TIME]);
+    assert_eq!(difference(Behaviour::RepeatsConfirmed).unwrap(), [ADD, confirmation, TIME]);
 }
 
 #[test]
 fn a_missing_send_is_found() {
-    assert_eq!(difference(Manner::Lazy).unwrap(), [ADD]);
+    assert_eq!(difference(Behaviour::OmitsSend).unwrap(), [ADD]);
 }
 
 #[test]
 fn a_state_that_survives_a_restart_is_found() {
-    assert_eq!(difference(Manner::Persistent).unwrap()[..2], [ADD, r#"{"restarts":"fresh"}"#]);
+    assert_eq!(difference(Behaviour::Persistent).unwrap()[..2], [ADD, r#"{"restarts":"fresh"}"#]);
 }

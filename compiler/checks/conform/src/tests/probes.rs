@@ -7,8 +7,8 @@ use evc_runtime::{Effects, Loc, Process, Value};
 
 use super::compile;
 use crate::Probes;
-use crate::actions::Summary;
 use crate::pattern::Pattern;
+use crate::summary::Summary;
 
 /// Compares the probes of a process with its offers, which it returns, and with further actions.
 fn compare(probes: &Probes, machine: &Machine, others: &[Message], text: &str) -> Vec<Message> {

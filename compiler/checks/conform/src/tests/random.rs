@@ -13,7 +13,7 @@ use serde_json::{Value as Json, json};
 
 use super::compile;
 use crate::Places;
-use crate::pattern::written;
+use crate::pattern::to_json;
 use crate::{Certainty, Mapping, Model, Reader, Search, Setting};
 
 const STEPS_MAX: usize = 24;
@@ -22,13 +22,13 @@ const STEPS_MAX: usize = 24;
 const STATE_MAX: usize = 120;
 
 /// A specification, and the log of one of its runs.
-struct Subject {
+struct Case {
     model: Model,
     has_duplicates: bool,
     log: Vec<Json>,
 }
 
-impl Subject {
+impl Case {
     fn new(seed: u64) -> Option<Self> {
         let mut rng = Rng::new(seed);
         let text = evc_random::specification(&mut rng);
@@ -144,7 +144,7 @@ fn line(step: &Step) -> Option<Json> {
 
 fn event(record: &Record) -> Json {
     let send = |to: Loc, header, value: &Value| {
-        let value = written(value);
+        let value = to_json(value);
         json!({"to": to.name(), "header": name(header), "value": value})
     };
     let sends = record.sends.iter().map(|sent| send(sent.to, &sent.header, &sent.value));
@@ -152,13 +152,13 @@ fn event(record: &Record) -> Json {
     if record.header != Header::boot() {
         line[if record.action.is_some() { "does" } else { "receives" }] =
             name(&record.header).into();
-        line["value"] = written(&record.value);
+        line["value"] = to_json(&record.value);
     }
     line
 }
 
 /// The lines of each node.
-fn apart(log: &[Json]) -> Vec<Vec<Json>> {
+fn by_node(log: &[Json]) -> Vec<Vec<Json>> {
     let mut files: BTreeMap<String, Vec<Json>> = BTreeMap::new();
     log.iter()
         .for_each(|line| files.entry(line["node"].to_string()).or_default().push(line.clone()));
@@ -167,7 +167,7 @@ fn apart(log: &[Json]) -> Vec<Vec<Json>> {
 
 /// The lines in a random order that keeps that of each node.
 fn shuffled(log: &[Json], rng: &mut Rng) -> Vec<Json> {
-    let mut files = apart(log);
+    let mut files = by_node(log);
     let mut next = |_| {
         files.retain(|lines| !lines.is_empty());
         let file = rng.below(files.len() as u64) as usize;
@@ -208,7 +208,7 @@ fn has_lines(trace: &Trace, log: &[Json]) -> bool {
         found
     };
     let run: Vec<Json> = trace.records().iter().map(event).collect();
-    apart(log).iter().all(|lines| {
+    by_node(log).iter().all(|lines| {
         let own = || run.iter().filter(|event| event["node"] == lines[0]["node"]);
         let mut events = own();
         let mut receipts = lines.iter().filter(|line| line.get("value").is_some());
@@ -219,26 +219,25 @@ fn has_lines(trace: &Trace, log: &[Json]) -> bool {
     })
 }
 
-fn subjects() -> impl Iterator<Item = (u64, Subject)> {
+fn cases() -> impl Iterator<Item = (u64, Case)> {
     let asked = std::env::var("EVC_RANDOM_SEEDS").unwrap_or("0..60".to_owned());
     let (start, end) = asked.split_once("..").expect("the seeds are like 0..1000");
-    (start.parse().unwrap()..end.parse().unwrap())
-        .filter_map(|seed| Some((seed, Subject::new(seed)?)))
+    (start.parse().unwrap()..end.parse().unwrap()).filter_map(|seed| Some((seed, Case::new(seed)?)))
 }
 
 #[test]
 fn logs_of_simulated_runs_are_explained_and_changed_ones_only_by_other_runs() {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for (seed, subject) in subjects() {
+    for (seed, case) in cases() {
         let mut count = |what| *counts.entry(what).or_default() += 1;
         let mut rng = Rng::new(seed);
-        let log = &subject.log;
+        let log = &case.log;
         count("specifications");
         let forms = |log: &[Json], rng: &mut Rng| {
-            [vec![log.to_vec()], apart(log), vec![shuffled(log, rng)]]
+            [vec![log.to_vec()], by_node(log), vec![shuffled(log, rng)]]
         };
         for files in forms(log, &mut rng) {
-            let explained = subject.explain(&files, false);
+            let explained = case.explain(&files, false);
             assert!(
                 explained.as_ref().is_ok_and(|trace| has_lines(trace, log)),
                 "{seed}: {:?} {files:?}",
@@ -246,7 +245,7 @@ fn logs_of_simulated_runs_are_explained_and_changed_ones_only_by_other_runs() {
             );
         }
         for files in forms(&without_values(log), &mut rng) {
-            match subject.explain(&files, false) {
+            match case.explain(&files, false) {
                 Ok(_) => count("explained without values"),
                 Err(Certainty::Limited) => count("undecided without values"),
                 Err(_) => panic!("{seed}: a log without values is refused: {files:?}"),
@@ -260,18 +259,18 @@ fn logs_of_simulated_runs_are_explained_and_changed_ones_only_by_other_runs() {
             let number = all.swap_remove(rng.below(all.len() as u64) as usize);
             *number = (number.as_i64().unwrap() ^ 1).into();
             let changed = changed.as_array().unwrap();
-            match subject.explain(std::slice::from_ref(changed), false) {
+            match case.explain(std::slice::from_ref(changed), false) {
                 Ok(trace) => assert!(has_lines(&trace, changed), "{seed}: {changed:?}"),
                 Err(_) => count("changed and refused"),
             }
         }
 
-        let mut holes = log.clone();
-        holes.retain(|line| line.get("restarts").is_some() || rng.below(5) > 0);
-        match subject.explain(std::slice::from_ref(&holes), true) {
+        let mut with_gaps = log.clone();
+        with_gaps.retain(|line| line.get("restarts").is_some() || rng.below(5) > 0);
+        match case.explain(std::slice::from_ref(&with_gaps), true) {
             Ok(trace) => {
-                assert!(has_lines(&trace, &holes), "{seed}: {holes:?}");
-                count("explained with holes");
+                assert!(has_lines(&trace, &with_gaps), "{seed}: {with_gaps:?}");
+                count("explained with gaps");
             }
             Err(certainty) => assert_eq!(certainty, Certainty::Limited),
         }
@@ -280,5 +279,5 @@ fn logs_of_simulated_runs_are_explained_and_changed_ones_only_by_other_runs() {
     let all = counts["specifications"];
     assert!(counts["explained without values"] * 100 >= 3 * all * 98, "{counts:?}");
     assert!(counts["changed and refused"] * 5 >= all, "{counts:?}");
-    assert!(counts["explained with holes"] * 10 >= all * 9, "{counts:?}");
+    assert!(counts["explained with gaps"] * 10 >= all * 9, "{counts:?}");
 }

@@ -1,4 +1,4 @@
-//! Events: the parts of an object that a mapping reads. They may be within strings and arrays.
+//! Payloads: the parts of an object that a mapping reads. They may be nested in strings and arrays.
 
 use std::borrow::Cow;
 
@@ -7,11 +7,12 @@ use serde_json::{Map, Value as Json};
 use crate::json::member;
 use crate::text::{self, Unreadable};
 
-/// The events of an object: what is at a path, or the records of OpenTelemetry.
+/// The payloads of an object: the values at `path`, which is the mapping's key `event`, or else the
+/// log records of an OpenTelemetry export.
 ///
 /// # Errors
-/// If a string on the path contains a broken object.
-pub fn events<'j>(object: &'j Json, path: &str) -> Result<Vec<Cow<'j, Json>>, Unreadable> {
+/// If a string on the path contains malformed JSON.
+pub fn payloads<'j>(object: &'j Json, path: &str) -> Result<Vec<Cow<'j, Json>>, Unreadable> {
     let mut found = Vec::new();
     match object.get("resourceLogs") {
         Some(resources) if path.is_empty() => {
@@ -35,10 +36,11 @@ fn walk<'j>(json: &'j Json, path: &str, found: &mut Vec<Cow<'j, Json>>) -> Resul
             for object in objects {
                 let mut inner = Vec::new();
                 walk(object, path, &mut inner)?;
-                found.extend(inner.into_iter().map(|event| Cow::Owned(event.into_owned())));
+                found.extend(inner.into_iter().map(|payload| Cow::Owned(payload.into_owned())));
             }
         }
-        // An array of other values is one event, whose members are numbers.
+        // An array of anything but objects is one payload. A mapping addresses its elements by
+        // index.
         Json::Array(items) if !path.is_empty() || items.iter().all(Json::is_object) => {
             items.iter().try_for_each(|item| walk(item, path, found))?;
         }
@@ -55,7 +57,7 @@ fn walk<'j>(json: &'j Json, path: &str, found: &mut Vec<Cow<'j, Json>>) -> Resul
 /// The objects in a string: JSON, or else logfmt.
 fn within(text: &str) -> Result<Vec<Json>, Unreadable> {
     let text = text::plain(text);
-    // The line around the string is whole.
+    // The enclosing line is complete, so a truncated object in the string is not `Unreadable::Cut`.
     let parts = text::parts(&text).map_err(|error| format!("in a string: {error}"))?;
     if !parts.objects.is_empty() {
         return Ok(parts.objects.into_iter().map(|(_, object)| object).collect());
@@ -68,8 +70,8 @@ fn items(array: Option<&Json>) -> impl Iterator<Item = &Json> {
     array.and_then(Json::as_array).into_iter().flatten()
 }
 
-/// A record of OpenTelemetry with its attributes, and those of its resource, as members. So are the
-/// members of a body that is an object.
+/// Flattens an OpenTelemetry log record into one object. Its attributes and those of its resource
+/// become members, and so do the members of its body if that is an object.
 fn flattened(resource: &Json, record: &Json) -> Json {
     let mut members = attributes(resource.pointer("/resource/attributes"));
     let own = record.as_object().into_iter().flatten().filter(|(name, _)| *name != "attributes");

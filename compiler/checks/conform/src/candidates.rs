@@ -1,4 +1,4 @@
-//! The ways in which a line can continue the history of its node.
+//! Candidates: the entries with which a line can extend the history of its node.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -7,23 +7,29 @@ use evc_interp::Message;
 use evc_ir::Direction;
 use evc_runtime::{Loc, Schema, Value};
 
-use crate::line::{Described, Line, Statement};
-use crate::model::{Declared, Kind, Model};
+use crate::line::{Line, MessagePattern, Statement};
+use crate::model::{Declaration, Kind, Model};
 use crate::pattern::Pattern;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
 
-/// The entries that explain a line now, the likeliest first. A receipt takes only messages that
-/// `allows` accepts.
-pub fn ways(run: &Run<'_>, line: &Rc<Line>, allows: &dyn Fn(&Envelope) -> bool) -> Vec<Entry> {
-    let mut ways = whatever_the_state(run, line, allows);
-    ways.retain(|way| (line.may_fault || way.fault().is_none()) && fits_state(line, &way.state));
-    ways.iter_mut().for_each(|way| way.line = Some(Rc::clone(line)));
-    ways
+/// The candidates for a line, the likeliest first. A receipt takes only messages that `allows`
+/// accepts.
+pub fn candidates(
+    run: &Run<'_>,
+    line: &Rc<Line>,
+    allows: &dyn Fn(&Envelope) -> bool,
+) -> Vec<Entry> {
+    let mut candidates = candidates_ignoring_state(run, line, allows);
+    candidates.retain(|candidate| {
+        (line.may_fault || candidate.fault().is_none()) && matches_state(line, &candidate.state)
+    });
+    candidates.iter_mut().for_each(|candidate| candidate.line = Some(Rc::clone(line)));
+    candidates
 }
 
-/// The entries that have the statement of a line, including those that fault.
-pub fn whatever_the_state(
+/// The entries that match the statement of a line, whether or not they fault or match its state.
+pub fn candidates_ignoring_state(
     run: &Run<'_>,
     line: &Line,
     allows: &dyn Fn(&Envelope) -> bool,
@@ -32,20 +38,20 @@ pub fn whatever_the_state(
     let state = run.state(node);
     let event = |trigger| run.event(node, state, trigger);
     let without_event = || Entry { line: None, event: None, state: state.clone() };
-    let may_happen = !line.is_strict || state.unstated.is_empty();
-    let mut ways: Vec<Entry> = match &line.statement {
+    let may_happen = !line.is_strict || state.unlogged.is_empty();
+    let mut candidates: Vec<Entry> = match &line.statement {
         Statement::Nothing => vec![without_event()],
         Statement::SendsNoMore => {
-            state.unstated.is_empty().then(without_event).into_iter().collect()
+            state.unlogged.is_empty().then(without_event).into_iter().collect()
         }
-        Statement::Sends(wanted) => match stating(wanted, &without_event()) {
-            ways if ways.is_empty() && may_happen => {
+        Statement::Sends(wanted) => match with_logged_send(wanted, &without_event()) {
+            candidates if candidates.is_empty() && may_happen => {
                 let actions = senders(run, node, state, wanted).into_iter();
                 actions
-                    .flat_map(|action| stating(wanted, &event(Trigger::Action(action))))
+                    .flat_map(|action| with_logged_send(wanted, &event(Trigger::Action(action))))
                     .collect()
             }
-            ways => ways,
+            candidates => candidates,
         },
         _ if !may_happen => Vec::new(),
         Statement::Restarts(recovery) => vec![event(Trigger::Restart(*recovery))],
@@ -55,12 +61,12 @@ pub fn whatever_the_state(
         }
         Statement::Does(wanted) => {
             let offers = run.offers(node, state);
-            let actions = distinct(offers.iter().filter(|action| wanted.fits(action, None)));
+            let actions = distinct(offers.iter().filter(|action| wanted.matches(action, None)));
             actions.into_iter().map(Trigger::Action).map(event).collect()
         }
         Statement::Receives(wanted) => {
             let arrived =
-                run.inbox(node).fitting(wanted, |sent| run.is_alive(sent) && allows(sent));
+                run.inbox(node).matching(wanted, |sent| run.is_deliverable(sent) && allows(sent));
             let mut inputs = inputs(run.model, node, wanted);
             inputs.retain(|input| {
                 arrived.iter().all(|sent| sent.from.is_some() || sent.message != *input)
@@ -69,14 +75,14 @@ pub fn whatever_the_state(
             arrived.into_iter().map(Trigger::Receipt).chain(inputs).map(event).collect()
         }
     };
-    ways.extend(line.is_optional.then(without_event));
-    ways
+    candidates.extend(line.is_optional.then(without_event));
+    candidates
 }
 
-/// Whether each part of the state that a line gives is as before or after the latest event.
-pub fn fits_state(line: &Line, state: &NodeState) -> bool {
+/// Whether each part of a line's state matches the state before or after the latest event.
+pub fn matches_state(line: &Line, state: &NodeState) -> bool {
     line.state.iter().all(|(index, pattern)| {
-        variable(state, *index).is_some_and(|(before, after)| pattern.fits_either(before, after))
+        variable(state, *index).is_some_and(|(before, after)| pattern.matches_either(before, after))
     })
 }
 
@@ -86,32 +92,37 @@ pub fn variable(state: &NodeState, index: usize) -> Option<(&Value, &Value)> {
     before.zip(state.after.machine.as_ref()?.variables().get(index))
 }
 
-/// For each unstated send of `entry` that fits, a copy of `entry` in which that send is stated.
-fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
-    let unstated = &entry.state.unstated;
+/// For each unlogged send of `entry` that matches, a copy of `entry` in which that send is logged.
+fn with_logged_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
+    let unlogged = &entry.state.unlogged;
     let is_first =
-        |at: usize, sent: &Envelope| !unstated.iter().take(at).any(|other| other.is_like(sent));
-    let fitting = unstated.iter().enumerate();
-    let fitting = fitting
-        .filter(|(at, sent)| wanted.fits(&sent.message, Some(sent.to)) && is_first(*at, sent));
+        |at: usize, sent: &Envelope| !unlogged.iter().take(at).any(|other| other.is_like(sent));
+    let matching = unlogged.iter().enumerate();
+    let matching = matching
+        .filter(|(at, sent)| wanted.matches(&sent.message, Some(sent.to)) && is_first(*at, sent));
     let without = |(at, _)| {
         let mut entry = entry.clone();
-        entry.state.unstated.remove(at);
+        entry.state.unlogged.remove(at);
         entry
     };
-    fitting.map(without).collect()
+    matching.map(without).collect()
 }
 
 /// The actions that a node offers in a state, and that may send the wanted message.
-pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) -> Vec<Message> {
+pub fn senders(
+    run: &Run<'_>,
+    node: Loc,
+    state: &NodeState,
+    wanted: &MessagePattern,
+) -> Vec<Message> {
     let model = run.model;
     let index = wanted.kind.0;
     let is_sender = |kind: &Kind| {
-        let message = model.of(*kind);
+        let message = model.declaration(*kind);
         message.direction == Direction::Action && message.summary.mentions(index)
     };
     let determined = model.kinds().filter(is_sender).map(|kind| {
-        let Declared { summary, ty, .. } = model.of(kind);
+        let Declaration { summary, ty, .. } = model.declaration(kind);
         let body = summary.action_for(ty, index, wanted.peer, &wanted.body)?;
         Some(Message { index: Some(kind.0), body, authentic: false })
     });
@@ -120,24 +131,24 @@ pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) 
         return actions;
     }
     let may_send = |action: &&Message| {
-        let summary = &model.of(Kind::of(action).expect("an action is declared")).summary;
+        let summary = &model.declaration(Kind::of(action).expect("an action is declared")).summary;
         summary.may_send(&action.body, Some(index), wanted.peer, &wanted.body)
     };
     distinct(run.offers(node, state).iter().filter(may_send))
 }
 
-/// The messages from outside that fit a description: the described input if the description is
-/// complete, and the inputs that the configuration names.
-pub fn inputs(model: &Model, node: Loc, wanted: &Described) -> Vec<Message> {
+/// The messages from outside that match a pattern: the input that the pattern denotes if it has no
+/// wildcard, and the inputs that the configuration lists.
+pub fn inputs(model: &Model, node: Loc, wanted: &MessagePattern) -> Vec<Message> {
     if wanted.peer.is_some_and(|peer| model.nodes().any(|node| node == peer)) {
         return Vec::new();
     }
-    let declared = model.of(wanted.kind);
+    let declared = model.declaration(wanted.kind);
     let is_input = declared.direction == Direction::Input;
     let given = wanted.body.value().filter(|_| is_input);
     let given = given.and_then(|body| model.schema.message(&declared.header, &body).ok());
     let known = model.setting.requests.iter().filter(|(to, _)| *to == node);
-    let known = known.map(|(_, message)| message).filter(|message| wanted.fits(message, None));
+    let known = known.map(|(_, message)| message).filter(|message| wanted.matches(message, None));
     distinct(known.chain(&given))
 }
 
@@ -145,9 +156,9 @@ pub fn inputs(model: &Model, node: Loc, wanted: &Described) -> Vec<Message> {
 /// the configuration names.
 pub fn all_inputs(run: &Run<'_>, kinds: &BTreeSet<Kind>, node: Loc) -> Vec<Message> {
     let model = run.model;
-    let any = |kind: &Kind| Described {
+    let any = |kind: &Kind| MessagePattern {
         kind: *kind,
-        body: Pattern::any(model.resolved(&model.of(*kind).ty)),
+        body: Pattern::any(model.resolved(&model.declaration(*kind).ty)),
         peer: None,
     };
     kinds.iter().flat_map(|kind| inputs(model, node, &any(kind))).collect()

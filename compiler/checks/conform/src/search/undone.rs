@@ -1,21 +1,22 @@
-//! The messages that were sent in some continuation and taken back.
+//! The sends that backtracking has undone.
 //!
-//! Backtracking over a long log looks up these messages for each receipt in the log. So there is an
-//! index for each selection of components that lines give.
+//! Backtracking over a long log looks up these messages for each receipt in the log, so they are
+//! indexed. Lines may give different components of a message, and each such set of components has
+//! its own index.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use evc_runtime::{Loc, Value};
 
-use crate::line::Described;
+use crate::line::MessagePattern;
 use crate::model::Kind;
 use crate::pattern::Pattern;
 use crate::run::entry::{Envelope, fingerprint};
 
-/// The withdrawn messages, without duplicates.
+/// The messages of undone sends, without duplicates.
 #[derive(Default)]
-pub struct Withdrawn {
+pub struct UndoneSends {
     all: Vec<Rc<Envelope>>,
     fingerprints: BTreeSet<u64>,
     /// The indices, by the kind of message and the selected components.
@@ -24,21 +25,25 @@ pub struct Withdrawn {
 
 #[derive(Default)]
 struct Index {
-    /// The number of messages that it has looked at.
+    /// The number of messages in `all` that are indexed so far.
     count: usize,
     /// The messages, by the fingerprint of their destination and their selected components.
     messages: BTreeMap<u64, Vec<Rc<Envelope>>>,
 }
 
-impl Withdrawn {
+impl UndoneSends {
     pub fn add(&mut self, envelope: &Rc<Envelope>) {
         if self.fingerprints.insert(envelope.fingerprint()) {
             self.all.push(Rc::clone(envelope));
         }
     }
 
-    /// The messages to a node that fit a description.
-    pub fn fitting(&mut self, to: Loc, wanted: &Described) -> impl Iterator<Item = &Rc<Envelope>> {
+    /// The messages to a node that match a pattern.
+    pub fn matching(
+        &mut self,
+        to: Loc,
+        wanted: &MessagePattern,
+    ) -> impl Iterator<Item = &Rc<Envelope>> {
         let parts: Vec<Option<Value>> = match (&wanted.body, wanted.body.key()) {
             (Pattern::Product(_, parts), _) => parts.iter().map(Pattern::key).collect(),
             (_, Some(body)) => components(&body).iter().cloned().map(Some).collect(),
@@ -61,7 +66,7 @@ impl Withdrawn {
         let given: Vec<&Value> = parts.iter().flatten().collect();
         let found = index.messages.get(&fingerprint(&(to, given))).into_iter().flatten();
         found.filter(move |envelope| {
-            envelope.to == to && wanted.fits(&envelope.message, envelope.from)
+            envelope.to == to && wanted.matches(&envelope.message, envelope.from)
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The place of a line in time.
+//! Timestamps: numbers, dates and vector clocks.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
@@ -10,8 +10,8 @@ use time::{OffsetDateTime, PrimitiveDateTime};
 
 use crate::json::mismatch;
 
-/// The parts into which the unit of a time is divided.
-const PARTS: i128 = 1_000_000_000;
+/// The resolution of timestamps: the number of ticks in one unit of the log's time.
+const TICKS_PER_UNIT: i128 = 1_000_000_000;
 
 /// The spellings of dates besides those of RFCs: of Go, Java and Python, of web servers, of syslog
 /// and of klog.
@@ -36,34 +36,35 @@ pub enum Clock {
     Shared,
     /// The sums of vector clocks, which give one of the orders that the vectors allow.
     Vector,
-    /// The places of the lines in the file with this index.
+    /// The line numbers in the file with this index.
     File(usize),
 }
 
 /// A time on a clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stamp {
+pub struct Timestamp {
     pub clock: Clock,
     pub time: i128,
 }
 
 /// A vector clock, without its zeros.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Vector(Arc<BTreeMap<String, u64>>);
+pub struct VectorClock(Arc<BTreeMap<String, u64>>);
 
 /// The time of a line.
 pub struct Time {
-    pub stamp: Stamp,
-    pub vector: Option<Vector>,
+    pub timestamp: Timestamp,
+    pub vector: Option<VectorClock>,
 }
 
 impl Time {
     /// Reads a number in any unit, a date, or a vector clock.
     ///
     /// # Errors
-    /// What was expected and found.
+    /// If the JSON is none of these. The message says what was expected and found.
     pub fn of(json: &Json) -> Result<Self, String> {
-        let shared = |time| Self { stamp: Stamp { clock: Clock::Shared, time }, vector: None };
+        let shared =
+            |time| Self { timestamp: Timestamp { clock: Clock::Shared, time }, vector: None };
         let time = match json {
             Json::Number(number) => of_number(&number.to_string()).map(shared),
             Json::String(text) if text.starts_with(['{', '[']) => {
@@ -88,20 +89,20 @@ impl Time {
         counts.retain(|_, count| *count > 0);
         let time = counts.values().copied().map(i128::from).sum();
         Some(Self {
-            stamp: Stamp { clock: Clock::Vector, time },
-            vector: Some(Vector(counts.into())),
+            timestamp: Timestamp { clock: Clock::Vector, time },
+            vector: Some(VectorClock(counts.into())),
         })
     }
 }
 
-impl Stamp {
-    /// Whether this stamp is on the clock of another, and earlier.
+impl Timestamp {
+    /// Whether this timestamp is on the clock of another, and earlier.
     pub fn is_earlier(self, other: Self) -> bool {
         self.clock == other.clock && self.time < other.time
     }
 }
 
-impl Vector {
+impl VectorClock {
     /// Whether its event happened before that of another.
     pub fn is_earlier(&self, other: &Self) -> bool {
         let is_within = |(name, count)| other.0.get(name).is_some_and(|later| count <= later);
@@ -109,13 +110,15 @@ impl Vector {
     }
 }
 
-/// A number in the parts of its unit.
+/// Parses a number as ticks.
 pub fn of_number(text: &str) -> Option<i128> {
     if let Ok(whole) = text.parse::<i128>() {
-        return whole.checked_mul(PARTS);
+        return whole.checked_mul(TICKS_PER_UNIT);
     }
     let real = text.parse::<f64>().ok().filter(|real| real.is_finite())?;
-    (real.trunc() as i128).checked_mul(PARTS)?.checked_add((real.fract() * PARTS as f64) as i128)
+    (real.trunc() as i128)
+        .checked_mul(TICKS_PER_UNIT)?
+        .checked_add((real.fract() * TICKS_PER_UNIT as f64) as i128)
 }
 
 /// A date in nanoseconds. Without a zone, it is in UTC.

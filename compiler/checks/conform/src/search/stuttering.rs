@@ -1,4 +1,4 @@
-//! Stuttering actions in the past of a node, as a source of messages that no line sends.
+//! Stuttering actions in the history of a node, as a source of messages that no line sends.
 //!
 //! Such an action can be inserted into a history without changing any later entry.
 
@@ -8,36 +8,36 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Loc;
 
-use crate::line::Described;
+use crate::candidates::senders;
+use crate::line::MessagePattern;
 use crate::model::Kind;
 use crate::pattern::Pattern;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
-use crate::ways::senders;
 
-/// A stuttering action that could have happened.
-pub struct Supply {
+/// A send by a stuttering action that can be inserted into a history.
+pub struct StutteringSend {
     pub node: Loc,
     /// The entry after which the action is offered.
     anchor: Rc<Entry>,
     entry: Rc<Entry>,
-    /// The message that the action supplies.
+    /// The message that the action sends.
     pub envelope: Rc<Envelope>,
 }
 
-impl Supply {
+impl StutteringSend {
     /// The latest action that sends a wanted message. Searches the last `depth` states of `node`.
     pub fn of(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,
         node: Loc,
-        wanted: &Described,
+        wanted: &MessagePattern,
         depth: usize,
     ) -> Option<Self> {
         states(run, node).take(depth).find_map(|anchor| {
             let actions = senders(run, node, &anchor.state, wanted);
-            let fits = |sent: &Envelope| wanted.fits(&sent.message, Some(sent.to));
-            Self::among(run, omits, node, anchor, actions.iter(), &fits).into_iter().next()
+            let matches = |sent: &Envelope| wanted.matches(&sent.message, Some(sent.to));
+            Self::among(run, omits, node, anchor, actions.iter(), &matches).into_iter().next()
         })
     }
 
@@ -51,7 +51,8 @@ impl Supply {
         depth: usize,
     ) -> Vec<Self> {
         let may_send = |action: &&Message| {
-            let summary = &run.model.of(Kind::of(action).expect("an action is declared")).summary;
+            let summary =
+                &run.model.declaration(Kind::of(action).expect("an action is declared")).summary;
             summary.may_send(&action.body, None, Some(to), &Pattern::Any)
         };
         let mut seen = BTreeSet::new();
@@ -66,7 +67,7 @@ impl Supply {
                 found
                     .into_iter()
                     .rev()
-                    .filter(|supply| seen.insert(supply.envelope.message.clone())),
+                    .filter(|stuttering| seen.insert(stuttering.envelope.message.clone())),
             );
         }
         all
@@ -78,11 +79,11 @@ impl Supply {
         node: Loc,
         anchor: &Rc<Entry>,
         actions: impl Iterator<Item = &'a Message>,
-        fits: &dyn Fn(&Envelope) -> bool,
+        matches: &dyn Fn(&Envelope) -> bool,
     ) -> Vec<Self> {
-        let supply = |action: &Message| {
+        let stuttering = |action: &Message| {
             let entry = run.inferred(node, &anchor.state, Trigger::Action(action.clone()));
-            let envelope = Rc::clone(entry.sent().iter().find(|sent| fits(sent))?);
+            let envelope = Rc::clone(entry.sent().iter().find(|sent| matches(sent))?);
             let stutters = is_same(&entry.state, &anchor.state);
             stutters.then(|| Self {
                 node,
@@ -93,7 +94,7 @@ impl Supply {
         };
         let is_omitted =
             |action: &&Message| Kind::of(action).is_some_and(|kind| omits.contains(&kind));
-        actions.filter(is_omitted).filter_map(supply).collect()
+        actions.filter(is_omitted).filter_map(stuttering).collect()
     }
 
     /// The position of the entry after which it happens.
@@ -123,7 +124,7 @@ fn position(run: &Run<'_>, node: Loc, entry: &Rc<Entry>) -> usize {
 }
 
 fn is_same(one: &NodeState, other: &NodeState) -> bool {
-    Rc::ptr_eq(&one.after, &other.after) && one.life == other.life
+    Rc::ptr_eq(&one.after, &other.after) && one.incarnation == other.incarnation
 }
 
 /// The last entry of each state of a node, the latest first.

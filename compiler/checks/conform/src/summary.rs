@@ -1,8 +1,8 @@
 //! A static summary of a handler: whether it may change the state, and what it may send.
 //!
-//! A process may offer hundreds of actions, of which one sends the message of a line. A message
-//! often copies parts of the action that sends it, so comparing these parts excludes most actions
-//! before they are tried.
+//! A process may offer hundreds of actions, and only one of them sends the message of a line. A
+//! message often copies parts of the action that sends it, so comparing these parts excludes most
+//! actions without executing them.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use crate::pattern::Pattern;
 /// The indices of the components that lead to a part of a value.
 type Path = Vec<usize>;
 
-/// What the handler of a message may do.
+/// The possible effects of a handler.
 pub struct Summary {
     /// Whether it may change the state.
     pub may_change: bool,
@@ -29,7 +29,8 @@ struct Send {
     index: u32,
     /// The path of the destination in the action, if the destination is a part of the action.
     to: Option<Path>,
-    /// The parts of the action that the body repeats, each with its place in the body.
+    /// The parts of the action that the body copies: pairs of a path in the action and a path in
+    /// the body.
     copies: Vec<(Path, Path)>,
 }
 
@@ -69,8 +70,9 @@ impl Summary {
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
     }
 
-    /// The body of the only action of a type that can send a message: if the type has one value, or
-    /// if the message repeats all components of the action, and these are numbers or locations.
+    /// The body of the only action of type `ty` that can send a message, if that is determined. It
+    /// is if the type is `Unit`, or if the message copies all components of the action and these
+    /// are integers or locations.
     pub fn action_for(
         &self,
         ty: &Ty,
@@ -118,7 +120,7 @@ impl Summary {
 
 fn part<'v>(value: &'v Value, path: &[usize]) -> &'v Value {
     path.iter().fold(value, |value, at| {
-        value.components().and_then(|all| all.get(*at)).expect("a pattern fits its message")
+        value.components().and_then(|all| all.get(*at)).expect("a pattern matches its message")
     })
 }
 
@@ -136,7 +138,7 @@ fn bind(pat: &Pat, path: Path, paths: &mut BTreeMap<LocalId, Path>) {
     }
 }
 
-/// The part of the action that an expression reads, if it does nothing else.
+/// The path of the part of the action that an expression denotes, if it is a plain variable.
 fn path(expr: &Expr, paths: &BTreeMap<LocalId, Path>) -> Option<Path> {
     if let ExprKind::Local(id) = &expr.kind { paths.get(id).cloned() } else { None }
 }

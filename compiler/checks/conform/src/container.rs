@@ -1,4 +1,4 @@
-//! Envelopes: what a container runtime writes around each line of a program.
+//! The log formats of container runtimes, which wrap each line of a program.
 
 use serde_json::Value as Json;
 
@@ -6,16 +6,16 @@ use serde_json::Value as Json;
 const SPLIT_BYTES_MIN: usize = 16_000;
 
 /// A line of a program, or a part of one.
-pub struct Envelope {
+pub struct ContainerLine {
     pub text: String,
     /// `stdout` or `stderr`.
     pub stream: String,
     pub time: String,
-    /// Whether the next envelope of the stream continues the text.
+    /// Whether the next line of the same stream continues the text.
     pub is_partial: bool,
 }
 
-impl Envelope {
+impl ContainerLine {
     /// Reads a line of Docker's driver `json-file`.
     pub fn of_docker(line: &str) -> Option<Self> {
         (line.starts_with("{\"log\":") && line.contains("\"stream\":")).then_some(())?;
