@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use evc_deployment::Deployment;
 use evc_ir::{Direction, System};
 use evc_reference::observing::Fuel;
+use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Header, Loc, Process, Schema, Send, Value};
@@ -86,6 +87,20 @@ pub fn confirm_built<P: Process, S: Schema<Msg = P::Msg>>(
         left -= fuel - run.fuel.0;
     }
     Ok(Ok(exercised))
+}
+
+/// [`confirm_built`] for a program behind a pipe. It is not generic, so it is optimised with this
+/// crate.
+///
+/// # Errors
+/// As [`confirm_built`].
+pub fn confirm_remote(
+    deployment: &Deployment,
+    system: &System,
+    remote: &Remote,
+    shares: u64,
+) -> Outcome<Result<Exercised, Miscompilation>> {
+    confirm_built(deployment, system, &remote.schema(), &|loc| remote.at(loc), shares)
 }
 
 /// The source of the messages that no process has sent.

@@ -119,7 +119,7 @@ mod unreached;
 mod upgrade;
 
 pub use bounds::{Bounds, ReductionKind, Thresholds};
-pub use built::{Exercised, confirm_built};
+pub use built::{Exercised, confirm_built, confirm_remote};
 pub use confirmation::Confirmed;
 pub use counterexample::{End, Found, Length, Stall};
 pub use error::{Conflict, Outcome, VerifyError};

@@ -1,8 +1,10 @@
 //! Interpreted nodes over TCP, as `evc run` starts them, some of which may lie.
 //!
+//! - [`history`] reads the data folders of interpreted nodes.
 //! - `liar` is the process of a lying node.
 //! - [`service`] writes the files with which service managers and clusters start nodes.
 
+pub mod history;
 mod liar;
 pub mod service;
 

@@ -10,7 +10,7 @@ use evc_driver::Analysis;
 use evc_interp::Message;
 use evc_ir::System;
 use evc_reference::ReferenceProcess;
-use evc_verify::{Exercised, confirm_built};
+use evc_verify::{Exercised, confirm_remote};
 
 use crate::deployment::{deploy, for_program, read};
 use crate::failure::{Failure, Outcome, environment, input};
@@ -85,10 +85,8 @@ impl<'a> Confirmation<'a> {
                     ));
                 }
             };
-            let compared = stepped.with(|remote| {
-                let install = |loc| remote.at(loc);
-                Ok(confirm_built(deployment, self.system, &remote.schema(), &install, shares)?)
-            })?;
+            let compared = stepped
+                .with(|remote| Ok(confirm_remote(deployment, self.system, remote, shares)?))?;
             let Exercised { runs, steps } = compared.or_else(|miscompilation| {
                 let program = program.display();
                 tell(&format!("error: `{program}` is wrong with `{file}`\n{miscompilation}"))?;

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use evc_net::journal::history::{self, Contents, Happened, Logged};
+use evc_net::journal::history::{Contents, Happened, Logged, Node};
 use evc_net::{DataError, Predecessor, printable};
+use evc_node::history;
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
@@ -103,7 +104,7 @@ impl Reader<'_> {
             }
             Happened::Departed(sent) => live::write_departed(at, age, sent, trace),
         };
-        let node = history::Node { at, config, schema, process, predecessor };
+        let node = Node { at, config, schema, process, predecessor };
         Ok(history::replay(folder, node, &mut see).map(|takeover| {
             if let Some(takeover) = takeover {
                 *text += &line(format!("  fits: {takeover}"));

@@ -1,8 +1,9 @@
 //! The states of the nodes of a data folder, after all their events.
 
 use evc_net::inspect::select;
-use evc_net::journal::history::{self, Contents};
+use evc_net::journal::history::{Contents, Node};
 use evc_net::printable;
+use evc_node::history;
 use evc_runtime::{Process, Value};
 
 use super::listing::Reader;
@@ -45,7 +46,7 @@ fn state(contents: &Contents, reader: &Reader<'_>) -> Outcome<Vec<(String, Value
     let process =
         installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
     let schema = &program.schema();
-    let node = history::Node { at, config: &deployment.config, schema, process, predecessor };
+    let node = Node { at, config: &deployment.config, schema, process, predecessor };
     let process = match contents.rust_types {
         None => history::process(folder, node),
         Some(_) => history::imitated_process(folder, node),
