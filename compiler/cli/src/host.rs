@@ -15,6 +15,7 @@ use evc_api::verify::Abandoned;
 use evc_api::{Answer, Diagnostics, Host, Result, Solver};
 use evc_deployment::Deployment;
 use evc_ir::System;
+use evc_options::frontend::Rest;
 use evc_runtime::remote::Remote;
 use evc_search::Disk;
 use evc_verify::{Bounds, Supervisor};
@@ -45,17 +46,6 @@ pub struct Local {
     pub deadline: Option<Deadline>,
     /// Shows the progress of many runs, or of a proof.
     pub status: StatusLine,
-}
-
-/// The context of a search that may have to be ended together with the program.
-#[derive(Clone)]
-pub struct Rest {
-    /// The remaining configurations.
-    pub unsearched: Vec<String>,
-    /// The answer for the previous configurations.
-    pub worst: Answer,
-    /// Whether reports are JSON.
-    pub is_json: bool,
 }
 
 impl Local {

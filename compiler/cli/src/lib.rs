@@ -2,15 +2,19 @@
 //! its dependencies are finished.
 //!
 //! Each module of `cmd` is one command: its arguments, one call, and its output. The commands that
-//! check something call [`evc_api`], whose `host` is this machine. Diagnostics about a
-//! specification are printed to standard error in the format of `--message-format`, with exit
-//! status 1. Errors of files, ports and tools have status 2, an incomplete search status 3.
+//! check something call [`evc_api`], whose `host` is this machine. Those that the module for
+//! browsers or the tests also run are in [`evc_options`], which prints and writes through
+//! `frontend`.
+//!
+//! Diagnostics about a specification are printed to standard error in the format of
+//! `--message-format`, with exit status 1. Errors of files, ports and tools have status 2, an
+//! incomplete search status 3.
 
-mod call;
 mod cmd;
 mod credentials;
 mod deployment;
 mod failure;
+mod frontend;
 mod generated;
 mod host;
 mod interpreted;
@@ -20,7 +24,6 @@ mod output;
 mod overwrite;
 mod package;
 mod predecessor;
-mod run_files;
 mod script;
 mod stepped;
 mod terminal;
@@ -31,7 +34,6 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches};
 use evc_api::{Error, Reason};
 
-pub use call::{Call, Function};
 use failure::Failure;
 use line::Command;
 pub use line::Line;

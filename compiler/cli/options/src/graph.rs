@@ -1,8 +1,12 @@
-//! The options of `evc graph`.
+//! `evc graph`
 
 use clap::ValueEnum;
+use evc_api::{Answer, Diagnostics, Result};
 use evc_chart::graph;
 use evc_ir::System;
+
+use crate::frontend::Frontend;
+use crate::loading::load;
 
 /// The subject of a graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -43,7 +47,7 @@ pub struct Arguments {
 
 impl Arguments {
     /// The requested graph of a specification.
-    pub fn draw(&self, system: &System) -> String {
+    fn draw(&self, system: &System) -> String {
         let graph = match self.what {
             What::Roles => graph::roles(system),
             What::Machine => graph::machines(system),
@@ -55,4 +59,16 @@ impl Arguments {
             Format::Mermaid => graph::mermaid(&graph),
         }
     }
+}
+
+/// Prints the graph of a specification.
+///
+/// # Errors
+/// If the specification cannot be run, or the graph cannot be printed.
+pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
+    let analysis = load(&arguments.file, frontend)?.into_analysis();
+    let system =
+        evc_driver::lower(&analysis).map_err(|found| Diagnostics::new(&analysis.sources, found))?;
+    frontend.print(&arguments.draw(&system))?;
+    Ok(Answer::Yes)
 }

@@ -1,5 +1,7 @@
 //! The options of `evc sim`.
 
+mod dispatch;
+
 use std::num::NonZeroU64;
 use std::path::PathBuf;
 
@@ -10,6 +12,7 @@ use evc_api::{ChartFormat, Error};
 use evc_runtime::rng::Probability;
 
 use crate::failures::FailureOptions;
+pub use dispatch::run;
 
 /// Which message is delivered next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -163,7 +166,7 @@ fn delay(text: &str) -> Result<Delay, String> {
 
 impl Arguments {
     /// Checks that the options are compatible.
-    pub fn check_compatible(&self) -> evc_api::Result {
+    fn check_compatible(&self) -> evc_api::Result {
         if let Some(path) = &self.chart {
             ChartFormat::of(path)?;
         }
@@ -192,7 +195,7 @@ impl Arguments {
     }
 
     /// The settings that the options make.
-    pub fn settings(&self) -> Settings {
+    fn settings(&self) -> Settings {
         let chart = self.chart.as_deref().map(ChartFormat::of);
         Settings {
             run: RunSettings {
@@ -233,28 +236,19 @@ impl Arguments {
     }
 
     /// The mixed schedule, if the options ask for it.
-    pub fn mixed(&self) -> Option<Mixed> {
+    fn mixed(&self) -> Option<Mixed> {
         let mixed = self.calm.map_or_else(Mixed::default, |calm_steps| Mixed { calm_steps });
         (self.schedule == Order::Mixed).then_some(mixed)
     }
 
     /// The attack that the options ask for, if any.
-    pub fn attack(&self) -> Option<Attack> {
+    fn attack(&self) -> Option<Attack> {
         self.attack.as_ref().map(|claim| Attack {
             claim: claim.clone(),
             after: self.attack_after,
             runs: self.runs.and_then(NonZeroU64::new),
             keeps_run: self.wants_records(),
         })
-    }
-
-    /// Whether the command only prints the text of one simulation.
-    pub fn is_one_call(&self) -> bool {
-        let is_other = self.runs.is_some()
-            || self.attack.is_some()
-            || self.mixed().is_some()
-            || self.calm.is_some();
-        !(self.wants_records() || self.interactive || is_other)
     }
 
     /// Whether the user asks for the steps of the run, in a file or as JSON.

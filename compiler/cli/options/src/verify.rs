@@ -1,5 +1,7 @@
 //! The options of `evc verify`.
 
+mod dispatch;
+
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
@@ -13,6 +15,7 @@ use evc_api::{Error, Failures};
 use evc_search::Network;
 
 use crate::failures::FailureOptions;
+pub use dispatch::run;
 
 /// An engine that steps the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -258,7 +261,7 @@ impl Arguments {
     }
 
     /// The seed of a random search.
-    pub fn seed(&self) -> u64 {
+    fn seed(&self) -> u64 {
         self.seed.wrapping_add(self.part.map_or(0, |part| part.index.into()))
     }
 
@@ -331,14 +334,8 @@ impl Arguments {
     }
 
     /// The files that are to get the counterexample.
-    pub fn outputs(&self) -> impl Iterator<Item = &PathBuf> {
-        self.trace.iter().chain(&self.chart).chain(&self.emit_test)
-    }
-
-    /// Whether the report is that of one verification, as text and without files. A part adds its
-    /// line to that text.
-    pub fn is_one_call(&self) -> bool {
-        !(self.agree || self.json || self.explore.is_some() || self.outputs().next().is_some())
+    fn outputs(&self) -> Vec<&PathBuf> {
+        self.trace.iter().chain(&self.chart).chain(&self.emit_test).collect()
     }
 }
 

@@ -10,14 +10,13 @@ use evc_api::conform::drive::{self, Report, Settings};
 use evc_api::discovery::{self, Pair};
 use evc_api::{Disk, Failures};
 use evc_config::{Recoveries, Selection};
+use evc_options::RunFiles;
 use evc_runtime::rng::Probability;
 
 use crate::deployment::{configure, load};
 use crate::failure::{Outcome, answered};
 use crate::host::Local;
 use crate::output::{Output, print};
-use crate::overwrite::Inputs;
-use crate::run_files::RunFiles;
 use crate::terminal;
 use program::Program;
 
@@ -90,12 +89,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(&Disk, Path::new(&arguments.file), arguments.config.as_deref())?;
     let deployment = configure(&load(&specification, output)?, &configuration, output)?;
-    arguments.files.check(&Inputs::of(&deployment.analysis).and([&configuration]))?;
+    let host = &Local::new(output);
+    arguments.files.check(&deployment.analysis, [&configuration], host)?;
     let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
     let ask = |question: &str| program.ask(question);
-    let report = drive::drive(&deployment, &arguments.settings(), &Local::new(output), ask)?;
+    let report = drive::drive(&deployment, &arguments.settings(), host, ask)?;
     if let Report::Differed(difference) = &report {
-        arguments.files.write(&difference.run)?;
+        arguments.files.write(&difference.run, host)?;
     }
     print(&report.text(&terminal::style()))?;
     answered(report.answer())

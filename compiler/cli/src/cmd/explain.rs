@@ -1,8 +1,6 @@
 //! `evc explain`
 
-use evc_driver::explain;
-
-use crate::failure::{Outcome, input};
+use crate::failure::Outcome;
 use crate::output::print;
 
 /// Explain a diagnostic code, with a wrong and a right example; without a code, list all codes
@@ -14,11 +12,5 @@ pub struct Arguments {
 
 /// Prints the page of a code, or all codes.
 pub fn run(arguments: &Arguments) -> Outcome {
-    let Some(code) = &arguments.code else {
-        return print(&explain::list());
-    };
-    match explain::page(code) {
-        Ok(page) => print(page),
-        Err(unknown) => Err(input(&unknown).help(unknown.help())),
-    }
+    print(&evc_options::explain::text(arguments.code.as_deref())?)
 }

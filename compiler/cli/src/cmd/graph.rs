@@ -5,15 +5,13 @@ use std::io::{IsTerminal, Write};
 pub use evc_options::graph::Arguments;
 use evc_options::graph::Format;
 
-use crate::deployment;
 use crate::failure::Outcome;
-use crate::output::{Output, print};
+use crate::host::Local;
+use crate::output::Output;
 
 /// Prints the graph of a specification, which must be runnable.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let analysis = deployment::analyse(&arguments.file, output)?;
-    let system = deployment::lower(&analysis, output)?;
-    print(&arguments.draw(&system))?;
+    evc_options::graph::run(arguments, &Local::new(output))?;
     if arguments.format == Format::Svg && std::io::stdout().is_terminal() {
         // If standard error is closed, the note is lost; the picture is printed anyway.
         let _ = writeln!(

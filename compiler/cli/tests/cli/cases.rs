@@ -4,7 +4,7 @@
 //! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
 //! begin with `#` before a command are comments. `EVC_CASE=NAME` replays one folder.
 //!
-//! The library answers each command that is one call of it. The program then has to give the same
+//! The library answers each command that only prints reports. The program then has to give the same
 //! report as JSON, with its own threads and files. The program alone runs the other commands.
 
 mod json;
@@ -16,7 +16,6 @@ use std::panic::catch_unwind;
 use std::path::Path;
 use std::thread;
 
-use evc::{Call, Function};
 use evc_api::Memory;
 use expect_test::expect_file;
 
@@ -85,11 +84,8 @@ fn transcript(command: &str, folder: &Path) -> String {
     // the same without them.
     let has_runs = words.first() == Some(&"verify") && !words.contains(&"--runs");
     let without_runs = if has_runs { &["--runs", "0"][..] } else { &[] };
-    let call = Call::parse(&words).ok().flatten().filter(|_| !words.contains(&"--part"));
-    let (out, err, status) = match call.zip(texts(folder)) {
-        Some((call, files)) => {
-            let library::Answered { out, err, json, status, learned } =
-                library::answer(&call, &files);
+    let (out, err, status) = match texts(folder).and_then(|files| library::answer(&words, files)) {
+        Some(library::Answered { out, err, json, status, written }) => {
             let (theirs, their_err, their_status) = run(&[without_runs, &["--json"]].concat());
             let context = format!("`evc {command}` with `--json`");
             assert_eq!((&their_err, their_status), (&err, status.into()), "{context}");
@@ -97,11 +93,11 @@ fn transcript(command: &str, folder: &Path) -> String {
                 true => assert_eq!(json::verdicts(&theirs), json::verdicts(&json), "{context}"),
                 false => assert_eq!(theirs, json, "{context}"),
             }
-            if !matches!(call.function, Function::Simulate(_)) {
+            if words.first() != Some(&"sim") {
                 json::check(&json, &out, status);
             }
-            if let Some(learned) = learned {
-                assert_eq!(fs::read_to_string(folder.join(learned.path)).ok(), Some(learned.text));
+            for (path, text) in written {
+                assert_eq!(fs::read_to_string(folder.join(path)).ok(), Some(text));
             }
             (out, err, their_status)
         }

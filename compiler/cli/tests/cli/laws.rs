@@ -1,6 +1,7 @@
 //! Laws and oracles on random protocols. They draw command lines, so that a difference can be
 //! repeated with the command, and ask the library in this process.
 
+mod arguments;
 pub mod campaign;
 mod logs;
 mod verdicts;

@@ -1,13 +1,17 @@
-//! The host of the library in the module: diagnostics, progress, and the time limit of a search.
+//! The front end of the module: output, diagnostics, progress, and the time limit of a search.
 
 use std::ops::ControlFlow;
+use std::path::Path;
 
-use evc_api::{Diagnostics, Host, Palette, Style};
+use evc_api::{Diagnostics, Error, Files, Host, Palette, Result, Style};
+use evc_lsp::Storage;
+use evc_options::Frontend;
 use evc_options::output::{Color, MessageFormat, Options};
 use evc_search::{Coverage, Limit, Progress};
 use evc_verify::{Bounds, Meter, Round, RunCounts, Supervisor};
 
 use crate::abi::{self, Service};
+use crate::files::HostFiles;
 
 /// The memory of a search. A module has at most 4 GiB, and a table that doubles needs both sizes.
 const MEMORY_BYTES: u64 = 1 << 30;
@@ -24,7 +28,7 @@ pub struct Module {
     is_coloured: bool,
     format: MessageFormat,
     /// Whether progress goes to standard error.
-    pub tells_progress: bool,
+    tells_progress: bool,
 }
 
 impl Module {
@@ -34,9 +38,30 @@ impl Module {
         Self { is_coloured, format: options.message_format, tells_progress: false }
     }
 
-    /// The appearance of reports.
-    pub fn style(self) -> Style {
+    /// The same host, with progress on standard error or not.
+    pub fn with_progress(self, tells_progress: bool) -> Self {
+        Self { tells_progress, ..self }
+    }
+}
+
+impl Frontend for Module {
+    fn files(&self) -> impl Files + 'static {
+        HostFiles
+    }
+
+    fn style(&self) -> Style {
         Style { palette: Palette::new(self.is_coloured), columns: None }
+    }
+
+    fn print(&self, text: &str) -> Result {
+        abi::tell(Service::Output, text);
+        Ok(())
+    }
+
+    fn write(&self, path: &Path, text: &str) -> Result {
+        HostFiles.write(path, text).map_err(|error| {
+            Error::environment(format!("cannot write `{}`: {error}", path.display()))
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The module has no files, output or clock. It asks the surrounding JavaScript for them through
 //! `abi`, whose other side is `editors/web/src/module.ts`. `files` and `host` make these services
-//! into those that [`evc_api`] expects, and `commands` runs a command line with them.
+//! into a front end for [`evc_options`], and `commands` runs a command line with it.
 
 mod abi;
 mod commands;

@@ -1,14 +1,39 @@
 //! Answers a command line with the library alone, as a page in a browser would: the files are in
 //! memory, and the host has one thread and no clock.
 
-use std::io;
-use std::path::Path;
-use std::sync::Mutex;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard};
 
-use evc::{Call, Function};
-use evc_api::discovery::{self, Pair};
-use evc_api::prove::Learned;
-use evc_api::{Answer, Deployment, Diagnostics, Host, Memory, Result, Solver, Specification};
+use clap::Parser;
+use evc_api::{Answer, Diagnostics, Files, Host, Memory, Result, Solver, Style};
+use evc_options::{Frontend, conform, prove, sim, verify};
+
+/// The options that need the program, or write files for later commands.
+const PROGRAM_OPTIONS: [&str; 12] = [
+    "--agree",
+    "--attack",
+    "--chart",
+    "--disk",
+    "--emit-test",
+    "--explore",
+    "--follow",
+    "--interactive",
+    "--json",
+    "--part",
+    "--time",
+    "--trace",
+];
+
+/// The commands whose reports are text or JSON.
+#[derive(Parser)]
+#[command(no_binary_name = true)]
+enum Command {
+    Sim(Box<sim::Arguments>),
+    Verify(Box<verify::Arguments>),
+    Prove(prove::Arguments),
+    Conform(conform::Arguments),
+}
 
 /// What the command would print, and its exit status.
 #[derive(Default)]
@@ -20,102 +45,87 @@ pub struct Answered {
     /// The output with `--json`.
     pub json: String,
     pub status: u8,
-    /// The proof that the command would write.
-    pub learned: Option<Learned>,
+    /// The files that the command would write, with their texts.
+    pub written: Vec<(PathBuf, String)>,
 }
 
-/// A host with a solver, which keeps what it is told.
-#[derive(Default)]
-struct Listener(Mutex<String>);
+/// A front end with a solver, which records all output.
+struct Recorder {
+    files: Memory,
+    answered: Mutex<Answered>,
+}
 
-impl Listener {
-    fn hear(&self, text: &str) {
-        self.0.lock().expect("no thread has panicked").push_str(text);
+impl Recorder {
+    fn answered(&self) -> MutexGuard<'_, Answered> {
+        self.answered.lock().expect("no thread has panicked")
     }
 }
 
-impl Host for Listener {
+impl Host for Recorder {
     fn solver(&self) -> io::Result<Solver> {
         Solver::on_path(None)
     }
 
     fn warn(&self, warnings: &Diagnostics) {
-        self.hear(&warnings.to_string());
+        self.answered().err += &warnings.to_string();
     }
 
     fn note(&self, note: &str) {
-        self.hear(&format!("note: {note}\n"));
+        self.answered().err += &format!("note: {note}\n");
     }
 }
 
-/// Makes a call with some files.
-pub fn answer(call: &Call, files: &Memory) -> Answered {
-    let host = Listener::default();
-    let mut answered = Answered::default();
-    answered.status = match ask(call, files, &host, &mut answered) {
-        Ok(answer) => answer.exit_status(),
-        Err(error) => {
-            host.hear(&error.to_string());
-            error.exit_status()
-        }
-    };
-    Answered { err: host.0.into_inner().expect("no thread has panicked"), ..answered }
+impl Frontend for Recorder {
+    fn files(&self) -> impl Files + 'static {
+        self.files.clone()
+    }
+
+    fn style(&self) -> Style {
+        Style::PLAIN
+    }
+
+    fn print(&self, text: &str) -> Result {
+        self.answered().out += text;
+        Ok(())
+    }
+
+    fn write(&self, path: &Path, text: &str) -> Result {
+        self.answered().written.push((path.to_owned(), text.to_owned()));
+        Ok(())
+    }
+
+    fn print_report(
+        &self,
+        _: bool,
+        text: impl FnOnce(&Style) -> String,
+        json: impl Fn(&mut dyn Write) -> io::Result<()>,
+    ) -> Result {
+        let mut bytes = Vec::new();
+        json(&mut bytes).expect("the report is in memory");
+        self.answered().json += str::from_utf8(&bytes).expect("JSON is text");
+        self.print(&text(&self.style()))
+    }
 }
 
-fn ask(call: &Call, files: &Memory, host: &Listener, answered: &mut Answered) -> Result<Answer> {
-    let named = call.configuration.as_deref();
-    let load = |path: &str| {
-        Specification::load(files.clone(), path).inspect(|loaded| host.warn(loaded.warnings()))
-    };
-    let deploy = |Pair { specification, configuration }| -> Result<Deployment> {
-        load(&specification)?.configure(configuration).inspect(|it| host.warn(it.warnings()))
-    };
-    let usual = || deploy(discovery::usual(files, &call.path, named)?);
-    match &call.function {
-        Function::Simulate(settings) => {
-            let report = evc_api::simulate(&usual()?, settings, host)?;
-            let mut json = Vec::new();
-            report.write_json(&mut json).expect("the trace is in memory");
-            answered.json = String::from_utf8(json).expect("JSON is text");
-            answered.out = report.to_string();
-            Ok(report.answer())
-        }
-        Function::Verify(settings) => {
-            let mut worst = Answer::Yes;
-            for pair in discovery::to_verify(files, &call.path, named)? {
-                if named.is_none() {
-                    let gap = if answered.out.is_empty() { "" } else { "\n" };
-                    let name = pair.configuration.file_name().map(Path::new).expect("it has one");
-                    answered.out += &format!("{gap}configuration: {}\n", name.display());
-                }
-                let report = evc_api::verify(&deploy(pair)?, settings, host)?;
-                answered.out += &report.to_string();
-                answered.json += &report.json();
-                worst = worst.max(report.answer());
-            }
-            Ok(worst)
-        }
-        Function::Prove(settings) => {
-            let path = discovery::specification(files, &call.path)?;
-            let specification = load(&path.to_string_lossy())?;
-            let style = &evc_api::Style::PLAIN;
-            // An error may follow the first sections.
-            let report =
-                evc_api::prove::prove_each(&specification, settings, host, |report, it| {
-                    answered.out += &report.section(it, style);
-                    Ok(())
-                })?;
-            assert!(report.to_string().starts_with(&answered.out), "the sections are the text");
-            answered.out = report.to_string();
-            answered.json = report.json();
-            answered.learned.clone_from(&report.learned);
-            Ok(report.answer())
-        }
-        Function::Conform(settings) => {
-            let report = evc_api::conform(&usual()?, settings, host)?;
-            answered.out = report.to_string();
-            answered.json = report.json();
-            Ok(report.answer())
-        }
+/// Runs the command with these words after `evc`. Returns `None` if it needs the program, or has no
+/// form with `--json`.
+pub fn answer(words: &[&str], files: Memory) -> Option<Answered> {
+    let has = |option: &str| words.iter().any(|word| word.split('=').next() == Some(option));
+    if PROGRAM_OPTIONS.into_iter().any(has) || has("--propose") {
+        return None;
     }
+    let recorder = Recorder { files, answered: Mutex::default() };
+    let answer = match Command::try_parse_from(words).ok()? {
+        Command::Sim(arguments) if arguments.runs.is_some() => return None,
+        Command::Sim(arguments) => sim::run(&arguments, &recorder),
+        Command::Verify(arguments) => verify::run(&arguments, &recorder),
+        Command::Prove(arguments) => prove::run(&arguments, &recorder),
+        Command::Conform(arguments) => conform::run(&arguments, &recorder),
+    };
+    let mut answered = recorder.answered.into_inner().expect("no thread has panicked");
+    answered.status = answer.map(Answer::exit_status).unwrap_or_else(|error| {
+        answered.err += &error.to_string();
+        error.exit_status()
+    });
+    Some(answered)
 }

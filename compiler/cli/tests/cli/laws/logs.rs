@@ -9,10 +9,10 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use evc::{Call, Function};
 use evc_api::conform::{Subject, claim_answer as answer};
 use evc_api::{Answer, Disk, Plain, Specification};
 use evc_deployment::machines;
+use evc_options::conform;
 use evc_random::{Protocol, protocol};
 use evc_reference::judge::Obstacle;
 use evc_reference::{Run, Verdict};
@@ -23,6 +23,7 @@ use evc_runtime::trace::{Choice, Happening, Recovery, Trace};
 use evc_runtime::{Header, Loc};
 use serde_json::{Value as Json, json};
 
+use super::arguments::parse;
 use super::campaign;
 
 /// The seeds of the ordinary tests.
@@ -264,10 +265,7 @@ fn compare(
             words.extend(split(&lines, folder, rng).iter().map(|it| it.display().to_string()));
             words.extend(has_duplicates.then(|| "--dup".to_owned()));
             let differs = |how: String| format!("evc {}\n{how}", words.join(" "));
-            let Ok(Some(Call { function: Function::Conform(settings), .. })) = Call::parse(&words)
-            else {
-                panic!("it is one call")
-            };
+            let settings = parse::<conform::Arguments>(&words).settings();
             let report = evc_api::conform(&configured, &settings, &Plain);
             let report = report.map_err(|failure| differs(format!("{failure:?}")))?;
             let Some(judged) = &report.verdicts else {

@@ -1,20 +1,32 @@
 //! The searches of `evc verify` for a case, without the report.
 
-use evc::{Call, Function};
+use std::num::NonZeroUsize;
+
 use evc_api::verify::{Engine, find};
 use evc_api::{Disk, Error, Host, Specification};
 use evc_interp::Program;
+use evc_options::verify::Arguments;
 use evc_reference::{Claim, Reference};
-use evc_verify::{Bounds, Findings, Scope};
+use evc_verify::{Findings, Scope};
 
 use super::case::{Case, Compared};
+use crate::laws::arguments::parse;
 
 /// The text for errors with places.
 const REFUSED: &str = "it is refused";
 
+/// A host with the threads of `--threads`, or else one for each core.
+struct Threads(Option<NonZeroUsize>);
+
+impl Host for Threads {
+    fn threads(&self) -> usize {
+        self.0.or_else(|| std::thread::available_parallelism().ok()).map_or(1, NonZeroUsize::get)
+    }
+}
+
 /// A case whose command line and files are resolved.
 pub struct Verification {
-    host: Box<dyn Host>,
+    host: Threads,
     pub scope: Scope,
     pub reference: Reference,
     /// The goal, or else the claims of the text.
@@ -24,14 +36,11 @@ pub struct Verification {
 impl Verification {
     /// The verification of a case with further options.
     pub fn new(case: &Case, more: &[&str]) -> Compared<Self> {
-        let call = Call::parse(["verify".to_owned()].into_iter().chain(case.words(more)));
-        let call = call.unwrap_or_else(|error| panic!("{error}")).expect("it is one call");
-        let Call { function: Function::Verify(settings), host, .. } = call else {
-            panic!("it is a verification")
-        };
+        let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(more)));
+        let host = Threads(arguments.threads);
         let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
         let deployment = specification.configure(case.path("f.toml")).map_err(told)?;
-        let task = settings.resolve(&deployment, &*host).map_err(told)?;
+        let task = arguments.settings().resolve(&deployment, &host).map_err(told)?;
         let mut scope = task.scope.cases().next().expect("there is a set of liars");
         // These searches end before they reach the usual threshold.
         scope.bounds.thresholds.saturation_states = case.seed % 2 * 10;
@@ -50,10 +59,8 @@ impl Verification {
     /// The findings for some claims.
     pub fn search(&self, claims: &[Claim]) -> Compared<Findings> {
         let Self { host, scope, reference, .. } = self;
-        // A search counts its own memory. That of the process is shared with other tests.
-        let supervisor =
-            host.supervisor(&Bounds { memory_max_bytes: u64::MAX, ..scope.bounds.clone() });
-        let found = find(scope, reference, claims, Engine::Interp, &*supervisor, &**host);
+        let supervisor = host.supervisor(&scope.bounds);
+        let found = find(scope, reference, claims, Engine::Interp, &*supervisor, host);
         let findings = found.map_err(told)?;
         if let Some(Err(miscompilation)) = &findings.confirmation {
             return Err(miscompilation.to_string());

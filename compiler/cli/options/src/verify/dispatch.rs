@@ -1,0 +1,145 @@
+//! Makes the searches that the options of `evc verify` ask for, and prints the results.
+
+use std::path::PathBuf;
+
+use evc_api::discovery::{self, Pair};
+use evc_api::parts::{MixedTally, Origin};
+use evc_api::verify::{self, Case, Tally};
+use evc_api::{Answer, Chart, ChartFormat, Deployment, Host, Result, Trace};
+
+use super::Arguments;
+use crate::frontend::{Frontend, Rest, SearchOptions, refuse_without_program};
+use crate::loading::{configure, inputs, load};
+
+/// Verifies the requested configurations one after the other, and prints the results.
+///
+/// # Errors
+/// If an option or a file is wrong, or a result cannot be written.
+pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
+    let options = [
+        ("--agree", arguments.agree),
+        ("--disk", arguments.disk.is_some()),
+        ("--emit-test", arguments.emit_test.is_some()),
+        ("--explore", arguments.explore.is_some()),
+        ("--json", arguments.json),
+        ("--part", arguments.part.is_some()),
+        ("--trace", arguments.trace.is_some()),
+    ];
+    refuse_without_program(frontend, &options)?;
+    arguments.check_part()?;
+    let command = Command { arguments, frontend };
+    let mut worst = Answer::Yes;
+    let pairs =
+        discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
+    let configurations = pairs.iter().map(|pair| &pair.configuration);
+    for (at, Pair { specification, configuration }) in pairs.iter().enumerate() {
+        if arguments.config.is_none() && !arguments.json {
+            let gap = if at == 0 { "" } else { "\n" };
+            let name = configuration.file_name().expect("it was found in a folder");
+            frontend.print(&format!("{gap}configuration: {}\n", name.display()))?;
+        }
+        let specification = load(specification, frontend)?;
+        if let Some(program) = frontend.program() {
+            let mut inputs = inputs(specification.analysis(), configurations.clone());
+            inputs.extend(arguments.from.iter().map(PathBuf::from));
+            program.protect(&inputs, &arguments.outputs())?;
+        }
+        let deployment = &configure(&specification, configuration, frontend)?;
+        let answer = match frontend.program() {
+            None => command.search(deployment, frontend)?,
+            Some(program) => {
+                let unsearched = configurations.clone().skip(at + 1);
+                let unsearched = unsearched.map(|path| path.display().to_string()).collect();
+                let host = program.search_host(SearchOptions {
+                    threads: arguments.threads,
+                    disk: arguments.disk.as_deref(),
+                    tells_progress: arguments.progress,
+                    rest: Rest { unsearched, worst, is_json: arguments.json },
+                })?;
+                if arguments.agree {
+                    command.agree(deployment, &*host)?
+                } else {
+                    command.search(deployment, &*host)?
+                }
+            }
+        };
+        worst = worst.max(answer);
+    }
+    Ok(worst)
+}
+
+/// A command whose options have been checked.
+struct Command<'a, F> {
+    arguments: &'a Arguments,
+    frontend: &'a F,
+}
+
+impl<F: Frontend> Command<'_, F> {
+    /// Searches with one set of liars after the other, and prints the results as they come.
+    fn search(&self, deployment: &Deployment, host: &dyn Host) -> Result<Answer> {
+        let Self { arguments, frontend } = *self;
+        let settings = &arguments.settings();
+        let report = verify::verify_each(deployment, settings, host, |case| self.show(case))?;
+        frontend.print_report(
+            arguments.json,
+            |style| report.conclusion(style),
+            |out| out.write_all(report.json().as_bytes()),
+        )?;
+        if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
+            let origin = Origin { deployment, arguments: program.arguments(), network: None };
+            frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
+                part.line(origin, &MixedTally::of(&report, report.answer()))
+            } else {
+                part.line(origin, &Tally::of(&report, arguments.seed()))
+            })?;
+        }
+        Ok(report.answer())
+    }
+
+    /// Writes the files of a search that has ended, and prints its results.
+    fn show(&self, case: &Case) -> Result {
+        let Self { arguments, frontend } = *self;
+        self.write_run(case.trace(), || case.chart())?;
+        if frontend.program().is_some()
+            && let Some(path) = &arguments.emit_test
+            && let Some(test) = case.rust_test()?
+        {
+            frontend.write(path, &test)?;
+        }
+        if !arguments.json {
+            frontend.print(&case.text(&frontend.style()))?;
+        }
+        if let (Some(port), Some(program)) = (arguments.explore, frontend.program()) {
+            program.explore(case, port)?;
+        }
+        Ok(())
+    }
+
+    /// Compares generated Rust with the interpreter, and prints the result.
+    fn agree(&self, deployment: &Deployment, host: &dyn Host) -> Result<Answer> {
+        let report = verify::agree(deployment, &self.arguments.settings().search, host)?;
+        self.write_run(report.trace(), || report.chart())?;
+        self.frontend.print_report(
+            self.arguments.json,
+            |style| report.text(style),
+            |out| out.write_all(report.json().as_bytes()),
+        )?;
+        Ok(report.answer())
+    }
+
+    /// Writes the chart and the trace of a run, if a search has found one.
+    fn write_run(&self, trace: Option<&Trace>, chart: impl FnOnce() -> Option<Chart>) -> Result {
+        let Self { arguments, frontend } = *self;
+        if let Some(path) = &arguments.chart
+            && let Some(chart) = chart()
+        {
+            frontend.write(path, &ChartFormat::of(path)?.draw(&chart))?;
+        }
+        if frontend.program().is_some()
+            && let (Some(path), Some(trace)) = (&arguments.trace, trace)
+        {
+            frontend.write(path, &trace.to_json_lines())?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,99 @@
+//! The front end of the program: standard output, the disk, and the options that need a terminal, a
+//! socket or a clock.
+
+mod explore;
+mod follow;
+mod interactive;
+
+use std::path::{Path, PathBuf};
+
+use evc_api::{Deployment, Disk, Files, Host, Result, Style, conform, sim, verify};
+use evc_options::frontend::{Contents, Frontend, Program, SearchOptions};
+
+use crate::failure::{Failure, write, write_with};
+use crate::host::{Deadline, Local, disk};
+use crate::output::{print, print_with};
+use crate::overwrite::Inputs;
+use crate::{interruption, terminal};
+use interactive::Person;
+
+impl Frontend for Local {
+    fn files(&self) -> impl Files + 'static {
+        Disk
+    }
+
+    fn style(&self) -> Style {
+        terminal::style()
+    }
+
+    fn print(&self, text: &str) -> Result {
+        print(text).map_err(Failure::into_error)
+    }
+
+    fn write(&self, path: &Path, text: &str) -> Result {
+        write(path, text).map_err(Failure::into_error)
+    }
+
+    fn program(&self) -> Option<&dyn Program> {
+        Some(self)
+    }
+}
+
+impl Program for Local {
+    fn arguments(&self) -> Vec<String> {
+        terminal::arguments()
+    }
+
+    fn print_with(&self, contents: Contents<'_>) -> Result {
+        print_with(contents).map_err(Failure::into_error)
+    }
+
+    fn write_with(&self, path: &Path, contents: Contents<'_>) -> Result {
+        write_with(path, contents).map_err(Failure::into_error)
+    }
+
+    fn protect(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result {
+        Inputs::default().and(inputs).protect(outputs).map_err(Failure::into_error)
+    }
+
+    fn clear_progress(&self) {
+        self.status.clear();
+    }
+
+    fn search_host(&self, options: SearchOptions<'_>) -> Result<Box<dyn Host>> {
+        let SearchOptions { threads, disk, tells_progress, rest } = options;
+        let disk = disk.map(disk::open).transpose().map_err(Failure::into_error)?;
+        let rest = Some(rest);
+        Ok(Box::new(Self { threads, disk, tells_progress, rest, ..Self::new(&self.output) }))
+    }
+
+    fn proof_host(&self, seconds: u64, last_words: String) -> Result<Box<dyn Host>> {
+        let deadline = Deadline::after(seconds, last_words).map_err(Failure::into_error)?;
+        Ok(Box::new(Self { deadline: Some(deadline), ..Self::new(&self.output) }))
+    }
+
+    fn play(
+        &self,
+        deployment: &Deployment,
+        settings: &sim::Settings,
+        inputs: &[PathBuf],
+    ) -> Result<sim::Report> {
+        sim::play(deployment, settings, self, &Person { inputs: Inputs::default().and(inputs) })
+    }
+
+    fn explore(&self, case: &verify::Case, port: u16) -> Result {
+        interruption::end_on_signal();
+        explore::explore(case, port).map_err(Failure::into_error)
+    }
+
+    fn follow(
+        &self,
+        deployment: &Deployment,
+        settings: &conform::Settings,
+        wait_ms: u64,
+    ) -> Result<conform::Report> {
+        conform::follow(deployment, settings, self, |log, search| {
+            follow::follow(log, search, wait_ms)
+        })
+    }
+}
