@@ -4,9 +4,9 @@
 //! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
 //! begin with `#` before a command are comments.
 //!
-//! `cargo test` runs each command once, with the program. `.ci/slow` sets `EVC_TWICE`: the library
-//! then answers each command that is one call of it, and the program has to give the same report as
-//! JSON, with its own threads and files.
+//! `cargo test` runs each command once, with the program. The scripts in `.ci` set `EVC_TWICE`: the
+//! library then answers each command that only prints reports, and the program has to give the same
+//! report as JSON, with its own threads and files.
 
 mod json;
 mod library;
@@ -14,7 +14,6 @@ mod library;
 use std::fs;
 use std::path::Path;
 
-use evc::{Call, Function};
 use evc_api::Memory;
 use expect_test::expect_file;
 
@@ -144,12 +143,9 @@ fn transcript(command: &str, folder: &Path) -> String {
     // the same without them.
     let has_runs = words.first() == Some(&"verify") && !words.contains(&"--runs");
     let without_runs = if has_runs { &["--runs", "0"][..] } else { &[] };
-    let call =
-        Call::parse(&words).ok().flatten().filter(|_| runs_twice && !words.contains(&"--part"));
-    let (out, err, status) = match call.zip(texts(folder)) {
-        Some((call, files)) => {
-            let library::Answered { out, err, json, status, learned } =
-                library::answer(&call, &files);
+    let files = if runs_twice { texts(folder) } else { None };
+    let (out, err, status) = match files.and_then(|files| library::answer(&words, files)) {
+        Some(library::Answered { out, err, json, status, written }) => {
             let (theirs, their_err, their_status) = run(&[without_runs, &["--json"]].concat());
             let context = format!("`evc {command}` with `--json`");
             assert_eq!((&their_err, their_status), (&err, status.into()), "{context}");
@@ -157,11 +153,11 @@ fn transcript(command: &str, folder: &Path) -> String {
                 true => assert_eq!(json::verdicts(&theirs), json::verdicts(&json), "{context}"),
                 false => assert_eq!(theirs, json, "{context}"),
             }
-            if !matches!(call.function, Function::Simulate(_)) {
+            if words.first() != Some(&"sim") {
                 json::check(&json, &out, status);
             }
-            if let Some(learned) = learned {
-                assert_eq!(fs::read_to_string(folder.join(learned.path)).ok(), Some(learned.text));
+            for (path, text) in written {
+                assert_eq!(fs::read_to_string(folder.join(path)).ok(), Some(text));
             }
             (out, err, their_status)
         }
