@@ -9,5 +9,5 @@ use evc_runtime::Encoded;
 evc_net::program!(Board, "board", spec<Encoded<()>>);
 
 fn main() -> std::process::ExitCode {
-    evc_net::node_main_with::<Board>("board.toml")
+    evc_net::NodeMain::of::<Board>().default_config("board.toml").run()
 }

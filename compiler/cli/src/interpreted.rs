@@ -7,70 +7,11 @@ mod bundle;
 
 use std::io::Write;
 use std::process::ExitCode;
-use std::sync::Arc;
 
-use evc_driver::Analysis;
-use evc_interp::{Machine, Messages, Program};
 use evc_ir::System;
-use evc_net::program::{Instance, Specification, node_main_shared};
-use evc_runtime::{Fault, Loc, Value};
+use evc_node::Interpreted;
 
 pub use bundle::{Bundle, Texts};
-
-/// A specification that is ready for the interpreter.
-struct Interpreted {
-    /// The name in `--help` and in reports.
-    name: String,
-    analysis: Analysis,
-    system: System,
-}
-
-impl Interpreted {
-    /// Compiles texts, and gives them the name that `name` computes from the compiled system.
-    fn of(texts: &Texts, name: fn(&System) -> &str) -> Result<Self, String> {
-        let analysis = texts.analyse().map_err(|error| error.to_string())?;
-        let system = evc_driver::lower(&analysis).map_err(|_| "its specification has errors")?;
-        Ok(Self { name: name(&system).to_owned(), analysis, system })
-    }
-}
-
-impl Specification for Interpreted {
-    type Instance = Closures;
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-
-    fn parameters(&self) -> Vec<&str> {
-        self.system.params.iter().map(|param| param.name.as_str()).collect()
-    }
-
-    fn constructors(&self) -> Vec<String> {
-        evc_driver::constructors(&self.analysis.hir)
-    }
-
-    fn instance(&self, values: Vec<Value>) -> Result<Closures, String> {
-        let sources = &self.analysis.sources;
-        let program = Program::new(&self.system, values, sources);
-        Ok(Closures(program.map_err(|error| error.to_string())?.stored(&self.system, sources)))
-    }
-}
-
-/// The interpreter's code for a specification with its parameters.
-struct Closures(Program);
-
-impl Instance for Closures {
-    type Process = Machine;
-    type Schema = Messages;
-
-    fn messages(&self) -> Messages {
-        self.0.schema()
-    }
-
-    fn install(&self, loc: Loc) -> Result<Option<Machine>, Fault> {
-        self.0.at(loc)
-    }
-}
 
 /// Runs this program as a node program and returns its exit status; `None` if it is the command.
 pub fn main() -> Option<ExitCode> {
@@ -85,11 +26,23 @@ pub fn main() -> Option<ExitCode> {
 }
 
 fn run(bundle: &Bundle) -> Result<ExitCode, String> {
-    let compile = || {
-        let new = Interpreted::of(&bundle.own, |system| &system.name)?;
-        let old = bundle.old.as_ref().map(|old| Interpreted::of(old, |system| &system.file));
+    let compile_both = || {
+        let new = compile(&bundle.own, |system| &system.name)?;
+        let old = bundle.old.as_ref().map(|old| compile(old, |system| &system.file));
         Ok::<_, String>((new, old.transpose()?))
     };
-    let (new, old) = evc_runtime::stack::ample(compile)?;
-    Ok(node_main_shared(&Arc::new(new), old.map(Arc::new)))
+    let (new, old) = evc_runtime::stack::ample(compile_both)?;
+    Ok(new.main(old))
+}
+
+/// Compiles texts, and gives them the name that `name` computes from the compiled system.
+fn compile(texts: &Texts, name: fn(&System) -> &str) -> Result<Interpreted, String> {
+    let analysis = texts.analyse().map_err(|error| error.to_string())?;
+    let system = evc_driver::lower(&analysis).map_err(|_| "its specification has errors")?;
+    Ok(Interpreted {
+        name: name(&system).to_owned(),
+        system,
+        constructors: evc_driver::constructors(&analysis.hir),
+        sources: analysis.sources,
+    })
 }

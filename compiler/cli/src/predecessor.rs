@@ -3,10 +3,7 @@
 use std::path::Path;
 
 use evc_api::upgrade::OldVersion;
-use evc_base::SourceMap;
 use evc_driver::Disk;
-use evc_interp::Program;
-use evc_ir::System;
 use evc_net::{Config, Predecessor};
 
 use crate::deployment::Session;
@@ -22,7 +19,7 @@ fn for_nodes(old: OldVersion, now: &Config) -> Outcome<Predecessor> {
     {
         config.parameters = deployment.config.parameters;
     }
-    Ok(interpreted(old.system, old.analysis.sources, config))
+    Ok(evc_node::predecessor(old.system, old.analysis.sources, config))
 }
 
 /// The code that the nodes of a session take over from: an old version, if there is one, and their
@@ -30,17 +27,6 @@ fn for_nodes(old: OldVersion, now: &Config) -> Outcome<Predecessor> {
 pub fn of(session: &Session, old: Option<OldVersion>) -> Outcome<Predecessor> {
     let old = old.map(|old| for_nodes(old, &session.config)).transpose()?;
     let sources = session.analysis.sources.clone();
-    Ok(interpreted(session.system.clone(), sources, session.config.clone()).own().and(old))
-}
-
-/// A version that the interpreter runs.
-fn interpreted(system: System, sources: SourceMap, config: Config) -> Predecessor {
-    let name = system.file.to_string();
-    Predecessor::new(&name, config, move |config, at| {
-        let names: Vec<&str> = system.params.iter().map(|param| param.name.as_str()).collect();
-        let values = config.values(&names).map_err(|error| error.to_string())?;
-        let program = Program::new(&system, values, &sources).map_err(|error| error.to_string())?;
-        let program = program.stored(&system, &sources);
-        Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
-    })
+    let own = evc_node::predecessor(session.system.clone(), sources, session.config.clone());
+    Ok(own.own().and(old))
 }

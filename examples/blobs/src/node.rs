@@ -6,5 +6,5 @@ use evc_runtime::{Bytes, Encoded};
 evc_net::program!(Chain, "blob-node", spec<Bytes, Encoded<Meta>>);
 
 fn main() -> std::process::ExitCode {
-    evc_net::node_main::<Chain>()
+    evc_net::NodeMain::of::<Chain>().run()
 }

@@ -54,7 +54,6 @@ impl Site {
     }
 
     fn node(&self, name: &str) -> Server {
-        let options = ["--config", "cluster.toml", "--data", "data", "--inspect", self.http(name)];
         self.start(
             name,
             env!("CARGO_BIN_EXE_blob-node"),
@@ -165,7 +164,12 @@ impl OldNode {
             let program = Before::new(config.values(Before::PARAMETERS).unwrap()).unwrap();
             let nodes = vec![(at, program.at(at).unwrap())];
             let options = Options { data, ..Options::watched(Arc::new(Silent)) };
-            let cluster = Cluster::bind(&config, program.schema(), nodes, options).await.unwrap();
+            let cluster = Cluster::builder(&config, program.schema())
+                .nodes(nodes)
+                .data(data)
+                .bind()
+                .await
+                .unwrap();
             sender.send((cluster.stopper(), cluster.inspector())).unwrap();
             cluster.run().await.unwrap();
         };

@@ -1,7 +1,7 @@
 //! A lock service whose specification stands in its Rust code.
 //!
 //! `event_class!` turns the specification into the module's items; `program!` passes the parameters
-//! of a configuration on to them, and [`node_main`] is the rest of the node:
+//! of a configuration on to them, and [`NodeMain`] is the rest of the node:
 //!
 //! ```text
 //! cargo run -p lock-service -- --config examples/lock/office.toml --until granted
@@ -12,7 +12,7 @@ mod tests;
 
 use std::process::ExitCode;
 
-use evc_net::node_main;
+use evc_net::NodeMain;
 
 /// The protocol.
 mod lock {
@@ -77,5 +77,5 @@ mod lock {
 evc_net::program!(Lock, "lock-service", lock);
 
 fn main() -> ExitCode {
-    node_main::<Lock>()
+    NodeMain::of::<Lock>().run()
 }

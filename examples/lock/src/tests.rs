@@ -1,10 +1,9 @@
 //! The service by hand, message by message, and as a node with a client.
 
 use std::net::TcpListener;
-use std::sync::Arc;
 use std::time::Duration;
 
-use evc_net::{Client, Cluster, Config, Options, Program, Silent, block_on};
+use evc_net::{Client, Cluster, Config, Program, block_on};
 use evc_runtime::{Effects, Fixed, Header, Loc, Process, Value};
 
 use crate::Lock;
@@ -65,11 +64,11 @@ fn a_client_gets_the_lock_over_the_network() {
     let config = office();
     let program = Lock::new(config.values(Lock::PARAMETERS).unwrap()).unwrap();
     let nodes = config.internal().map(|loc| (loc, program.at(loc).unwrap())).collect();
-    let options = Options::watched(Arc::new(Silent));
     let run = async {
         let ben = Loc::new("ben");
         let mut ben = Client::open(&config, ben, program.schema()).await.unwrap();
-        let cluster = Cluster::bind(&config, program.schema(), nodes, options).await.unwrap();
+        let cluster =
+            Cluster::builder(&config, program.schema()).nodes(nodes).bind().await.unwrap();
         let stopper = cluster.stopper();
         let running = tokio::spawn(cluster.run());
         let told = ben.receive(Duration::from_secs(60)).await;

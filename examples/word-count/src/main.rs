@@ -6,9 +6,8 @@ mod spec {
 
 use std::collections::BTreeSet;
 use std::error::Error;
-use std::sync::Arc;
 
-use evc_net::{Cluster, Config, Options, Program, Silent};
+use evc_net::{Cluster, Config, Program};
 use spec::Msg;
 
 evc_net::program!(Dispatch, "word-count", spec);
@@ -27,9 +26,8 @@ async fn run() -> Result<(), Box<dyn Error>> {
     let config = Config::read(path.as_ref())?;
     let program = Dispatch::new(config.values(Dispatch::PARAMETERS)?)?;
     let dispatcher = program.params.dispatcher;
-    let nodes = vec![(dispatcher, program.at(dispatcher)?)];
-    let options = Options::watched(Arc::new(Silent));
-    let mut cluster = Cluster::bind(&config, program.schema(), nodes, options).await?;
+    let builder = Cluster::builder(&config, program.schema());
+    let mut cluster = builder.node(dispatcher, program.at(dispatcher)?).bind().await?;
     let mut client = cluster.client(&config, program.params.worker).await?;
     let stopper = cluster.stopper();
     let running = tokio::spawn(cluster.run());

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use evc_net::cluster::{Application, OpenNode};
 use evc_net::config::file_name;
-use evc_net::{Cluster, Config, Options, Silent, Unready};
+use evc_net::{Cluster, Config, Unready};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tokio::task::{JoinSet, spawn_blocking};
@@ -79,17 +79,17 @@ impl<M: StateMachine> Log<M> {
             cluster: identity.cluster,
             is_founder: identity.is_founder(),
         };
-        let options = Options {
-            data: Some(node_folder(&folder)),
-            listen: settings.listen.clone(),
-            metrics: settings.metrics.clone(),
-            ..Options::watched(Arc::new(Silent))
-        };
         // The node locks the folder, so it comes before the archive.
         let config = for_node(config, name, at)?;
         let released = released::protocols(&config, &identity, settings);
-        let mut cluster =
-            Cluster::bind_open_from(&config, Messages::new(), node, options, released).await?;
+        let mut cluster = Cluster::builder(&config, Messages::new())
+            .open_node(node)
+            .data(node_folder(&folder))
+            .listen(settings.listen.clone())
+            .metrics(settings.metrics.clone())
+            .predecessor(released)
+            .bind()
+            .await?;
         let directory = cluster.directory();
         let founders: Vec<Loc> = identity.founders.iter().map(|name| Loc::new(name)).collect();
         if identity.is_founder() {

@@ -1,9 +1,11 @@
 //! Runs some nodes of a configuration in this program, until they are stopped.
 
+mod builder;
 mod error;
 mod foreground;
 mod open;
 mod reload;
+mod shorthands;
 mod signals;
 mod start;
 mod upgrade;
@@ -19,6 +21,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tracing::{info, warn};
 
+use self::reload::Check;
 use self::signals::survive_file_size_limit;
 use self::start::{Forgotten, Start};
 use crate::actions::Actions;
@@ -57,12 +60,15 @@ use crate::streams;
 use crate::unverified::ProcessCopier;
 use crate::versions::Versions;
 
+pub use builder::ClusterBuilder;
 pub use error::RunError;
-pub use foreground::{block_on, run, run_from, run_with_gateways, run_with_liars};
+pub use foreground::block_on;
 pub use open::{Application, OpenNode};
-pub use signals::Signals;
+pub use shorthands::{run, run_from, run_with_gateways, run_with_liars};
+pub use signals::{Signal, Signals};
 
-/// Optional features of a run.
+/// Six settings of a run, for [`Cluster::bind`] and [`run`]. [`Cluster::builder`] has a method for
+/// each of these, and for all other settings.
 #[derive(Clone)]
 pub struct Options {
     /// Stops the run when one of its nodes has sent an output with this header.
@@ -90,12 +96,14 @@ impl Options {
 }
 
 /// Nodes whose addresses are bound: peers can connect, and the nodes start to work with
-/// [`Cluster::run`].
+/// [`Cluster::run`]. [`Cluster::builder`] creates one.
 pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     stopper: Stopper,
     directory: Directory,
     /// Whether a new folder needs the confirmation of all peers.
     is_founder: bool,
+    /// The condition on a configuration that SIGHUP reloads.
+    check_reload: Check,
     certificates: Certificates,
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
@@ -150,65 +158,24 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
     }
 }
 
-/// The settings of a run that only some ways to bind it have.
+/// The settings of a run that [`Options`] does not have.
 struct Setup<'l> {
     directory: Directory,
     is_founder: bool,
     predecessor: Option<Predecessor>,
     /// The nodes that lie.
     liars: &'l [Loc],
+    check_reload: Check,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
-    /// Binds the addresses of `nodes`: locations of `config` with their processes, if any.
-    ///
-    /// # Errors
-    /// If a node is not an internal location of the configuration, an initial message is wrong,
-    /// or an address cannot be bound.
-    pub async fn bind(
+    /// Binds the addresses of `nodes`, and reads their data folders.
+    async fn bind_nodes(
         config: &Config,
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
         options: Options,
-    ) -> Result<Self, RunError> {
-        Self::bind_with(config, schema, nodes, options, None, &[]).await
-    }
-
-    /// Does the same for nodes that take over from another version: they repeat the events of that
-    /// version, and communicate with nodes that still run it on an older evc.
-    ///
-    /// # Errors
-    /// As for [`Cluster::bind`].
-    pub async fn bind_from(
-        config: &Config,
-        schema: S,
-        nodes: Vec<(Loc, Option<P>)>,
-        options: Options,
-        predecessor: Predecessor,
-    ) -> Result<Self, RunError> {
-        Self::bind_with(config, schema, nodes, options, Some(predecessor), &[]).await
-    }
-
-    /// Binds the addresses of `nodes`, of which those in `liars` lie.
-    async fn bind_with(
-        config: &Config,
-        schema: S,
-        nodes: Vec<(Loc, Option<P>)>,
-        options: Options,
-        predecessor: Option<Predecessor>,
-        liars: &[Loc],
-    ) -> Result<Self, RunError> {
-        let setup =
-            Setup { directory: Directory::of(config), is_founder: false, predecessor, liars };
-        Self::bind_in(config, schema, nodes, options, setup).await
-    }
-
-    async fn bind_in(
-        config: &Config,
-        schema: S,
-        nodes: Vec<(Loc, Option<P>)>,
-        options: Options,
-        Setup { directory, is_founder, predecessor, liars }: Setup<'_>,
+        Setup { directory, is_founder, predecessor, liars, check_reload }: Setup<'_>,
     ) -> Result<Self, RunError> {
         if nodes.is_empty() {
             return Err(RunError::NoNodes { file: config.file.clone() });
@@ -236,6 +203,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             stopper,
             directory,
             is_founder,
+            check_reload,
             certificates: Certificates::default(),
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
@@ -449,7 +417,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     }
 
     /// Binds the addresses of gateways and of the inspection, which serve while the nodes run.
-    pub(crate) async fn bind_gateways(
+    async fn bind_gateways(
         &mut self,
         config: &Config,
         gateways: &Gateways,

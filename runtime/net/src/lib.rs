@@ -116,7 +116,8 @@ pub use calls::{CallError, Calls, Limits};
 pub use certificates::Certificates;
 pub use client::{Client, ClientError};
 pub use cluster::{
-    Cluster, Options, RunError, Signals, block_on, run, run_from, run_with_gateways, run_with_liars,
+    Cluster, ClusterBuilder, Options, RunError, Signal, Signals, block_on, run, run_from,
+    run_with_gateways, run_with_liars,
 };
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
@@ -132,7 +133,9 @@ pub use inspect::{InspectError, Inspector};
 pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
 pub use printable::{printable, printable_lines};
-pub use program::{LOG_LEVELS, Log, Program, node_main, node_main_from, node_main_with, start_log};
+pub use program::{
+    LOG_LEVELS, Log, NodeMain, Program, node_main, node_main_from, node_main_with, start_log,
+};
 pub use readiness::{Readiness, Unready};
 pub use stop::Stopper;
 pub use tracing::level_filters::LevelFilter;

@@ -1,8 +1,9 @@
 //! The `main` of a generated node program.
 //!
-//! A generated package implements [`Program`] and calls [`node_main`]. All common code is here, so
+//! A generated package implements [`Program`] and runs a [`NodeMain`]. All common code is here, so
 //! that generated code stays small.
 
+mod builder;
 #[cfg(test)]
 mod tests;
 
@@ -18,10 +19,9 @@ use tracing::level_filters::LevelFilter;
 use tracing_subscriber::field::MakeExt;
 use tracing_subscriber::fmt::format::debug_fn;
 
-use crate::cluster::{self, Options, RunError};
+use crate::cluster::{Cluster, RunError};
 use crate::config::{Config, ConfigError};
 use crate::gateway::{GatewayError, Gateways};
-use crate::generated::Generated;
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::observe::Console;
@@ -29,6 +29,7 @@ use crate::printable::{printable, printable_lines};
 use crate::remote;
 use crate::streams::LogWriter;
 
+pub use builder::NodeMain;
 pub use evc_runtime::specification::{Instance, Program, Specification};
 
 /// The fallback for parameters whose module lists no constructors, either because there are none or
@@ -131,28 +132,23 @@ macro_rules! program {
     };
 }
 
-/// Runs the program with its command line and returns its exit status: 0 success; 1 the
-/// configuration is wrong; 2 usage, or an error of the system.
+/// A shorthand for [`NodeMain::of`] and [`NodeMain::run`].
 pub fn node_main<P: Program>() -> ExitCode {
-    run(&Generated::<P>::MODULE, None, &|config| Some(Predecessor::of::<P>(config).own()))
+    NodeMain::of::<P>().run()
 }
 
-/// Like [`node_main`], for nodes that take over from the version `Old`.
+/// Like [`node_main`], with [`NodeMain::predecessor`].
 pub fn node_main_from<P: Program, Old: Program>() -> ExitCode {
-    run(&Generated::<P>::MODULE, None, &|config| {
-        Some(Predecessor::of::<P>(config).own().and(Some(Predecessor::of::<Old>(config))))
-    })
+    NodeMain::of::<P>().predecessor::<Old>().run()
 }
 
-/// Like [`node_main`], with a default configuration for command lines that name none. Its path is
-/// relative to the current folder.
+/// Like [`node_main`], with [`NodeMain::default_config`].
 pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
-    let own = |config: &Config| Some(Predecessor::of::<P>(config).own());
-    run(&Generated::<P>::MODULE, Some(configuration), &own)
+    NodeMain::of::<P>().default_config(configuration).run()
 }
 
-/// Like [`node_main`], for a specification that is known only at run time. Its nodes take over from
-/// the version `old`, if there is one. After a kill, they need their old parameters.
+/// Like [`node_main_shared`], for a borrowed specification. After a kill, its nodes start only with
+/// their old parameters; those of [`NodeMain::of_specification`] also start with others.
 pub fn node_main_of<S>(specification: &S, old: Option<Arc<S>>) -> ExitCode
 where
     S: Specification + Send + Sync + 'static,
@@ -160,37 +156,40 @@ where
     run(specification, None, &|config| Some(Predecessor::of_specification(old.clone()?, config)))
 }
 
-/// Like [`node_main_of`], for nodes that can also start with other parameters after a kill.
+/// A shorthand for [`NodeMain::of_specification`], [`NodeMain::predecessor_specification`] and
+/// [`NodeMain::run`].
 pub fn node_main_shared<S>(specification: &Arc<S>, old: Option<Arc<S>>) -> ExitCode
 where
     S: Specification + Send + Sync + 'static,
 {
-    run(&**specification, None, &|config| {
-        let version = |specification| Predecessor::of_specification(specification, config);
-        Some(version(Arc::clone(specification)).own().and(old.clone().map(version)))
-    })
+    NodeMain::of_specification(Arc::clone(specification)).predecessor_specification(old).run()
 }
 
-/// A function from a program's configuration to the code that the program takes over from.
-type Before<'f> = &'f (dyn Fn(&Config) -> Option<Predecessor> + Sync);
+/// A function from a program's configuration to the versions that the program takes over from.
+type Predecessors<'f> = &'f (dyn Fn(&Config) -> Option<Predecessor> + Sync);
 
+/// Runs the command line, and returns the exit status.
 fn run(
     specification: &(impl Specification + Sync),
     usual: Option<&str>,
-    from: Before<'_>,
+    predecessors: Predecessors<'_>,
 ) -> ExitCode {
-    // Values may be nested as deep as specifications make them.
-    stack::ample(|| run_here(specification, usual, from))
+    // The values of a specification may be nested deeper than the main thread's stack allows.
+    stack::ample(|| run_on_this_stack(specification, usual, predecessors))
 }
 
-fn run_here(specification: &impl Specification, usual: Option<&str>, from: Before<'_>) -> ExitCode {
+fn run_on_this_stack(
+    specification: &impl Specification,
+    usual: Option<&str>,
+    predecessors: Predecessors<'_>,
+) -> ExitCode {
     let name = specification.name();
     let code = match parse(std::env::args_os(), usual) {
         Ok(Command::Help) => print(&help(name, usual)),
         Ok(Command::Version) => print(&version_text(name)),
         Ok(Command::Run(request)) => {
             request.log.start();
-            ended(name, serve(specification, &request, from))
+            ended(name, serve(specification, &request, predecessors))
         }
         Ok(Command::Step(config)) => ended(name, be_stepped(specification, &config)),
         Err(error) => fail(name, &format!("{error}; try `--help`"), 2),
@@ -439,13 +438,13 @@ fn be_stepped(specification: &impl Specification, config: &Path) -> Result<(), P
 fn serve(
     specification: &impl Specification,
     request: &Request,
-    from: Before<'_>,
+    predecessors: Predecessors<'_>,
 ) -> Result<(), ProgramError> {
     let mut config = Config::read(&request.config)?;
     if request.only_inputs {
         config.only_inputs = Some(true);
     }
-    let predecessor = from(&config);
+    let predecessor = predecessors(&config);
     let parameters = specification.parameters();
     let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
@@ -466,11 +465,18 @@ fn serve(
         let process = program.install(loc).map_err(|fault| ProgramError::Placement { loc, fault });
         process.map(|process| (loc, process))
     };
-    let nodes = locs.into_iter().map(place).collect::<Result<_, _>>()?;
-    let Request { until, listen, metrics, trace, data, .. } = request.clone();
-    let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
-    let schema = program.messages();
-    Ok(cluster::run_with_gateways(&config, schema, nodes, options, predecessor, &gateways)?)
+    let nodes: Vec<_> = locs.into_iter().map(place).collect::<Result<_, _>>()?;
+    let builder = Cluster::builder(&config, program.messages())
+        .nodes(nodes)
+        .observer(Arc::new(Console))
+        .until(request.until.clone())
+        .listen(request.listen.clone())
+        .metrics(request.metrics.clone())
+        .trace(request.trace.clone())
+        .data(request.data.clone())
+        .predecessor(predecessor)
+        .gateways(gateways);
+    Ok(builder.run()?)
 }
 
 fn help(name: &str, usual: Option<&str>) -> String {

@@ -12,7 +12,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use evc_net::{Cluster, Config, Options, Silent};
+use evc_net::{Cluster, Config};
 use evc_runtime::{Fixed, Function, Loc};
 
 #[path = "pbft/checks.rs"]
@@ -93,9 +93,8 @@ async fn cluster(config: &Config, locs: &[String]) -> Cluster<pbft::Node<Op, i64
         let loc = Loc::new(name);
         (loc, pbft::at(&params, loc).expect("all parameters are defined there"))
     };
-    let nodes = locs.iter().map(at).collect();
-    let options = Options::watched(Arc::new(Silent));
-    Cluster::bind(config, Messages::new(), nodes, options).await.expect("its ports are free")
+    let nodes = locs.iter().map(at);
+    Cluster::builder(config, Messages::new()).nodes(nodes).bind().await.expect("its ports are free")
 }
 
 /// The replicas, and the clients, which are all in this program.

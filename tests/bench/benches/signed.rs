@@ -7,14 +7,13 @@
 use std::fmt::Write;
 use std::net::SocketAddr;
 use std::ops::Range;
-use std::sync::Arc;
 use std::thread;
 
 use evc_bench::processor_time;
 use evc_net::handshake::{
     self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version,
 };
-use evc_net::{Cluster, Config, Options, Silent, frame, signing};
+use evc_net::{Cluster, Config, frame, signing};
 use evc_runtime::{Effects, Fault, Loc, Process, Schema, Signed, Value};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -80,9 +79,8 @@ fn main() {
         let running = async {
             let node = |name| (Loc::new(name), Some(Node(Loc::new(name))));
             let nodes = vec![node("a"), node("b")];
-            let options = Options::watched(Arc::new(Silent));
             let config = &config;
-            let cluster = Cluster::bind(config, Messages::new(), nodes, options).await;
+            let cluster = Cluster::builder(config, Messages::new()).nodes(nodes).bind().await;
             cluster.expect("its ports are free").run().await.expect("it runs");
         };
         evc_net::block_on(running).expect("the system gives a runtime");

@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use evc_net::{Config, Options, Silent};
+use evc_net::{Cluster, Config};
 use evc_runtime::{Fixed, Loc};
 use tokio::time::Instant;
 
@@ -121,7 +121,6 @@ fn serve(config: &Config, locs: &[String]) {
         let loc = Loc::new(name);
         (loc, register::at(&params, loc).expect("no fault"))
     };
-    let options = Options::watched(std::sync::Arc::new(Silent));
-    let nodes = locs.iter().map(at).collect();
-    evc_net::run(config, Messages::new(), nodes, options).expect("it runs");
+    let nodes = locs.iter().map(at);
+    Cluster::builder(config, Messages::new()).nodes(nodes).run().expect("it runs");
 }

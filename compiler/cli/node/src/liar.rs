@@ -172,9 +172,11 @@ impl Liar {
     }
 }
 
+// `inline(never)` keeps this code out of the loop of honest nodes.
 impl Process for Liar {
     type Msg = Message;
 
+    #[inline(never)]
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let mut rng = Rng::new(self.setting.seed.wrapping_add(self.events));
         self.events += 1;
@@ -208,6 +210,7 @@ impl Process for Liar {
         Ok(())
     }
 
+    #[inline(never)]
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         for copy in &self.copies {
             let mut offered = Effects::new();
@@ -227,6 +230,7 @@ impl Process for Liar {
 impl Process for Actor {
     type Msg = Message;
 
+    #[inline]
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         match self {
             Self::Honest(process) => process.step(msg, fx),
@@ -234,6 +238,7 @@ impl Process for Actor {
         }
     }
 
+    #[inline]
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         match self {
             Self::Honest(process) => process.offer(fx),
@@ -241,6 +246,7 @@ impl Process for Actor {
         }
     }
 
+    #[inline]
     fn halted(&self) -> bool {
         match self {
             Self::Honest(process) => process.halted(),

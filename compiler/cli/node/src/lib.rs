@@ -1,18 +1,27 @@
 //! Interpreted nodes over TCP, as `evc run` starts them, some of which may lie.
 //!
-//! - `liar` is the process of a lying node.
+//! The node of `evc-net` is generic, so it is compiled in the crate that names its process. This
+//! crate does that once for the command, which is compiled without optimisation. So the functions
+//! here are neither generic nor `async`.
+//!
+//! - `liar` is the process of a node, honest or lying.
+//! - `program` is the `main` of an interpreted node program.
+//! - [`history`] replays the events in data folders.
 //! - [`service`] writes the files with which service managers and clusters start nodes.
 
+pub mod history;
 mod liar;
+mod program;
 pub mod service;
 
 use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::{Machine, Messages};
 use evc_ir::System;
-use evc_net::{Config, Options, RunError};
+use evc_net::{Cluster, Config, Gateways, Options, Predecessor, RunError};
 use evc_runtime::Loc;
 
 use liar::Actor;
+pub use program::{Interpreted, predecessor};
 
 /// The nodes that run in this program.
 pub struct Nodes {
@@ -46,10 +55,19 @@ impl Nodes {
     ///
     /// # Errors
     /// If a node cannot start or go on. Liars run only where all addresses are of this machine.
-    pub fn run(self, config: &Config, schema: Messages, options: Options) -> Result<(), RunError> {
-        match self.liars.as_slice() {
-            [] => evc_net::run(config, schema, self.nodes, options),
-            liars => evc_net::run_with_liars(config, schema, self.nodes, options, liars),
-        }
+    pub fn run(
+        self,
+        config: &Config,
+        schema: Messages,
+        options: Options,
+        predecessor: Predecessor,
+        gateways: Gateways,
+    ) -> Result<(), RunError> {
+        let builder = Cluster::builder(config, schema)
+            .nodes(self.nodes)
+            .options(options)
+            .predecessor(predecessor)
+            .gateways(gateways);
+        if self.liars.is_empty() { builder.run() } else { builder.liars(self.liars).run() }
     }
 }

@@ -27,7 +27,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let gateways = gateways(arguments, &deployment)?;
     let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     match arguments.engine {
-        Engine::Interp => interpreted::run(arguments, &deployment, old, until, &gateways),
+        Engine::Interp => interpreted::run(arguments, &deployment, old, until, gateways),
         Engine::Native if arguments.byzantine.is_some() => {
             Err(environment("only the interpreter runs liars: leave out `--engine`"))
         }

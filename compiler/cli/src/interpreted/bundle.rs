@@ -122,10 +122,10 @@ impl Bundle {
         let own = texts(&mut input)?;
         let old = (input.remaining() > 0).then(|| texts(&mut input)).transpose()?;
         let bundle = Self { own, old };
-        match bundle.digest() == digest {
-            true => Ok(bundle),
-            false => Err(io::Error::other("its specification has changed")),
+        if bundle.digest() != digest {
+            return Err(io::Error::other("its specification has changed"));
         }
+        Ok(bundle)
     }
 }
 

@@ -10,10 +10,10 @@ mod spec {
 
 use std::process::ExitCode;
 
-use evc_net::node_main;
+use evc_net::NodeMain;
 
 evc_net::program!(Aneris, "aneris-node", spec);
 
 fn main() -> ExitCode {
-    node_main::<Aneris>()
+    NodeMain::of::<Aneris>().run()
 }

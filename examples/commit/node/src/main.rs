@@ -16,7 +16,7 @@ mod tests;
 
 use std::process::ExitCode;
 
-use evc_net::{Program, node_main};
+use evc_net::{NodeMain, Program};
 use evc_runtime::machine::{Alphabet, Table, Tabled, explore};
 use evc_runtime::{Fault, Fixed, Loc, Value};
 
@@ -62,5 +62,5 @@ impl Program for Commit {
 }
 
 fn main() -> ExitCode {
-    node_main::<Commit>()
+    NodeMain::of::<Commit>().run()
 }

@@ -11,7 +11,7 @@ use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use evc_net::{Cluster, Config, Observer, Options, Program, block_on};
+use evc_net::{Cluster, Config, Observer, Program, block_on};
 use evc_runtime::machine::{Alphabet, explore};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Bag, Effects, Fixed, Header, Loc, Process, Schema, Value};
@@ -116,8 +116,12 @@ async fn run<P: Process, S: Schema<Msg = P::Msg>>(
     nodes: Vec<(Loc, Option<P>)>,
     released: &Arc<Released>,
 ) {
-    let options = Options::watched(Arc::clone(released) as Arc<dyn Observer>);
-    let cluster = Cluster::bind(config, schema, nodes, options).await.unwrap();
+    let cluster = Cluster::builder(config, schema)
+        .nodes(nodes)
+        .observer(released.clone())
+        .bind()
+        .await
+        .unwrap();
     cluster.run().await.unwrap();
 }
 

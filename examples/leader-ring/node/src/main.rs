@@ -1,7 +1,7 @@
 //! A ring leader election node, compiled from its specification by build.rs.
 //!
 //! A complete node program: a module that includes the compiled specification, and a `main` that
-//! leaves the rest to [`node_main`]. It does what the program made by `evc build` does:
+//! leaves the rest to [`NodeMain`]. It does what the program made by `evc build` does:
 //!
 //! ```text
 //! cargo run --profile quick -p leader-ring-node -- \
@@ -16,10 +16,10 @@ mod tests;
 
 use std::process::ExitCode;
 
-use evc_net::node_main;
+use evc_net::NodeMain;
 
 evc_net::program!(LeaderRing, "leader-ring-node", spec);
 
 fn main() -> ExitCode {
-    node_main::<LeaderRing>()
+    NodeMain::of::<LeaderRing>().run()
 }

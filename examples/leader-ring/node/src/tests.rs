@@ -4,7 +4,7 @@ use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use evc_net::{Cluster, Config, Observer, Options, Program, block_on};
+use evc_net::{Cluster, Config, Observer, Program, block_on};
 use evc_runtime::{Header, Loc, Value};
 
 use crate::LeaderRing;
@@ -44,9 +44,14 @@ fn the_greatest_identifier_leads() {
 
     let outputs = Arc::new(Outputs::default());
     let until = Some(Header::new(["leader"]));
-    let options = Options { until, ..Options::watched(Arc::clone(&outputs) as Arc<dyn Observer>) };
     let run = async {
-        let cluster = Cluster::bind(&config, program.schema(), nodes, options).await.unwrap();
+        let cluster = Cluster::builder(&config, program.schema())
+            .nodes(nodes)
+            .until(until)
+            .observer(outputs.clone())
+            .bind()
+            .await
+            .unwrap();
         tokio::time::timeout(Duration::from_secs(60), cluster.run()).await.unwrap()
     };
     block_on(run).unwrap().unwrap();

@@ -10,10 +10,10 @@ mod spec {
 
 use std::process::ExitCode;
 
-use evc_net::node_main;
+use evc_net::NodeMain;
 
 evc_net::program!(Paxos, "paxos-node", spec);
 
 fn main() -> ExitCode {
-    node_main::<Paxos>()
+    NodeMain::of::<Paxos>().run()
 }

@@ -9,13 +9,12 @@
 
 use std::collections::BTreeMap;
 use std::process::Command;
-use std::sync::Arc;
 use std::time::Duration;
 
 use evc_cluster::{Addresses, Server};
 use evc_driver::Disk;
 use evc_interp::Program;
-use evc_net::{Client, Cluster, Config, Options, Silent, block_on};
+use evc_net::{Client, Cluster, Config, block_on};
 use evc_runtime::{Header, Loc, Schema, Value};
 
 /// Of each kind of node there are some of either kind.
@@ -42,8 +41,7 @@ async fn performed(config: &Config, program: &Program) -> BTreeMap<Loc, Vec<Valu
     let schema = program.schema();
     let mut client = Client::open(config, Loc::new("client"), program.schema()).await.unwrap();
     let nodes = INTERPRETED.map(Loc::new).map(|loc| (loc, program.at(loc).unwrap()));
-    let options = Options::watched(Arc::new(Silent));
-    let cluster = Cluster::bind(config, program.schema(), nodes.to_vec(), options).await.unwrap();
+    let cluster = Cluster::builder(config, program.schema()).nodes(nodes).bind().await.unwrap();
     let running = tokio::spawn(cluster.run());
     let replicas = [Loc::new("r1"), Loc::new("r2")];
     for number in 2..COMMANDS {

@@ -10,10 +10,10 @@ mod spec {
 
 use std::process::ExitCode;
 
-use evc_net::node_main;
+use evc_net::NodeMain;
 
 evc_net::program!(TwoThirds, "two-thirds-node", spec);
 
 fn main() -> ExitCode {
-    node_main::<TwoThirds>()
+    NodeMain::of::<TwoThirds>().run()
 }

@@ -5,13 +5,10 @@ use std::collections::BTreeMap;
 use evc_runtime::{Loc, Process, Schema};
 use tokio::sync::mpsc;
 
-use super::{Cluster, Options, Prepared, RunError, Setup};
+use super::{Cluster, Prepared};
 use crate::bulk::{Dialer, Incoming};
 use crate::companion::{Companion, Outlet};
-use crate::config::Config;
-use crate::directory::Directory;
 use crate::inbox::inbox;
-use crate::journal::Predecessor;
 
 /// How many bulk connections may wait for the application.
 const INCOMING_MAX: usize = 16;
@@ -40,57 +37,10 @@ pub struct Application<S: Schema> {
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
-    /// Binds the address of one node with an open directory.
-    ///
-    /// # Errors
-    /// As for [`Cluster::bind`].
-    ///
-    /// # Panics
-    /// If the options have no data folder.
-    pub async fn bind_open(
-        config: &Config,
-        schema: S,
-        node: OpenNode<P>,
-        options: Options,
-    ) -> Result<Self, RunError> {
-        Self::bind_open_with(config, schema, node, options, None).await
-    }
-
-    /// Does the same for a node that takes over from other versions, as in [`Cluster::bind_from`].
-    ///
-    /// # Errors
-    /// As for [`Cluster::bind`].
-    ///
-    /// # Panics
-    /// If the options have no data folder.
-    pub async fn bind_open_from(
-        config: &Config,
-        schema: S,
-        node: OpenNode<P>,
-        options: Options,
-        predecessor: Predecessor,
-    ) -> Result<Self, RunError> {
-        Self::bind_open_with(config, schema, node, options, Some(predecessor)).await
-    }
-
-    async fn bind_open_with(
-        config: &Config,
-        schema: S,
-        node: OpenNode<P>,
-        options: Options,
-        predecessor: Option<Predecessor>,
-    ) -> Result<Self, RunError> {
-        assert!(options.data.is_some(), "a node with an open directory needs a data folder");
-        let OpenNode { at, process, cluster, is_founder } = node;
-        let directory = Directory::open(config, cluster);
-        let setup = Setup { directory, is_founder, predecessor, liars: &[] };
-        Self::bind_in(config, schema, vec![(at, Some(process))], options, setup).await
-    }
-
     /// The process of the only node, in the state that its folder has.
     ///
     /// # Panics
-    /// If the cluster was not bound by [`Cluster::bind_open`].
+    /// If the cluster has no [open node](super::ClusterBuilder::open_node).
     pub fn restored(&self) -> &P {
         self.only_node().node.process.as_ref().expect("an open node has a process")
     }
@@ -101,7 +51,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// lost its folder before they had all recorded it.
     ///
     /// # Panics
-    /// If the cluster was not bound by [`Cluster::bind_open`].
+    /// If the cluster has no [open node](super::ClusterBuilder::open_node).
     pub fn runs(&self, peers: Vec<Loc>) -> impl Future<Output = BTreeMap<Loc, u64>> + use<P, S> {
         let prepared = self.only_node();
         let own = (prepared.node.watch.at, prepared.node.message_id.run);
@@ -119,7 +69,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// only to that node.
     ///
     /// # Panics
-    /// If the cluster was not bound by [`Cluster::bind_open`].
+    /// If the cluster has no [open node](super::ClusterBuilder::open_node).
     pub fn application(&mut self, at: Loc) -> Application<S> {
         assert!(self.directory.is_open(), "only an open node has an application");
         let prepared = self.nodes.first_mut().expect("an open cluster has one node");

@@ -4,6 +4,7 @@
 //! data folder is read, and while the reader of the output does not read.
 
 use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -24,62 +25,87 @@ const EXIT_TIME_MAX: Duration = Duration::from_millis(200);
 /// The interval at which the thread checks whether nodes are storing their state.
 const TICK: Duration = Duration::from_millis(100);
 
-/// The signals since this was created, for
-/// [`Cluster::run_with_signals`](crate::Cluster::run_with_signals).
+/// The signals that the program has received since this was created: for
+/// [`Cluster::run_with_signals`](crate::Cluster::run_with_signals), or for a program that
+/// [handles them itself](Self::next).
 pub struct Signals {
     received: mpsc::UnboundedReceiver<Signal>,
-    stopper: Arc<OnceLock<Stopper>>,
+    shared: Arc<Shared>,
     _thread: Background,
 }
 
+/// The data that [`Signals`] shares with its thread.
+struct Shared {
+    stopper: OnceLock<Stopper>,
+    /// Whether the thread ends a program that stops too slowly.
+    forces_exit: AtomicBool,
+}
+
 impl Signals {
-    /// Begins to receive signals. After a signal that ends the run, the program exits unless this
-    /// value is dropped in time.
+    /// Installs the signal handlers. After [`Signal::Stop`], the program exits unless this value is
+    /// dropped within 1.4 seconds, or within 0.2 seconds after a second such signal.
     ///
     /// # Errors
     /// If the system provides no signals or no thread.
     pub fn new() -> io::Result<Self> {
         let (sender, received) = mpsc::unbounded_channel();
-        let stopper = Arc::new(OnceLock::new());
-        let shared = Arc::clone(&stopper);
-        let thread = Background::start("signals", || Ok(forward(Source::new()?, sender, shared)))?;
-        Ok(Self { received, stopper, _thread: thread })
+        let shared = Arc::new(Shared { stopper: OnceLock::new(), forces_exit: true.into() });
+        let for_thread = Arc::clone(&shared);
+        let start = || Ok(forward(Source::new()?, sender, for_thread));
+        Ok(Self { received, shared, _thread: Background::start("signals", start)? })
+    }
+
+    /// Turns off the forced exit after [`Signal::Stop`], for a program that needs longer to stop:
+    /// for example, a leader that first transfers its leadership.
+    #[must_use]
+    pub fn without_forced_exit(self) -> Self {
+        self.shared.forces_exit.store(false, Ordering::Release);
+        self
     }
 
     /// Lets further signals stop a run, even if its thread is blocked.
     pub(crate) fn stop(&self, stopper: Stopper) {
-        assert!(self.stopper.set(stopper).is_ok(), "signals belong to one run");
+        assert!(self.shared.stopper.set(stopper).is_ok(), "signals belong to one run");
     }
 
-    /// The next signal.
-    pub(crate) async fn next(&mut self) -> Signal {
+    /// Waits for the next signal. Cancelling the future loses nothing.
+    pub async fn next(&mut self) -> Signal {
         self.received.recv().await.expect("the thread runs until this is dropped")
     }
 }
 
-/// Passes signals on, and does what cannot wait for the thread of the nodes.
-async fn forward(
-    mut source: Source,
-    sender: mpsc::UnboundedSender<Signal>,
-    stopper: Arc<OnceLock<Stopper>>,
-) {
-    forward_until_end(&mut source, &sender).await;
-    stopper.get().inspect(|stopper| stopper.stop());
-    tokio::select! {
-        () = forward_until_end(&mut source, &sender) => sleep(EXIT_TIME_MAX).await,
-        () = stop_time(&stopper) => warn!(
-            "the program exits without a clean stop: a step, the start or a write takes too long"
-        ),
+/// Passes signals on. Stops the run and forces the exit itself, because the thread of the nodes may
+/// be blocked.
+async fn forward(mut source: Source, sender: mpsc::UnboundedSender<Signal>, shared: Arc<Shared>) {
+    loop {
+        forward_until_stop(&mut source, &sender).await;
+        shared.stopper.get().inspect(|stopper| stopper.stop());
+        let has_timed_out = tokio::select! {
+            () = forward_until_stop(&mut source, &sender) => {
+                sleep(EXIT_TIME_MAX).await;
+                false
+            }
+            () = stop_time(&shared.stopper) => true,
+        };
+        if !shared.forces_exit.load(Ordering::Acquire) {
+            continue;
+        }
+        if has_timed_out {
+            warn!(
+                "the program exits without a clean stop: a step, the start or a write takes too \
+                 long"
+            );
+        }
+        std::process::exit(0);
     }
-    std::process::exit(0);
 }
 
 /// Passes signals on, up to the next one that ends a run.
-async fn forward_until_end(source: &mut Source, sender: &mpsc::UnboundedSender<Signal>) {
+async fn forward_until_stop(source: &mut Source, sender: &mpsc::UnboundedSender<Signal>) {
     loop {
         let signal = source.next().await;
         let is_received = sender.send(signal).is_ok();
-        if is_received && matches!(signal, Signal::End(_)) {
+        if is_received && matches!(signal, Signal::Stop(_)) {
             return;
         }
     }
@@ -108,14 +134,14 @@ pub(crate) fn survive_file_size_limit() -> io::Result<()> {
     Ok(())
 }
 
-/// A signal to a run.
-#[derive(Clone, Copy)]
-pub(crate) enum Signal {
-    /// A signal that ends the run, with its name for the log.
-    End(&'static str),
-    /// The configuration has changed.
-    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has it"))]
-    Hangup,
+/// A signal to the program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Signal {
+    /// SIGTERM or SIGINT (Ctrl-C), with a word for the log: `terminated` or `interrupted`.
+    Stop(&'static str),
+    /// SIGHUP, on Unix: the configuration or the certificates have changed.
+    Reload,
 }
 
 /// The signals of the system.
@@ -139,9 +165,9 @@ impl Source {
 
     async fn next(&mut self) -> Signal {
         tokio::select! {
-            _ = self.terminate.recv() => Signal::End("terminated"),
-            _ = self.interrupt.recv() => Signal::End("interrupted"),
-            _ = self.hangup.recv() => Signal::Hangup,
+            _ = self.terminate.recv() => Signal::Stop("terminated"),
+            _ = self.interrupt.recv() => Signal::Stop("interrupted"),
+            _ = self.hangup.recv() => Signal::Reload,
         }
     }
 }
@@ -161,6 +187,6 @@ impl Source {
             tracing::warn!("cannot listen for Ctrl-C: {error}");
             std::future::pending::<()>().await;
         }
-        Signal::End("interrupted")
+        Signal::Stop("interrupted")
     }
 }

@@ -8,7 +8,7 @@ use evc_runtime::Loc;
 
 use crate::config::Config;
 
-/// The gateways of a run, for [`run_with_gateways`](crate::run_with_gateways).
+/// The gateways of a run, for [`ClusterBuilder::gateways`](crate::ClusterBuilder::gateways).
 #[derive(Clone, Debug)]
 pub struct Gateways {
     /// The loopback address for each external location that has a gateway.

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use evc_net::{Config, Options, Silent};
+use evc_net::{Cluster, Config};
 use evc_runtime::Loc;
 use tokio::runtime::Runtime;
 use tokio::time::Instant;
@@ -99,9 +99,8 @@ impl<S: System> Measured for Running<S> {
 /// Runs the nodes of one process until it is ended.
 pub fn serve<S: System>(system: &S, config: &Config, locs: Vec<Loc>) {
     let at = |loc| (loc, Some(system.generated(loc)));
-    let nodes = locs.into_iter().map(at).collect();
-    let options = Options::watched(std::sync::Arc::new(Silent));
-    evc_net::run(config, system.schema(), nodes, options).expect("it runs");
+    let nodes = locs.into_iter().map(at);
+    Cluster::builder(config, system.schema()).nodes(nodes).run().expect("it runs");
 }
 
 /// The same with a yardstick.

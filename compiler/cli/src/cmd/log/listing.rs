@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use evc_net::journal::history::{self, Contents, Happened, Logged};
+use evc_net::journal::history::{Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor, printable};
+use evc_node::history;
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};

@@ -1,9 +1,10 @@
 //! The states of the nodes of a data folder, after all their events.
 
 use evc_net::inspect::select;
-use evc_net::journal::history::{self, Contents};
+use evc_net::journal::history::Contents;
 use evc_net::printable;
-use evc_runtime::{Process, Value};
+use evc_node::history;
+use evc_runtime::Value;
 
 use super::listing::Reader;
 use crate::failure::{Outcome, input};
@@ -46,9 +47,9 @@ fn state(contents: &Contents, reader: &Reader<'_>) -> Outcome<Vec<(String, Value
         installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
     let schema = &program.schema();
     let node = history::Node { at, config: &deployment.config, schema, process, predecessor };
-    let process = match contents.rust_types {
-        None => history::process(folder, node),
-        Some(_) => history::imitated_process(folder, node),
+    let state = match contents.rust_types {
+        None => history::state(folder, node),
+        Some(_) => history::imitated_state(folder, node),
     };
-    Ok(process.map_err(|error| input(format!("{at}: {error}")))?.state())
+    state.map_err(|error| input(format!("{at}: {error}")))
 }

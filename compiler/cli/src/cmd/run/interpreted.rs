@@ -19,7 +19,7 @@ pub fn run(
     deployment: &Session,
     old: Option<OldVersion>,
     until: Option<Header>,
-    gateways: &Gateways,
+    gateways: Gateways,
 ) -> Outcome {
     let level = arguments.level().parse().map_err(environment)?;
     let colours = terminal::colours_errors();
@@ -37,14 +37,15 @@ pub fn run(
     if arguments.only_inputs {
         config.only_inputs = Some(true);
     }
-    if let Some(names) = &arguments.byzantine {
-        let liars = evc_sim::named_liars(names, deployment)?;
-        let nodes =
-            Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
-        return nodes.run(&config, schema, options).map_err(failed);
-    }
-    let old = Some(predecessor::of(deployment, old)?);
-    evc_net::run_with_gateways(&config, schema, nodes, options, old, gateways).map_err(failed)
+    let nodes = match &arguments.byzantine {
+        Some(names) => {
+            let liars = evc_sim::named_liars(names, deployment)?;
+            Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?
+        }
+        None => Nodes::honest(nodes),
+    };
+    let predecessor = predecessor::of(deployment, old)?;
+    nodes.run(&config, schema, options, predecessor, gateways).map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.
@@ -56,8 +57,5 @@ fn chosen(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
     }
     locs.sort_unstable();
     locs.dedup();
-    match locs.is_empty() {
-        true => Ok(deployment.config.internal().collect()),
-        false => Ok(locs),
-    }
+    if locs.is_empty() { Ok(deployment.config.internal().collect()) } else { Ok(locs) }
 }

@@ -59,10 +59,11 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
         command.arg("--log-time");
     }
     // The program has no option for colours, but it respects these variables.
-    match terminal::colours_errors() {
-        true => command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1"),
-        false => command.env("NO_COLOR", "1"),
-    };
+    if terminal::colours_errors() {
+        command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1");
+    } else {
+        command.env("NO_COLOR", "1");
+    }
     Err(become_program(command, &binary))
 }
 

@@ -51,11 +51,13 @@ impl Running {
         let (sender, sums) = mpsc::unbounded_channel();
         let until = until.map(|header| Header::new([header]));
         let metrics = unused();
-        let watched = Options::watched(Arc::new(Sums(sender)));
-        let options = Options { until, metrics: Some(metrics.to_string()), ..watched };
-        let nodes = vec![(Loc::new("a"), Some(Adder::default()))];
-        let mut cluster = Cluster::bind(config, Messages::new(), nodes, options).await.unwrap();
-        cluster.bind_gateways(config, &gateways).await.unwrap();
+        let builder = Cluster::builder(config, Messages::new())
+            .node(Loc::new("a"), Some(Adder::default()))
+            .observer(Arc::new(Sums(sender)))
+            .until(until)
+            .metrics(metrics.to_string())
+            .gateways(gateways);
+        let cluster = builder.bind().await.unwrap();
         Self {
             address,
             metrics,

@@ -1,0 +1,92 @@
+//! Interpreted specifications for `evc-net`: as a node program, and as a predecessor.
+
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use evc_base::SourceMap;
+use evc_interp::{Messages, Program};
+use evc_ir::System;
+use evc_net::program::{Instance, Specification};
+use evc_net::{Config, NodeMain, Predecessor};
+use evc_runtime::{Fault, Loc, Value};
+
+use crate::liar::Actor;
+
+/// A specification that is ready for the interpreter.
+pub struct Interpreted {
+    /// The name in `--help` and in reports.
+    pub name: String,
+    /// The compiled specification.
+    pub system: System,
+    /// Its texts, for the positions of faults.
+    pub sources: SourceMap,
+    /// The constructors of its data types.
+    pub constructors: Vec<String>,
+}
+
+impl Interpreted {
+    /// Runs the command line like a generated program, and returns the exit status. The nodes take
+    /// over from `old`.
+    pub fn main(self, old: Option<Self>) -> ExitCode {
+        NodeMain::of_specification(Arc::new(self))
+            .predecessor_specification(old.map(Arc::new))
+            .run()
+    }
+}
+
+impl Specification for Interpreted {
+    type Instance = Closures;
+
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn parameters(&self) -> Vec<&str> {
+        parameters(&self.system)
+    }
+
+    fn constructors(&self) -> Vec<String> {
+        self.constructors.clone()
+    }
+
+    fn instance(&self, values: Vec<Value>) -> Result<Closures, String> {
+        Closures::new(&self.system, &self.sources, values)
+    }
+}
+
+/// The interpreter's code for a specification with its parameters.
+pub struct Closures(Program);
+
+impl Closures {
+    fn new(system: &System, sources: &SourceMap, values: Vec<Value>) -> Result<Self, String> {
+        let program = Program::new(system, values, sources).map_err(|error| error.to_string())?;
+        Ok(Self(program.stored(system, sources)))
+    }
+}
+
+impl Instance for Closures {
+    type Process = Actor;
+    type Schema = Messages;
+
+    fn messages(&self) -> Messages {
+        self.0.schema()
+    }
+
+    fn install(&self, loc: Loc) -> Result<Option<Actor>, Fault> {
+        Ok(self.0.at(loc)?.map(Actor::Honest))
+    }
+}
+
+/// A version that nodes take over from, and that the interpreter runs.
+pub fn predecessor(system: System, sources: SourceMap, config: Config) -> Predecessor {
+    let name = system.file.to_string();
+    Predecessor::new(&name, config, move |config, at| {
+        let values = config.values(&parameters(&system)).map_err(|error| error.to_string())?;
+        let closures = Closures::new(&system, &sources, values)?;
+        Ok((closures.messages(), closures.install(at).map_err(|fault| fault.to_string())?))
+    })
+}
+
+fn parameters(system: &System) -> Vec<&str> {
+    system.params.iter().map(|param| param.name.as_str()).collect()
+}

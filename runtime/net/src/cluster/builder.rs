@@ -1,0 +1,224 @@
+//! The builder of a [`Cluster`]. All other ways to start nodes call it.
+
+use std::path::PathBuf;
+use std::pin::Pin;
+use std::sync::Arc;
+
+use evc_runtime::{Header, Loc, Process, Schema};
+
+use super::foreground;
+use super::open::OpenNode;
+use super::{Cluster, Options, RunError, Setup};
+use crate::addresses::is_of_this_machine;
+use crate::config::{Config, Place};
+use crate::directory::Directory;
+use crate::gateway::Gateways;
+use crate::journal::Predecessor;
+use crate::observe::{Observer, Silent};
+
+/// The nodes to start in this program, and their settings; created by [`Cluster::builder`].
+///
+/// [`bind`](Self::bind) returns a [`Cluster`] for a program with a tokio runtime of its own.
+/// [`run`](Self::run) blocks until the nodes end.
+///
+/// ```text
+/// let cluster = Cluster::builder(&config, program.schema())
+///     .node(at, program.at(at)?)
+///     .data(PathBuf::from("data"))
+///     .bind()
+///     .await?;
+/// ```
+///
+/// A method for an optional value also takes an `Option`, such as that of a command line.
+#[must_use = "no node starts before `bind` or `run`"]
+pub struct ClusterBuilder<'c, P: Process, S: Schema<Msg = P::Msg>> {
+    config: &'c Config,
+    schema: S,
+    nodes: Vec<(Loc, Option<P>)>,
+    options: Options,
+    predecessor: Option<Predecessor>,
+    gateways: Option<(Gateways, BindGateways<P, S>)>,
+    liars: Option<Vec<Loc>>,
+    /// The number of the cluster, if the directory is open.
+    open_cluster: Option<u64>,
+    is_founder: bool,
+}
+
+/// [`Cluster::bind_gateways`] as a pointer, so that a program without gateways does not compile
+/// their code for its types.
+type BindGateways<P, S> =
+    for<'a> fn(&'a mut Cluster<P, S>, &'a Config, &'a Gateways) -> Binding<'a>;
+
+type Binding<'a> = Pin<Box<dyn Future<Output = Result<(), RunError>> + Send + 'a>>;
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
+    /// A builder for nodes of `config` with the messages of `schema`. It has no nodes yet, and its
+    /// observer is [`Silent`].
+    pub fn builder(config: &Config, schema: S) -> ClusterBuilder<'_, P, S> {
+        ClusterBuilder {
+            config,
+            schema,
+            nodes: Vec::new(),
+            options: Options::watched(Arc::new(Silent)),
+            predecessor: None,
+            gateways: None,
+            liars: None,
+            open_cluster: None,
+            is_founder: false,
+        }
+    }
+}
+
+impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
+    /// Adds the node at an internal location. `process` is `None` if the specification places no
+    /// process there.
+    pub fn node(self, at: Loc, process: Option<P>) -> Self {
+        self.nodes([(at, process)])
+    }
+
+    /// Adds several [nodes](Self::node).
+    pub fn nodes(mut self, nodes: impl IntoIterator<Item = (Loc, Option<P>)>) -> Self {
+        self.nodes.extend(nodes);
+        self
+    }
+
+    /// Adds a node with an [open directory](crate::directory). It must be the only node, and needs
+    /// a [data folder](Self::data).
+    pub fn open_node(mut self, node: OpenNode<P>) -> Self {
+        self.open_cluster = Some(node.cluster);
+        self.is_founder = node.is_founder;
+        self.node(node.at, Some(node.process))
+    }
+
+    /// Reports outputs, events and errors to an observer, such as [`Console`](crate::Console).
+    pub fn observer(mut self, observer: Arc<dyn Observer>) -> Self {
+        self.options.observer = observer;
+        self
+    }
+
+    /// Stops the run when one of its nodes has sent an output with this header.
+    pub fn until(mut self, header: impl Into<Option<Header>>) -> Self {
+        self.options.until = header.into();
+        self
+    }
+
+    /// Listens at `host:port` instead of the node's address in the configuration. The run must have
+    /// only one node, which then ignores [changes](Cluster::directory) of its address.
+    pub fn listen(mut self, address: impl Into<Option<String>>) -> Self {
+        self.options.listen = address.into();
+        self
+    }
+
+    /// Serves [metrics](crate::metrics) over HTTP at `host:port`.
+    pub fn metrics(mut self, address: impl Into<Option<String>>) -> Self {
+        self.options.metrics = address.into();
+        self
+    }
+
+    /// Appends a [live trace](evc_runtime::trace::live) to a file. A run cannot have both a trace
+    /// and a data folder.
+    pub fn trace(mut self, file: impl Into<Option<PathBuf>>) -> Self {
+        self.options.trace = file.into();
+        self
+    }
+
+    /// Keeps the state of the nodes in a folder, from which they recover after a restart.
+    pub fn data(mut self, folder: impl Into<Option<PathBuf>>) -> Self {
+        self.options.data = folder.into();
+        self
+    }
+
+    /// Replaces the six settings that [`Options`] has, including those that earlier calls have set.
+    pub fn options(self, options: Options) -> Self {
+        Self { options, ..self }
+    }
+
+    /// Takes over from other versions: the nodes replay the events in their data folders with the
+    /// version that has handled them, and communicate with peers that run it on an older evc.
+    pub fn predecessor(self, predecessor: impl Into<Option<Predecessor>>) -> Self {
+        Self { predecessor: predecessor.into(), ..self }
+    }
+
+    /// Serves [gateways](crate::gateway), and the pages for inspection, while the nodes run.
+    pub fn gateways(self, gateways: Gateways) -> Self {
+        let bind: BindGateways<P, S> =
+            |cluster, config, gateways| Box::pin(cluster.bind_gateways(config, gateways));
+        Self { gateways: Some((gateways, bind)), ..self }
+    }
+
+    /// Declares that the processes at these locations are Byzantine: they follow no specification,
+    /// so traces contain what they send. This is for tests: all locations must have addresses of
+    /// this machine, also after SIGHUP.
+    pub fn liars(self, liars: impl IntoIterator<Item = Loc>) -> Self {
+        Self { liars: Some(liars.into_iter().collect()), ..self }
+    }
+
+    /// Binds the addresses and reads the data folders. The nodes start with [`Cluster::run`].
+    ///
+    /// # Errors
+    /// If there is no node, a node is not an internal location of the configuration, an initial
+    /// message is wrong, an address cannot be bound, a data folder cannot be used, or a rule of one
+    /// of the settings is broken.
+    ///
+    /// # Panics
+    /// If an [open node](Self::open_node) is not the only one, or has no data folder.
+    pub async fn bind(self) -> Result<Cluster<P, S>, RunError> {
+        let config = self.config;
+        if self.liars.is_some() {
+            self.check_addresses_for_liars()?;
+        }
+        let setup = Setup {
+            directory: self.directory(),
+            is_founder: self.is_founder,
+            predecessor: self.predecessor,
+            liars: self.liars.as_deref().unwrap_or_default(),
+            check_reload: if self.liars.is_some() { check_one_machine } else { |_| Ok(()) },
+        };
+        let mut cluster =
+            Cluster::bind_nodes(config, self.schema, self.nodes, self.options, setup).await?;
+        if let Some((gateways, bind)) = self.gateways {
+            bind(&mut cluster, config, &gateways).await?;
+        }
+        Ok(cluster)
+    }
+
+    /// Runs the nodes on a new runtime, as `evc run` does, until a signal (SIGINT, or SIGTERM where
+    /// it exists) or the output of [`until`](Self::until) ends them. Blocks.
+    ///
+    /// # Errors
+    /// As for [`bind`](Self::bind) and [`Cluster::run`], and if the system provides no runtime or
+    /// signals.
+    ///
+    /// # Panics
+    /// As for [`bind`](Self::bind).
+    pub fn run(self) -> Result<(), RunError> {
+        foreground::bind_and_run(self.config, self.bind())
+    }
+
+    fn directory(&self) -> Directory {
+        let Some(cluster) = self.open_cluster else { return Directory::of(self.config) };
+        assert!(self.options.data.is_some(), "a node with an open directory needs a data folder");
+        assert!(self.nodes.len() == 1, "a node with an open directory is alone in its `Cluster`");
+        Directory::open(self.config, cluster)
+    }
+
+    fn check_addresses_for_liars(&self) -> Result<(), RunError> {
+        check_one_machine(self.config)?;
+        if let (Some(address), Some((loc, _))) = (&self.options.listen, self.nodes.first())
+            && !is_of_this_machine(address)
+        {
+            return Err(RunError::Elsewhere { loc: *loc, address: address.clone() });
+        }
+        Ok(())
+    }
+}
+
+/// Checks that all locations have addresses of this machine.
+fn check_one_machine(config: &Config) -> Result<(), RunError> {
+    match config.places.iter().find(|place| !is_of_this_machine(&place.address)) {
+        Some(Place { loc, address, .. }) => {
+            Err(RunError::Elsewhere { loc: *loc, address: address.clone() })
+        }
+        None => Ok(()),
+    }
+}
