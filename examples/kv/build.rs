@@ -1,5 +1,5 @@
-//! Compiles the specifications to the Rust modules that `src/service.rs` and `src/pbft/service.rs`
-//! include, and those of earlier releases in `released`.
+//! Compiles the specifications to the Rust modules that `src/aneris/service.rs` and
+//! `src/pbft/service.rs` include, and those of earlier releases in `released`.
 //!
 //! `KV_ANERIS` names another `aneris.evml`, and `KV_FROM` the one that the program takes over from.
 

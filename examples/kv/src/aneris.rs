@@ -1,24 +1,27 @@
 //! The server on `aneris`: replicas of which some may crash.
 
+mod broadcasts;
+mod predecessor;
+mod replica;
+pub mod service;
+
 use std::path::Path;
-use std::sync::Arc;
 
 use evc_net::config::file_name;
-use evc_net::{Cluster, Config, Options, Predecessor, Signals, Silent};
+use evc_net::{Cluster, Config, Predecessor, Signals};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 use tracing::info;
 
+use crate::aneris::replica::{REPLICAS_MAX, Replica};
+use crate::aneris::service::{Service, spec::Messages};
 use crate::backend::Backend;
 use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
-use crate::member::table::Table;
 use crate::options::{Request, Swap};
-use crate::predecessor;
-use crate::replica::{REPLICAS_MAX, Replica};
+use crate::raft::member::table::Table;
 use crate::script::Script;
-use crate::service::{Service, spec::Messages};
 use crate::store::Store;
 use crate::trouble::{ServiceError, Trouble};
 
@@ -38,7 +41,7 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     }
     let locs = request.locs(&config)?;
     let nodes = locs.iter().map(|loc| Ok((*loc, service.at(*loc)?)));
-    let nodes = nodes.collect::<Result<_, ServiceError>>()?;
+    let nodes = nodes.collect::<Result<Vec<_>, ServiceError>>()?;
     let Request { metrics, data, listen: address, timeout, history_bytes, access, export, .. } =
         request;
     let limits = Limits::new(&config, locs.len(), timeout, Gate::new(&access)?);
@@ -50,10 +53,13 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
         let usage = "`--export` needs one replica after `--node`, and its folder in `--data`";
         return Err(Trouble::usage(usage));
     }
-    let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
-    let schema = Messages::<Script>::new();
-    let before = own(&config).and(Some(predecessor::of(&config)));
-    let mut cluster = Cluster::bind_from(&config, schema, nodes, options, before).await?;
+    let mut cluster = Cluster::builder(&config, Messages::<Script>::new())
+        .nodes(nodes)
+        .metrics(metrics)
+        .data(data)
+        .predecessor(own(&config).and(Some(predecessor::of(&config))))
+        .bind()
+        .await?;
 
     let replicas = service.replicas();
     let mut tasks = JoinSet::new();

@@ -6,9 +6,9 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
 use crate::limits::Limits;
-use crate::member::machine::Watch;
-use crate::member::{Member, command};
 use crate::order::{Answer, Failure, Order, Replies};
+use crate::raft::member::machine::Watch;
+use crate::raft::member::{Member, command};
 use crate::resp::Version;
 use crate::store::Command;
 

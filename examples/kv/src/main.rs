@@ -1,9 +1,11 @@
 //! A replicated key-value server that Redis clients talk to.
 //!
-//! Three parts, each of which could be another: [`connection`] speaks with clients, [`store`]
-//! performs their commands, and the order in which all replicas do so comes from a specification.
-//! With [`raft`], the crate `evc-log` has it, and [`member`] adds commands. `build.rs` compiles the
-//! other two: an ordered broadcast service ([`aneris`]), and Byzantine fault tolerance ([`pbft`]).
+//! [`connection`] speaks with clients, [`store`] performs their commands, and a back end gives the
+//! order in which all replicas do so. Each back end has a folder, and a reader needs only one:
+//!
+//! - [`raft`] uses the crate `evc-log`, and adds commands such as those for expiry.
+//! - [`aneris`] is an ordered broadcast service, whose specification `build.rs` compiles.
+//! - [`pbft`] tolerates Byzantine replicas, and `build.rs` compiles it, too.
 //!
 //! ```text
 //! cargo run -p kv -- --demo
@@ -13,7 +15,6 @@
 
 mod aneris;
 mod backend;
-mod broadcasts;
 mod budget;
 mod bytes;
 mod connection;
@@ -21,17 +22,12 @@ mod gate;
 mod greeting;
 mod limits;
 mod listener;
-mod member;
 mod options;
 mod order;
 mod pbft;
-mod predecessor;
 mod raft;
-mod replica;
 mod resp;
 mod script;
-mod service;
-mod signals;
 mod store;
 mod transaction;
 mod trouble;
@@ -39,7 +35,7 @@ mod trouble;
 use std::io::Write;
 use std::process::ExitCode;
 
-use evc_net::{RunError, block_on};
+use evc_net::{RunError, Signals, block_on};
 
 use crate::options::{Agreement, Request, Task};
 use crate::trouble::Trouble;
@@ -70,16 +66,14 @@ fn main() -> ExitCode {
 async fn run(request: Request) -> Result<(), Trouble> {
     // Before anything is read, which may take long: SIGHUP would kill the program.
     let is_server = request.swap.is_none() && request.liars.is_empty();
-    let for_nodes = is_server.then(evc_net::Signals::new).transpose().map_err(RunError::System)?;
-    let for_members =
-        is_server.then(signals::Signals::new).transpose().map_err(RunError::System)?;
+    let signals = is_server.then(Signals::new).transpose().map_err(RunError::System)?;
     match request.agreement()? {
         Agreement::Raft => {
-            // They would end the program while a leader still hands over.
-            drop(for_nodes);
-            raft::serve(request, for_members.expect("Raft has neither swaps nor liars")).await
+            let signals = signals.expect("Raft has neither swaps nor liars");
+            // A forced exit would end the program while a leader still transfers its leadership.
+            raft::serve(request, signals.without_forced_exit()).await
         }
-        Agreement::Aneris => aneris::serve(request, for_nodes).await,
-        Agreement::Pbft => pbft::serve(request, for_nodes).await,
+        Agreement::Aneris => aneris::serve(request, signals).await,
+        Agreement::Pbft => pbft::serve(request, signals).await,
     }
 }

@@ -10,8 +10,8 @@ use evc_net::{Config, ConfigError, LevelFilter, Log};
 use evc_runtime::Loc;
 use lexopt::prelude::{Long, Short, ValueExt};
 
+use crate::aneris::service::Protocol;
 use crate::gate::Access;
-use crate::service::Protocol;
 use crate::trouble::Trouble;
 
 /// The text of `--help`.

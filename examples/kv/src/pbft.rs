@@ -9,11 +9,10 @@ mod orders;
 mod service;
 
 use std::path::Path;
-use std::sync::Arc;
 
 use evc_net::addresses::is_of_this_machine;
 use evc_net::handshake::MessageId;
-use evc_net::{Cluster, Config, Options, Predecessor, Signals, Silent};
+use evc_net::{Cluster, Config, Predecessor, Signals};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 
@@ -49,11 +48,13 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
         nodes.push((*loc, service.at(*loc)?.map(server)));
     }
     let limits = Limits::new(&config, locs.len(), request.timeout, Gate::new(&request.access)?);
-    let metrics = request.metrics.clone();
-    let data = request.data.clone();
-    let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
-    let before = own(&config).and(Some(service::released(&config)));
-    let mut cluster = Cluster::bind_from(&config, Messages::new(), nodes, options, before).await?;
+    let mut cluster = Cluster::builder(&config, Messages::new())
+        .nodes(nodes)
+        .metrics(request.metrics.clone())
+        .data(request.data.clone())
+        .predecessor(own(&config).and(Some(service::released(&config))))
+        .bind()
+        .await?;
 
     let mut clients = JoinSet::new();
     for proxy in locs.into_iter().filter(|loc| service.has_proxy(*loc)) {

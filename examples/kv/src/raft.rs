@@ -1,9 +1,12 @@
 //! The server on Raft: a user of [`evc_log`], whose members can be replaced.
 
+pub mod member;
+
 use std::path::Path;
 use std::time::Duration;
 
 use evc_log::{Config, Log, Settings, Start};
+use evc_net::{Signal, Signals};
 use tokio::task::JoinSet;
 use tracing::{info, warn};
 
@@ -11,11 +14,10 @@ use crate::backend::Backend;
 use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
-use crate::member::Member;
-use crate::member::machine::Machine;
-use crate::member::time::Time;
 use crate::options::Request;
-use crate::signals::{Signal, Signals};
+use crate::raft::member::Member;
+use crate::raft::member::machine::Machine;
+use crate::raft::member::time::Time;
 use crate::trouble::Trouble;
 
 /// How often a leader removes keys that have expired.
@@ -78,8 +80,9 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
         tokio::select! {
             Some(ended) = ends.join_next() => return ended?.map_err(Trouble::Member),
             signal = signals.next() => match signal {
-                Signal::Hangup => reload(request.config.as_deref(), &logs, &limits.gate),
-                Signal::End => break,
+                Signal::Reload => reload(request.config.as_deref(), &logs, &limits.gate),
+                Signal::Stop(_) => break,
+                _ => {}
             },
         }
     }

@@ -19,10 +19,10 @@ use tokio::sync::mpsc;
 use tokio::time::sleep_until;
 use tracing::{error, info, warn};
 
-use crate::broadcasts::{Broadcasts, Delivered, Waiter};
+use crate::aneris::broadcasts::{Broadcasts, Delivered, Waiter};
+use crate::aneris::service::spec::{Messages, Msg};
 use crate::order::{Failure, ORDERS_MAX, Order, REPLIES_BYTES_MAX};
 use crate::script::Script;
-use crate::service::spec::{Messages, Msg};
 use crate::store::Store;
 
 /// How many replicas there may be, so that all their broadcasts together fit a frame.

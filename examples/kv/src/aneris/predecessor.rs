@@ -4,8 +4,8 @@
 use evc_net::{Config, Predecessor};
 use evc_runtime::{Fixed, Function};
 
+use crate::aneris::service::with_limit;
 use crate::script::Script;
-use crate::service::with_limit;
 
 /// The version that `build.rs` has compiled into a folder, with the parameters of a configuration
 /// or of a data folder.

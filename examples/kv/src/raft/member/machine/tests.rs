@@ -6,7 +6,7 @@ use evc_log::{StateMachine, WriteTo};
 
 use super::{Machine, OVER_QUOTA, Script, Watch};
 use crate::budget::Budget;
-use crate::member::time::Time;
+use crate::raft::member::time::Time;
 use crate::resp::put_request;
 
 fn machine() -> Machine {

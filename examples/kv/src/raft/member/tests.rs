@@ -41,7 +41,7 @@ struct Site {
 
 impl Site {
     fn new() -> Self {
-        let addresses = Addresses::fresh(include_str!("../../raft.toml")).unwrap();
+        let addresses = Addresses::fresh(include_str!("../../../raft.toml")).unwrap();
         Self {
             config: Config::parse("raft.toml", addresses.text()).unwrap(),
             folder: tempfile::tempdir().unwrap(),
