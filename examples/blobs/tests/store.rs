@@ -4,13 +4,12 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use blobs::Meta;
 use evc_cluster::{Addresses, Server};
-use evc_net::{Cluster, Config, Inspector, Options, Program, Silent, Stopper};
+use evc_net::{Cluster, Config, Inspector, Program, Stopper};
 use evc_runtime::{Bytes, Encoded, Loc};
 use tempfile::TempDir;
 
@@ -54,6 +53,7 @@ impl Site {
     }
 
     fn node(&self, name: &str) -> Server {
+        let options = ["--config", "cluster.toml", "--data", "data", "--inspect", self.http(name)];
         self.start(
             name,
             env!("CARGO_BIN_EXE_blob-node"),
@@ -163,13 +163,8 @@ impl OldNode {
         let run = async move {
             let program = Before::new(config.values(Before::PARAMETERS).unwrap()).unwrap();
             let nodes = vec![(at, program.at(at).unwrap())];
-            let options = Options { data, ..Options::watched(Arc::new(Silent)) };
-            let cluster = Cluster::builder(&config, program.schema())
-                .nodes(nodes)
-                .data(data)
-                .bind()
-                .await
-                .unwrap();
+            let builder = Cluster::builder(&config, program.schema()).nodes(nodes).data(data);
+            let cluster = builder.bind().await.unwrap();
             sender.send((cluster.stopper(), cluster.inspector())).unwrap();
             cluster.run().await.unwrap();
         };

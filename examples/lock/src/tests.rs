@@ -63,7 +63,7 @@ fn office() -> Config {
 fn a_client_gets_the_lock_over_the_network() {
     let config = office();
     let program = Lock::new(config.values(Lock::PARAMETERS).unwrap()).unwrap();
-    let nodes = config.internal().map(|loc| (loc, program.at(loc).unwrap())).collect();
+    let nodes = config.internal().map(|loc| (loc, program.at(loc).unwrap()));
     let run = async {
         let ben = Loc::new("ben");
         let mut ben = Client::open(&config, ben, program.schema()).await.unwrap();

@@ -1,12 +1,12 @@
 //! The actions that a process offers, and when its node takes them.
 //!
-//! A node takes an action when no message waits, but not before the action has been offered for as
-//! long as its pace says. The choice among several is random; its seed is the number of the run,
-//! which a trace contains. A process whose actions never end must not keep the processor busy. So
-//! after [`IN_A_ROW`] actions without a message from elsewhere, the node makes a pause before each
-//! further one.
+//! A node takes an action when no message waits, but only after the action has been offered for the
+//! time of its *pace* (`after t`). The choice among several is random; its seed is the number of
+//! the run, which a trace contains. A process whose actions never end must not keep the processor
+//! busy. So after [`IN_A_ROW`] actions without a message from elsewhere, the node makes a pause
+//! before each further one.
 //!
-//! A deadline that is due precedes everything. The node looks for one after it has taken an input,
+//! A deadline that is due precedes everything. The node checks for one after it has taken an input,
 //! and that moment counts as the time of the event: if the node is paused afterwards, only the
 //! messages of the event are late.
 
@@ -43,7 +43,7 @@ pub(crate) fn after(start: Instant, delay_ms: u64) -> Instant {
 pub(crate) enum Pacing {
     /// The action waits for the pace of its first offer.
     Fixed,
-    /// It waits for a random time between its paces.
+    /// It waits for a random time within its range (`after t..u`).
     Range,
     /// It happens when its pace is over, before all else.
     Deadline,
@@ -61,18 +61,18 @@ pub(crate) struct Actions<M> {
     ready: Option<Instant>,
     /// Whether the process has ever offered a deadline.
     has_deadlines: bool,
-    /// When the node has last looked for a deadline, unless the process was asked since.
-    looked: Option<Reading>,
+    /// The time of the last check for a deadline; `None` if the offers have been replaced since.
+    last_check: Option<Reading>,
 }
 
 /// An action that may happen.
 #[derive(Clone, Copy)]
 struct Offer {
-    /// Its place among the actions that the process offers, from 0.
-    place: usize,
+    /// Its index among the actions that the process offers, from 0.
+    index: usize,
     /// When the process began to offer it.
     since: Instant,
-    /// The wait that was drawn then, if it has a range.
+    /// The random delay that was chosen then, if its pace is a range.
     drawn_ms: Option<u64>,
     /// When it may happen.
     due: Instant,
@@ -95,7 +95,7 @@ impl<M: Clone + Ord> Actions<M> {
         let offered = BTreeMap::new();
         let fx = Effects::new();
         let rng = Rng::new(seed);
-        Self { offered, fx, rng, in_a_row: 0, ready: None, has_deadlines: false, looked: None }
+        Self { offered, fx, rng, in_a_row: 0, ready: None, has_deadlines: false, last_check: None }
     }
 
     /// Replaces the actions by those that the process offers now. If several actions are equal, the
@@ -122,7 +122,7 @@ impl<M: Clone + Ord> Actions<M> {
     #[inline(never)]
     fn replace_offers(&mut self, pacing: &dyn Fn(&M) -> Pacing) {
         let now = Instant::now();
-        let mut looked = self.looked.take();
+        let mut last_check = self.last_check.take();
         let before = std::mem::take(&mut self.offered);
         let sends = self.fx.sends();
         for Send { delay_ms, msg, .. } in sends {
@@ -135,7 +135,7 @@ impl<M: Clone + Ord> Actions<M> {
                 (None, Pacing::Range) => (now, Some(pace::draw(msg, sends, &mut self.rng)), None),
                 (None, Pacing::Deadline) => {
                     self.has_deadlines = true;
-                    let begun = *looked.get_or_insert_with(Reading::now);
+                    let begun = *last_check.get_or_insert_with(Reading::now);
                     (begun.monotonic, None, Some(begun))
                 }
             };
@@ -143,8 +143,8 @@ impl<M: Clone + Ord> Actions<M> {
                 Some(offer) if begun.is_some() => offer.due,
                 _ => after(since, drawn_ms.unwrap_or(*delay_ms)),
             };
-            let place = self.offered.len();
-            self.offered.insert(msg.clone(), Offer { place, since, drawn_ms, due, begun });
+            let index = self.offered.len();
+            self.offered.insert(msg.clone(), Offer { index, since, drawn_ms, due, begun });
         }
         self.fx.clear();
     }
@@ -161,19 +161,19 @@ impl<M: Clone + Ord> Actions<M> {
         deadlines.for_each(|offer| offer.due = offer.since);
     }
 
-    /// Takes the first deadline that is due, with its place among the actions.
+    /// Takes the first deadline that is due, with its index among the actions.
     pub fn take_deadline(&mut self) -> Option<(usize, M)> {
         self.take_deadline_at(Reading::now())
     }
 
     fn take_deadline_at(&mut self, now: Reading) -> Option<(usize, M)> {
-        self.looked = Some(now);
+        self.last_check = Some(now);
         let overdue = self.offered.iter().filter(|(_, offer)| offer.is_overdue(now));
         let first = overdue.min_by_key(|(_, offer)| offer.due)?.0.clone();
-        self.offered.remove_entry(&first).map(|(msg, offer)| (offer.place, msg))
+        self.offered.remove_entry(&first).map(|(msg, offer)| (offer.index, msg))
     }
 
-    /// Notes that a message of another location was received.
+    /// Resets the count of consecutive actions, because a message of another location has arrived.
     pub fn interrupted(&mut self) {
         (self.in_a_row, self.ready) = (0, None);
     }
@@ -184,7 +184,7 @@ impl<M: Clone + Ord> Actions<M> {
         Some(self.ready.map_or(due, |ready| ready.max(due)))
     }
 
-    /// Takes one of the actions that may happen now, with its place among those that the process
+    /// Takes one of the actions that may happen now, with its index among those that the process
     /// offers.
     pub fn take(&mut self) -> Option<(usize, M)> {
         let next = self.next_due()?;
@@ -199,11 +199,12 @@ impl<M: Clone + Ord> Actions<M> {
         }
         let mut due = self.offered.iter().filter(|(_, offer)| offer.due <= now);
         let count = due.clone().count() as u64;
-        let chosen = usize::try_from(self.rng.below(count)).expect("it was counted in memory");
+        let chosen =
+            usize::try_from(self.rng.below(count)).expect("it is below the length of a map");
         let chosen = due.nth(chosen).map(|(msg, _)| msg.clone())?;
         let (msg, offer) = self.offered.remove_entry(&chosen)?;
         self.in_a_row = self.in_a_row.saturating_add(1);
         self.ready = (self.in_a_row >= IN_A_ROW).then(|| now + PAUSE);
-        Some((offer.place, msg))
+        Some((offer.index, msg))
     }
 }

@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::directory::Address;
 use crate::handshake::Hello;
-use crate::link::{Route, Speaker, dial};
+use crate::link::{LinkContext, Route, dial};
 use crate::observe::DialError;
 use crate::routes::Routes;
 use crate::security::Security;
@@ -36,9 +36,9 @@ pub struct Dialer {
 }
 
 impl Dialer {
-    pub(crate) fn of(Routes { hello, security, speaker, .. }: &Routes) -> Self {
-        let keys = Arc::clone(&speaker.keys);
-        let versions = Arc::downgrade(&speaker.versions);
+    pub(crate) fn of(Routes { hello, security, link_context, .. }: &Routes) -> Self {
+        let keys = Arc::clone(&link_context.keys);
+        let versions = Arc::downgrade(&link_context.versions);
         Self { hello: *hello, security: security.clone(), keys, versions }
     }
 
@@ -51,14 +51,14 @@ impl Dialer {
         let versions = self.versions.upgrade().ok_or_else(stopped)?;
         let route = Route {
             hello: Hello { to, ..self.hello },
-            speaker: Speaker { versions, keys: Arc::clone(&self.keys), signer: None },
+            link_context: LinkContext { versions, keys: Arc::clone(&self.keys), signer: None },
             address: Address::fixed(address),
             security: self.security.clone(),
             local_dialer: None,
             at_once: false,
             stays_connected: false,
-            // A wrong address says nothing about the standing of this node.
-            standing: None,
+            // A wrong address says nothing about whether peers accept this node.
+            admission: None,
         };
         let (connection, _) = dial(&route, Purpose::Bulk).await?;
         Ok(Box::new(connection))

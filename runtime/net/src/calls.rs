@@ -15,10 +15,10 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 use tracing::debug;
 
-use crate::dialect::Dialect;
 use crate::embedded::{EmbeddedClient, Receiver, Sender};
 use crate::handshake::MessageId;
 use crate::queue::Loss;
+use crate::translator::Translator;
 
 /// The limits of the open calls of one client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,8 +162,8 @@ impl<S: Schema> Calls<S> {
         let bytes = u32::try_from(frame.len()).unwrap_or(u32::MAX).min(limits.bytes);
         let _bytes = free_bytes.try_acquire_many(bytes).map_err(|_| CallError::Busy)?;
 
-        let contact = lock(sender).contact(to).map_err(CallError::NotSent)?;
-        let peer = timeout_at(deadline, contact.peer()).await.ok().flatten();
+        let status = lock(sender).status(to).map_err(CallError::NotSent)?;
+        let peer = timeout_at(deadline, status.peer()).await.ok().flatten();
         let peer = peer.ok_or(CallError::NotSent(Loss::Absent))?;
         let own = Arc::clone(&lock(sender).table);
         expressible(&frame, &own, &peer, to).map_err(CallError::NotSent)?;
@@ -195,8 +195,8 @@ fn millis(time: Duration) -> u64 {
 /// Checks that a node with the table `peer` can get the message in a frame.
 fn expressible(frame: &[u8], own: &Arc<Table>, peer: &Table, to: Loc) -> Result<(), Loss> {
     let mut lost = None;
-    if let Some(dialect) = Dialect::new(own, peer, &own.codecs, to, None) {
-        dialect.translate(frame, false, &mut |loss| lost = Some(loss));
+    if let Some(translator) = Translator::new(own, peer, &own.codecs, to, None) {
+        translator.translate(frame, false, &mut |loss| lost = Some(loss));
     }
     lost.map_or(Ok(()), Err)
 }

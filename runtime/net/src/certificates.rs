@@ -10,18 +10,18 @@ use crate::config::ConfigError;
 use crate::counters::Counters;
 use crate::security::Security;
 
-/// The time between two checks of the dates. A timer for the end of a certificate would miss a jump
-/// of the system's clock.
+/// The time between two checks of the dates. A timer for the expiry of a certificate would miss a
+/// jump of the system's clock.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The certificates of the nodes of a [`Cluster`](crate::Cluster), and of the clients in its
 /// program. There are none without TLS.
 #[derive(Clone, Default)]
-pub struct Certificates(Arc<Mutex<Vec<Holder>>>);
+pub struct Certificates(Arc<Mutex<Vec<Owner>>>);
 
 /// A location with a certificate.
 #[derive(Clone)]
-struct Holder {
+struct Owner {
     security: Security,
     counters: Arc<Counters>,
 }
@@ -30,8 +30,8 @@ impl Certificates {
     /// Adds a location, if it has a certificate.
     pub(crate) fn add(&self, security: &Security, counters: &Arc<Counters>) {
         if !matches!(security, Security::Open) {
-            let holder = Holder { security: security.clone(), counters: Arc::clone(counters) };
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).push(holder);
+            let owner = Owner { security: security.clone(), counters: Arc::clone(counters) };
+            self.0.lock().unwrap_or_else(PoisonError::into_inner).push(owner);
         }
     }
 
@@ -40,8 +40,8 @@ impl Certificates {
     /// because the new ones cannot be used.
     #[must_use = "the errors are not logged"]
     pub fn reload(&self) -> Vec<ConfigError> {
-        let holders = self.holders();
-        let errors = holders.iter().filter_map(|holder| holder.security.reload().err()).collect();
+        let owners = self.owners();
+        let errors = owners.iter().filter_map(|owner| owner.security.reload().err()).collect();
         self.report();
         errors
     }
@@ -50,7 +50,7 @@ impl Certificates {
     pub(crate) fn monitor(self) -> JoinSet<()> {
         self.report();
         let mut task = JoinSet::new();
-        if !self.holders().is_empty() {
+        if !self.owners().is_empty() {
             task.spawn(async move {
                 loop {
                     sleep(CHECK_INTERVAL).await;
@@ -62,12 +62,12 @@ impl Certificates {
     }
 
     fn report(&self) {
-        for Holder { security, counters } in self.holders() {
+        for Owner { security, counters } in self.owners() {
             security.report(counters.readiness());
         }
     }
 
-    fn holders(&self) -> Vec<Holder> {
+    fn owners(&self) -> Vec<Owner> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }

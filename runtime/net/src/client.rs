@@ -1,4 +1,4 @@
-//! Clients: a program that plays an external location.
+//! Clients: programs that act as external locations.
 //!
 //! A client listens at its own address for the outputs of nodes; a guest connects to the nodes
 //! instead. It sends each message over a separate connection and then ends it, so that the node's
@@ -18,20 +18,20 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::config::{Config, ConfigError};
 use crate::connection::{Connection, LocalDialer};
 use crate::counters::Counters;
-use crate::dialect::Dialect;
 use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Met, RestartGuard, TAKEN};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN};
 use crate::inbox::{Delivery, Inbox, inbox};
 use crate::inputs::{InputError, InputRule};
-use crate::link::{BACK_OFF, Route, Speaker, dial};
-use crate::listener::{Intake, Listener};
-use crate::observe::{DialError, Loss, Silent, Watch};
+use crate::link::{BACK_OFF, LinkContext, Route, dial};
+use crate::listener::{ConnectionSource, Listener};
+use crate::observe::{DialError, Loss, Reporter, Silent};
 use crate::security::Security;
-use crate::signing::{LazySigner, PublicKeys, SignatureError, Signers};
+use crate::signing::{LazySigner, PublicKeys, SignatureError, Verifier};
 use crate::socket::Acceptor;
 use crate::stop::{Stopper, Stopping};
-use crate::versions::{Introduction, Purpose, Versions};
+use crate::translator::Translator;
+use crate::versions::{Purpose, VersionInfo, Versions};
 
 /// Why a client failed.
 #[derive(Debug, thiserror::Error)]
@@ -130,14 +130,14 @@ impl ClientError {
     }
 }
 
-/// One connection of a client to a node.
+/// The settings of one connection from a client to a node.
 #[derive(Clone, Copy)]
-pub(crate) struct Errand<'e> {
+pub(crate) struct ConnectOptions<'e> {
     pub to: Loc,
     pub versions: &'e Arc<Versions>,
     pub purpose: Purpose,
     /// How long the client tries to reach the node, and how long it then waits for a confirmation.
-    pub patience: Duration,
+    pub time_limit: Duration,
 }
 
 /// An external location that sends and receives.
@@ -148,7 +148,7 @@ pub struct Client<S: Schema> {
     /// Its private key.
     signer: LazySigner,
     /// The public keys of all signers.
-    signers: Arc<Signers>,
+    verifier: Arc<Verifier>,
     security: Security,
     input_rule: Arc<InputRule>,
     pub(crate) schema: Arc<S>,
@@ -170,7 +170,7 @@ impl<S: Schema> Client<S> {
         let schema = Arc::new(schema);
         let stopper = Stopper::new();
         let counters = Arc::new(Counters::default());
-        let watch = Watch {
+        let reporter = Reporter {
             at,
             counters: Arc::clone(&counters),
             observer: Arc::new(Silent),
@@ -180,20 +180,20 @@ impl<S: Schema> Client<S> {
         let security = client_security(config, at)?;
         // Never used: the task ends when the client is dropped.
         let stopping = stopper.stopping();
-        let Listening { listener, inbox, mut tries } =
-            listen(config, &schema, &keys, &security, watch, stopping).await?;
+        let Listening { listener, inbox, mut first_attempts } =
+            listen(config, &schema, &keys, &security, reporter, stopping).await?;
         let input_rule = Arc::clone(&listener.input_rule);
-        let signers = Arc::clone(&listener.signers);
+        let verifier = Arc::clone(&listener.verifier);
         let versions = Arc::clone(&listener.versions);
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
-        tries.recv().await;
+        first_attempts.recv().await;
         Ok(Self {
             at,
             config: config.clone(),
             versions,
             signer: LazySigner::of(config, at, schema.fingerprint()),
-            signers,
+            verifier,
             security,
             input_rule,
             schema,
@@ -211,14 +211,20 @@ impl<S: Schema> Client<S> {
 
     /// Sends `msg` to the node `to` and waits until the node has accepted it. Signed values in it
     /// whose signer is this client are signed with its private key. Tries to reach an
-    /// absent node for `patience`; the node then has the same time to accept the message.
+    /// absent node for `time_limit`; the node then has the same time to accept the message.
     ///
     /// # Errors
     /// If `to` is not in the configuration, is not reached in time, refuses the client, or ends the
     /// connection without accepting the message; or if a signed value in it has no valid signature.
-    pub async fn send(&self, to: Loc, msg: &S::Msg, patience: Duration) -> Result<(), ClientError> {
-        let errand = Errand { to, versions: &self.versions, purpose: Purpose::Messages, patience };
-        self.deliver(errand, msg, false).await
+    pub async fn send(
+        &self,
+        to: Loc,
+        msg: &S::Msg,
+        time_limit: Duration,
+    ) -> Result<(), ClientError> {
+        let options =
+            ConnectOptions { to, versions: &self.versions, purpose: Purpose::Messages, time_limit };
+        self.deliver(options, msg, false).await
     }
 
     /// Sends a message that is signed with the private key of the client's location.
@@ -229,10 +235,11 @@ impl<S: Schema> Client<S> {
         &self,
         to: Loc,
         msg: &S::Msg,
-        patience: Duration,
+        time_limit: Duration,
     ) -> Result<(), ClientError> {
-        let errand = Errand { to, versions: &self.versions, purpose: Purpose::Messages, patience };
-        self.deliver(errand, msg, true).await
+        let options =
+            ConnectOptions { to, versions: &self.versions, purpose: Purpose::Messages, time_limit };
+        self.deliver(options, msg, true).await
     }
 
     /// Checks that the client may send `msg`, and adds signatures to the signed values in it whose
@@ -240,61 +247,68 @@ impl<S: Schema> Client<S> {
     pub(crate) fn prepare(&self, msg: &S::Msg, is_signed: bool) -> Result<(), ClientError> {
         self.input_rule.enforce(&*self.schema, msg)?;
         is_signed.then(|| self.signer.get()).transpose()?;
-        self.signers.prove(&*self.schema, msg, || self.signer.get().map_err(ClientError::from))
+        self.verifier
+            .sign_values(&*self.schema, msg, || self.signer.get().map_err(ClientError::from))
     }
 
     /// Sends a message, and waits until the node has accepted it.
     pub(crate) async fn deliver(
         &self,
-        errand: Errand<'_>,
+        options: ConnectOptions<'_>,
         msg: &S::Msg,
         is_signed: bool,
     ) -> Result<(), ClientError> {
-        let to = errand.to;
+        let to = options.to;
         self.prepare(msg, is_signed)?;
         let signer = is_signed.then(|| self.signer.get()).transpose()?;
         let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
         let framed = || match signer {
-            Some(signer) => frame::frame(|out| signer.seal(to, out, encode)),
+            Some(signer) => frame::frame(|out| signer.sign_message(to, out, encode)),
             None => frame::frame(encode),
         };
         let mut frame = framed().map_err(ClientError::TooLong)?;
-        let (stream, met) = self.connect(errand).await?;
-        if met.is_plain
+        let (stream, negotiated) = self.connect(options).await?;
+        if negotiated.is_legacy
             && self.schema.has_signed_values()
             && let Ok(signer) = self.signer.get()
         {
-            signer.prove_own(met.table.fingerprint, &self.schema.body(msg));
+            signer.sign_own_values(negotiated.table.fingerprint, &self.schema.body(msg));
             frame = framed().map_err(ClientError::TooLong)?;
         }
-        let own = &errand.versions.table;
-        if let Some(dialect) = Dialect::new(own, &met.table, &own.codecs, to, signer) {
+        let own = &options.versions.table;
+        if let Some(translator) = Translator::new(own, &negotiated.table, &own.codecs, to, signer) {
             let mut lost = None;
-            frame = dialect.translate(&frame, false, &mut |loss| lost = Some(loss));
+            frame = translator.translate(&frame, false, &mut |loss| lost = Some(loss));
             if let Some(source) = lost {
-                hand_over(errand, stream, &[]).await?;
+                send_confirmed(options, stream, &[]).await?;
                 return Err(ClientError::NotSent { to, source });
             }
         }
-        hand_over(errand, stream, &frame).await
+        send_confirmed(options, stream, &frame).await
     }
 
-    /// Connects to a node without a message, and returns the node's introduction.
-    pub(crate) async fn ask(&self, errand: Errand<'_>) -> Result<Introduction, ClientError> {
-        let (stream, met) = self.connect(errand).await?;
-        hand_over(errand, stream, &[]).await.map(|()| met.introduction)
+    /// Connects to a node without a message, and returns the node's version.
+    pub(crate) async fn ask(
+        &self,
+        options: ConnectOptions<'_>,
+    ) -> Result<VersionInfo, ClientError> {
+        let (stream, negotiated) = self.connect(options).await?;
+        send_confirmed(options, stream, &[]).await.map(|()| negotiated.version_info)
     }
 
-    async fn connect(&self, errand: Errand<'_>) -> Result<(Connection, Met), ClientError> {
-        let keys = Arc::clone(&self.signers.keys);
-        connect(&self.config, self.at, &self.security, keys, &*self.schema, errand).await
+    async fn connect(
+        &self,
+        options: ConnectOptions<'_>,
+    ) -> Result<(Connection, Negotiated), ClientError> {
+        let keys = Arc::clone(&self.verifier.keys);
+        connect(&self.config, self.at, &self.security, keys, &*self.schema, options).await
     }
 
     /// The next message for the client, with its sender, header and body; `None` if none arrives
-    /// within `patience`. Messages that arrive in between are queued, up to twice
+    /// within `time_limit`. Messages that arrive in between are queued, up to twice
     /// [`INBOX_MAX`](crate::INBOX_MAX).
-    pub async fn receive(&mut self, patience: Duration) -> Option<(Loc, Header, Value)> {
-        let Delivery { from, msg, .. } = timeout(patience, self.inbox.next()).await.ok()??;
+    pub async fn receive(&mut self, time_limit: Duration) -> Option<(Loc, Header, Value)> {
+        let Delivery { from, msg, .. } = timeout(time_limit, self.inbox.next()).await.ok()??;
         let header = self.schema.header(&msg).clone();
         let body = self.schema.body(&msg);
         // A listener always knows the sender.
@@ -303,7 +317,7 @@ impl<S: Schema> Client<S> {
 }
 
 /// Asks the node `to` for its messages, as the external location `at`, and tries to reach it for
-/// `patience`. A node of an older evc only confirms those of `schema`.
+/// `time_limit`. A node of an older evc only confirms those of `schema`.
 ///
 /// # Errors
 /// If `to` is not in the configuration, is not reached in time, or refuses the client.
@@ -312,14 +326,15 @@ pub async fn messages_of(
     at: Loc,
     to: Loc,
     schema: &impl Schema,
-    patience: Duration,
+    time_limit: Duration,
 ) -> Result<Arc<Table>, ClientError> {
     let keys = PublicKeys::of(config, schema.fingerprint())?;
     let security = Security::of(config, at)?;
     let versions = Arc::new(Versions::of_probe(Table::of(schema)));
-    let errand = Errand { to, versions: &versions, purpose: Purpose::Messages, patience };
-    let (stream, met) = connect(config, at, &security, keys, schema, errand).await?;
-    hand_over(errand, stream, &[]).await.map(|()| met.table)
+    let options =
+        ConnectOptions { to, versions: &versions, purpose: Purpose::Messages, time_limit };
+    let (stream, negotiated) = connect(config, at, &security, keys, schema, options).await?;
+    send_confirmed(options, stream, &[]).await.map(|()| negotiated.table)
 }
 
 /// Connects from the location `at` to a node, and tries again while the node is absent.
@@ -329,22 +344,22 @@ async fn connect(
     security: &Security,
     keys: Arc<PublicKeys>,
     schema: &impl Schema,
-    errand: Errand<'_>,
-) -> Result<(Connection, Met), ClientError> {
-    let Errand { to, versions, purpose, patience } = errand;
+    options: ConnectOptions<'_>,
+) -> Result<(Connection, Negotiated), ClientError> {
+    let ConnectOptions { to, versions, purpose, time_limit } = options;
     let place = config.named(to.name())?;
     let started = Instant::now();
     let fingerprint = schema.fingerprint();
     let version = handshake::version(schema.has_signed_values());
     let route = Route {
         hello: Hello { version, fingerprint, from: at, to, first: MessageId::begin() },
-        speaker: Speaker { versions: Arc::clone(versions), keys, signer: None },
+        link_context: LinkContext { versions: Arc::clone(versions), keys, signer: None },
         address: Address::fixed(&place.address),
         security: security.clone(),
         local_dialer: None,
         at_once: false,
         stays_connected: false,
-        standing: None,
+        admission: None,
     };
     let (mut pause, pause_max) = BACK_OFF;
     loop {
@@ -352,7 +367,7 @@ async fn connect(
             Ok(connection) => return Ok(connection),
             Err(error) => error,
         };
-        if !may_pass(&source) || started.elapsed() + pause > patience {
+        if !is_transient(&source) || started.elapsed() + pause > time_limit {
             return Err(ClientError::Unreached { to, address: place.address.clone(), source });
         }
         sleep(pause).await;
@@ -373,7 +388,7 @@ pub(crate) struct Listening<S: Schema> {
     pub listener: Listener<S>,
     pub inbox: Inbox<S::Msg>,
     /// A channel without messages, which closes when a guest has tried to reach each node once.
-    pub tries: mpsc::Receiver<Infallible>,
+    pub first_attempts: mpsc::Receiver<Infallible>,
 }
 
 /// Creates the listener of the external location of `watch`, and binds its address if it has one.
@@ -382,28 +397,31 @@ pub(crate) async fn listen<S: Schema>(
     schema: &Arc<S>,
     keys: &Arc<PublicKeys>,
     security: &Security,
-    watch: Watch,
+    reporter: Reporter,
     stopping: Stopping,
 ) -> Result<Listening<S>, ClientError> {
-    let at = watch.at;
+    let at = reporter.at;
     let input_rule = Arc::new(InputRule::of(config, &**schema)?);
-    let (trying, tries) = mpsc::channel(1);
-    let intake = match config.guest_pattern(at) {
-        Some(_) => Intake::Visits(trying),
+    let (first_attempt, first_attempts) = mpsc::channel(1);
+    let connection_source = match config.guest_pattern(at) {
+        Some(_) => ConnectionSource::Subscriptions(first_attempt),
         None => {
             let address = &config.named(at.name())?.address;
             let failed = |source| ClientError::Bind { loc: at, address: address.clone(), source };
-            Intake::Socket(Acceptor::bind(address).await.map_err(failed)?, Address::fixed(address))
+            ConnectionSource::Socket(
+                Acceptor::bind(address).await.map_err(failed)?,
+                Address::fixed(address),
+            )
         }
     };
     let version = handshake::version(schema.has_signed_values());
     let fingerprint = schema.fingerprint();
-    let signers = Arc::new(Signers::new(at, Arc::clone(keys)));
-    let (slot, inbox) = inbox();
+    let verifier = Arc::new(Verifier::new(at, Arc::clone(keys)));
+    let (inbox_sender, inbox) = inbox();
     let known = config.locations();
     let listener = Listener {
-        intake,
-        arrivals: Arc::default(),
+        connection_source,
+        guest_links: Arc::default(),
         local: LocalDialer::new().1,
         policy: AcceptPolicy {
             version,
@@ -416,19 +434,19 @@ pub(crate) async fn listen<S: Schema>(
         bulk: None,
         versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
         security: security.clone(),
-        signers,
+        verifier,
         schema: Arc::clone(schema),
         input_rule,
-        inbox: slot,
-        watch,
+        inbox: inbox_sender,
+        reporter,
         stopping,
         defers_verification: false,
     };
-    Ok(Listening { listener, inbox, tries })
+    Ok(Listening { listener, inbox, first_attempts })
 }
 
 /// Whether another attempt may succeed.
-fn may_pass(error: &DialError) -> bool {
+fn is_transient(error: &DialError) -> bool {
     match error {
         DialError::Connect(_) | DialError::Cut(_) => true,
         DialError::Handshake(error) => error.is_passing(),
@@ -436,14 +454,14 @@ fn may_pass(error: &DialError) -> bool {
 }
 
 /// Sends frames, ends the connection, and waits until the node has accepted them.
-async fn hand_over(
-    errand: Errand<'_>,
+async fn send_confirmed(
+    options: ConnectOptions<'_>,
     stream: Connection,
     frames: &[u8],
 ) -> Result<(), ClientError> {
-    let sent = timeout(errand.patience, send_last(stream, frames)).await;
+    let sent = timeout(options.time_limit, send_last(stream, frames)).await;
     sent.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()))
-        .map_err(|source| ClientError::NotTaken { to: errand.to, source })
+        .map_err(|source| ClientError::NotTaken { to: options.to, source })
 }
 
 async fn send_last(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> {

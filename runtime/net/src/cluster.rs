@@ -23,38 +23,38 @@ use tracing::{info, warn};
 
 use self::reload::Check;
 use self::signals::survive_file_size_limit;
-use self::start::{Forgotten, Start};
+use self::start::{ClientRecovery, Start};
 use crate::actions::Actions;
+use crate::admission::Admission;
 use crate::background::Background;
 use crate::certificates::Certificates;
 use crate::client::{ClientError, client_security};
-use crate::companion::{Companion, Outlet};
+use crate::companion::{Companion, Outbound};
 use crate::config::{Config, ConfigError, Problem};
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
-use crate::destination::{Destinations, Shortcut};
+use crate::destination::{Destinations, LocalChannel};
 use crate::directory::{Address, Directory};
-use crate::embedded::{EmbeddedClient, Reach, Sender};
+use crate::embedded::{ClientSetup, EmbeddedClient, Sender};
 use crate::gateway::{self, Gateways};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
-use crate::inbox::{Inbox, LocalClient, Slot, inbox};
+use crate::inbox::{Inbox, InboxSender, LocalSender, inbox};
 use crate::inputs::InputRule;
 use crate::inquiry::inquire;
 use crate::inspect::{self, Inspector};
-use crate::journal::credentials::Credentials;
+use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
-use crate::journal::{Asked, DataError, Predecessor};
-use crate::link::Speaker;
-use crate::listener::{Intake, Listener};
-use crate::metrics::{self, Gauges};
+use crate::journal::{CompanionHandle, DataError, Predecessor};
+use crate::link::LinkContext;
+use crate::listener::{ConnectionSource, Listener};
+use crate::metrics::{self, MetricSources};
 use crate::node::Node;
-use crate::observe::{Observer, Watch};
+use crate::observe::{Observer, Reporter};
 use crate::recorder::Recorder;
 use crate::routes::Routes;
 use crate::security::Security;
-use crate::signing::{self, PublicKeys, Signer, Signers};
+use crate::signing::{self, PublicKeys, Signer, Verifier};
 use crate::socket::{Acceptor, bind_tcp};
-use crate::standing::Standing;
 use crate::stop::{Stopper, Stopping};
 use crate::streams;
 use crate::unverified::ProcessCopier;
@@ -83,13 +83,12 @@ pub struct Options {
     pub metrics: Option<String>,
     /// The file to which a [live trace](evc_runtime::trace::live) is appended.
     pub trace: Option<PathBuf>,
-    /// The folder in which the nodes keep their state, so that they go on when they are started
-    /// again.
+    /// The folder in which the nodes keep their state, so that they recover after a restart.
     pub data: Option<PathBuf>,
 }
 
 impl Options {
-    /// A run with an observer and no other options.
+    /// The options with an observer and no other setting.
     pub fn watched(observer: Arc<dyn Observer>) -> Self {
         Self { until: None, observer, listen: None, metrics: None, trace: None, data: None }
     }
@@ -113,9 +112,9 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     old: Option<Table>,
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
-    clients: BTreeMap<Loc, LocalClient<P::Msg>>,
+    clients: BTreeMap<Loc, LocalSender<P::Msg>>,
     /// The metrics of all clients in this program.
-    client_gauges: BTreeMap<Loc, Gauges>,
+    client_metrics: BTreeMap<Loc, MetricSources>,
     gateways: Vec<(Loc, gateway::Server<S>)>,
     /// The number of this run, for the numbers of messages.
     first: MessageId,
@@ -133,7 +132,7 @@ struct Prepared<P: Process, S: Schema<Msg = P::Msg>> {
     local_dialer: LocalDialer,
     first: Vec<P::Msg>,
     /// The states and messages that clients in this program have to restore.
-    forgotten: Forgotten<P::Msg>,
+    recovery: ClientRecovery<P::Msg>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
@@ -141,20 +140,28 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
     fn attach(
         &mut self,
         at: Loc,
-        outlet: Outlet<S>,
-        (slot, inbox): (Slot<P::Msg>, Inbox<P::Msg>),
+        outbound: Outbound<S>,
+        inbox_sender: InboxSender<P::Msg>,
+        inbox: Inbox<P::Msg>,
     ) -> Companion<S> {
         let (ask, requests) = mpsc::unbounded_channel();
-        self.node.companion = Some((Asked { at, ask }, slot));
+        self.node.companion = Some((CompanionHandle { at, ask }, inbox_sender));
         let pause = watch::Sender::new(false);
         self.node.pause = Some(pause.subscribe());
-        let Forgotten { has_run, sent, states, messages } = &mut self.forgotten;
+        let ClientRecovery { has_run, sent, states, messages } = &mut self.recovery;
         let forgotten = messages.remove(&at).unwrap_or_default();
         let received = sent.get(&at).copied().unwrap_or(0) - forgotten.len() as u64;
-        let state = states.remove(&at);
-        let has_run = *has_run;
-        let request = None;
-        Companion { outlet, pause, inbox, state, forgotten, has_run, received, requests, request }
+        Companion {
+            outbound,
+            pause,
+            inbox,
+            state: states.remove(&at),
+            forgotten,
+            has_run: *has_run,
+            received,
+            requests,
+            request: None,
+        }
     }
 }
 
@@ -212,7 +219,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             old: None,
             observer: Arc::clone(&options.observer),
             clients: BTreeMap::new(),
-            client_gauges: BTreeMap::new(),
+            client_metrics: BTreeMap::new(),
             gateways: Vec::new(),
             first,
             metrics,
@@ -272,38 +279,39 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         }
         let security = Security::of(config, self.directory.machine(loc))?;
         let fingerprint = schema.fingerprint();
-        let signers = Arc::new(Signers::new(loc, Arc::clone(&self.keys)));
+        let verifier = Arc::new(Verifier::new(loc, Arc::clone(&self.keys)));
         let signer = Signer::of(config, loc, fingerprint)?.map(Arc::new);
         let own = self.directory.follow(loc).ok_or(RunError::Retired(loc))?;
         let address = options.listen.as_deref().map_or(own, Address::fixed);
         let socket = listen(loc, address.now()).await?;
-        let watch = self.watch(config, loc, options);
-        self.certificates.add(&security, &watch.counters);
+        let reporter = self.reporter(config, loc, options);
+        self.certificates.add(&security, &reporter.counters);
         let (sender, inbox) = inbox();
         let (local_dialer, local) = LocalDialer::new();
         let started = self.start(config, schema, loc, process, first, options);
         let (mut start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
         let keys = Arc::clone(&self.keys);
-        let speaker = Speaker { versions: Arc::clone(&versions), keys, signer: signer.clone() };
-        let (standing, restart_guard) = guards(config, &watch, &mut start);
+        let link_context =
+            LinkContext { versions: Arc::clone(&versions), keys, signer: signer.clone() };
+        let (admission, restart_guard) = guards(config, &reporter, &mut start);
         let policy = self.policy(config, loc, restart_guard);
         let hello = policy.hello(start.message_id);
         // Logs and traces contain every message, and need all signatures.
-        let keeps_all = start.journal.is_some() || watch.sees_events();
+        let keeps_all = start.journal.is_some() || reporter.wants_events();
         let listener = Listener {
-            intake: Intake::Socket(socket, address),
-            arrivals: Arc::default(),
+            connection_source: ConnectionSource::Socket(socket, address),
+            guest_links: Arc::default(),
             local,
             policy,
             directory: self.directory.clone(),
             bulk: None,
             versions,
             security: security.clone(),
-            signers: Arc::clone(&signers),
+            verifier: Arc::clone(&verifier),
             schema: Arc::clone(schema),
             input_rule: Arc::new(InputRule::of(config, &**schema)?),
             inbox: sender,
-            watch: watch.clone(),
+            reporter: reporter.clone(),
             stopping: self.stopper.stopping(),
             defers_verification: schema.has_signed_values() && !keeps_all,
         };
@@ -311,33 +319,33 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             directory: self.directory.clone(),
             hello,
             security,
-            speaker,
-            standing: Arc::clone(&standing),
-            is_lasting: !config.restart || start.journal.is_some(),
-            numbers: start.contacts.sent.clone(),
+            link_context,
+            admission: Arc::clone(&admission),
+            connects_early: !config.restart || start.journal.is_some(),
+            numbers: start.counts.sent.clone(),
             local_dialers: BTreeMap::new(),
         };
         let signs = schema.has_signed_values() || !config.signers.is_empty();
-        let is_plain = !signs && options.data.is_none() && options.trace.is_none();
+        let has_fast_path = !signs && options.data.is_none() && options.trace.is_none();
         let node = Node {
-            is_plain,
-            watch,
+            has_fast_path,
+            reporter,
             process: start.process,
             schema: Arc::clone(schema),
             signer,
-            signers: schema.has_signed_values().then_some(signers),
+            verifier: schema.has_signed_values().then_some(verifier),
             copier: ProcessCopier::default(),
             inbox,
             destinations: Destinations::new(),
             routes,
-            arrivals: Arc::clone(&listener.arrivals),
+            guest_links: Arc::clone(&listener.guest_links),
             inspections: self.inspector.add(loc),
             changes: self.directory.changes(),
             link_queues: Arc::default(),
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
             stopping: self.stopper.stopping(),
-            standing,
+            admission,
             actions: Actions::new(loc, start.message_id.run),
             postponed: None,
             is_stuck: false,
@@ -352,11 +360,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             pause: None,
         };
         let first = start.first;
-        let forgotten = start.forgotten;
-        Ok(Prepared { node, listener, local_dialer, first, forgotten })
+        let recovery = start.recovery;
+        Ok(Prepared { node, listener, local_dialer, first, recovery })
     }
 
-    /// The requirements of the node at `at` on its peers.
+    /// The conditions on which the node at `at` accepts its peers.
     fn policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
         let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
@@ -364,13 +372,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         AcceptPolicy { version, fingerprint, at, known, restart_guard }
     }
 
-    /// The observer of the node at `at`.
-    fn watch(&self, config: &Config, at: Loc, options: &Options) -> Watch {
+    /// The reporter of the node at `at`.
+    fn reporter(&self, config: &Config, at: Loc, options: &Options) -> Reporter {
         let from_zero = || Counters::from_zero(self.schema.headers(), config.others(at));
         let counters = options.metrics.as_ref().map_or_else(Counters::default, |_| from_zero());
         let observer = Arc::clone(&options.observer);
         let recorder = self.recorder.clone();
-        Watch { at, counters: Arc::new(counters), observer, recorder }
+        Reporter { at, counters: Arc::new(counters), observer, recorder }
     }
 
     /// A handle that ends the run.
@@ -408,10 +416,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         at: Loc,
     ) -> Result<EmbeddedClient<S>, ClientError> {
         let security = client_security(config, at)?;
-        let reach = self.reach(config, at, security.clone());
-        let (client, local, gauges) = EmbeddedClient::open(reach).await?;
-        self.certificates.add(&security, &gauges.counters);
-        self.client_gauges.insert(at, gauges);
+        let client_setup = self.client_setup(config, at, security.clone());
+        let (client, local, metric_sources) = EmbeddedClient::open(client_setup).await?;
+        self.certificates.add(&security, &metric_sources.counters);
+        self.client_metrics.insert(at, metric_sources);
         self.clients.insert(at, local);
         Ok(client)
     }
@@ -458,30 +466,30 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         of: Loc,
     ) -> Result<Companion<S>, ClientError> {
         let security = client_security(config, at)?;
-        let (slot, inbox) = inbox();
-        let (sender, gauges) = {
-            let reach = self.reach(config, at, security.clone());
-            let sender = Sender::open(&reach)?;
-            let gauges = sender.gauges(&reach, slot.waiting());
-            (sender, gauges)
+        let (inbox_sender, inbox) = inbox();
+        let (sender, metric_sources) = {
+            let client_setup = self.client_setup(config, at, security.clone());
+            let sender = Sender::open(&client_setup)?;
+            let metric_sources = sender.metric_sources(&client_setup, inbox_sender.waiting());
+            (sender, metric_sources)
         };
-        let prepared = self.nodes.iter_mut().find(|prepared| prepared.node.watch.at == of);
+        let prepared = self.nodes.iter_mut().find(|prepared| prepared.node.reporter.at == of);
         let prepared = prepared.ok_or(ClientError::NotHere(of))?;
-        self.certificates.add(&security, &gauges.counters);
-        self.client_gauges.insert(at, gauges);
-        Ok(prepared.attach(at, Outlet::Links(Box::new(sender)), (slot, inbox)))
+        self.certificates.add(&security, &metric_sources.counters);
+        self.client_metrics.insert(at, metric_sources);
+        Ok(prepared.attach(at, Outbound::Links(Box::new(sender)), inbox_sender, inbox))
     }
 
     /// The data that a client at that location needs to reach the nodes.
-    fn reach<'a>(
+    fn client_setup<'a>(
         &'a self,
         config: &'a Config,
         at: Loc,
         security: Security,
-    ) -> Reach<'a, S, impl Fn(Loc) -> (Hello, Option<LocalDialer>) + use<P, S>> {
+    ) -> ClientSetup<'a, S, impl Fn(Loc) -> (Hello, Option<LocalDialer>) + use<P, S>> {
         let counters = Arc::new(Counters::of_client(config.others(at)));
         let observer = Arc::clone(&self.observer);
-        let watch = Watch { at, counters, observer, recorder: None };
+        let reporter = Reporter { at, counters, observer, recorder: None };
         let local_dialers = self.local_dialers();
         let first = self.first;
         let version = handshake::version(self.schema.has_signed_values());
@@ -493,19 +501,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let directory = &self.directory;
         let keys = &self.keys;
         let old = self.old.as_ref();
-        Reach { config, schema, keys, old, watch, security, stopping, directory, route }
+        ClientSetup { config, schema, keys, old, reporter, security, stopping, directory, route }
     }
 
     /// How nodes of this program reach each node.
     fn local_dialers(&self) -> BTreeMap<Loc, LocalDialer> {
         let nodes = self.nodes.iter();
-        nodes.map(|prepared| (prepared.node.watch.at, prepared.local_dialer.clone())).collect()
+        nodes.map(|prepared| (prepared.node.reporter.at, prepared.local_dialer.clone())).collect()
     }
 
     /// The counters of each node.
     pub fn tallies(&self) -> BTreeMap<Loc, Arc<Counters>> {
-        let watches = self.nodes.iter().map(|prepared| &prepared.node.watch);
-        watches.map(|watch| (watch.at, Arc::clone(&watch.counters))).collect()
+        let reporters = self.nodes.iter().map(|prepared| &prepared.node.reporter);
+        reporters.map(|reporter| (reporter.at, Arc::clone(&reporter.counters))).collect()
     }
 
     /// Runs the nodes until [`Stopper::stop`] is called or the output of [`Options::until`] has
@@ -517,43 +525,46 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     pub async fn run(self) -> Result<(), RunError> {
         let mut tasks = JoinSet::new();
         let mut places = BTreeMap::new();
-        let mut gauges = Vec::new();
+        let mut metric_sources = Vec::new();
         let local_dialers = self.local_dialers();
-        let plain = self.nodes.iter().filter(|prepared| prepared.node.is_plain);
-        let neighbours: BTreeMap<Loc, _> = plain
-            .map(|prepared| (prepared.node.watch.at, prepared.listener.inbox.neighbour()))
+        let fast = self.nodes.iter().filter(|prepared| prepared.node.has_fast_path);
+        let node_senders: BTreeMap<Loc, _> = fast
+            .map(|prepared| (prepared.node.reporter.at, prepared.listener.inbox.node_sender()))
             .collect();
         for Prepared { mut node, listener, first, .. } in self.nodes {
-            let loc = node.watch.at;
+            let loc = node.reporter.at;
             node.routes.local_dialers.clone_from(&local_dialers);
-            let companion = node.companion.as_ref().map(|(asked, slot)| (asked.at, slot.local()));
+            let companion = node
+                .companion
+                .as_ref()
+                .map(|(handle, inbox_sender)| (handle.at, inbox_sender.local()));
             node.connect(|to| {
                 let companion = companion.as_ref().filter(|(at, _)| *at == to);
                 let client = companion.map(|(_, client)| client).or(self.clients.get(&to));
-                let neighbour = neighbours.get(&to).cloned().map(Shortcut::Node);
-                client.cloned().map(Shortcut::Client).or(neighbour)
+                let node_sender = node_senders.get(&to).cloned().map(LocalChannel::Node);
+                client.cloned().map(LocalChannel::Client).or(node_sender)
             });
             let peers = node.routes.all().into_iter().filter(|(peer, _)| !peer.external);
             let peers = peers.map(|(_, route)| route).collect();
             let directory = self.directory.clone();
             let queues = Arc::clone(&node.link_queues);
-            let counters = Arc::clone(&node.watch.counters);
+            let counters = Arc::clone(&node.reporter.counters);
             let inbox = listener.waiting();
             let expiries = listener.security.expiries();
-            gauges.push(Gauges { at: loc, counters, inbox, queues, expiries });
-            let standing = Arc::clone(&node.standing);
+            metric_sources.push(MetricSources { at: loc, counters, inbox, queues, expiries });
+            let admission = Arc::clone(&node.admission);
             let stopping = node.stopping.clone();
             let listening = async move {
                 // To its peers, an excluded node looks like one that has stopped.
                 let listening = async {
                     tokio::select! {
                         biased;
-                        () = standing.exclusion() => {}
+                        () = admission.exclusion() => {}
                         () = listener.run() => {}
                     }
                 };
-                let keeping = keep_directory(loc, &directory, &standing, stopping.clone());
-                tokio::join!(listening, keeping, inquire(&standing, peers, stopping));
+                let keeping = keep_directory(loc, &directory, &admission, stopping.clone());
+                tokio::join!(listening, keeping, inquire(&admission, peers, stopping));
                 Ok(())
             };
             places.insert(tasks.spawn(listening).id(), loc);
@@ -567,9 +578,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             places.insert(tasks.spawn(serving).id(), loc);
         }
         let _monitor = self.certificates.monitor();
-        gauges.extend(self.client_gauges.into_values());
+        metric_sources.extend(self.client_metrics.into_values());
         if let Some(server) = &self.metrics {
-            server.show(gauges);
+            server.show(metric_sources);
         }
         let mut result = Ok(());
         while let Some(ended) = tasks.join_next_with_id().await {
@@ -622,7 +633,7 @@ fn initial<S: Schema>(
         );
     } else if schema.has_signed_values() {
         for (_, msg) in initial.iter().filter(|(to, _)| here.contains(to)) {
-            signing::prove_external(config, schema.fingerprint(), &schema.body(msg))?;
+            signing::sign_initial(config, schema.fingerprint(), &schema.body(msg))?;
         }
     }
     for (to, msg) in &initial {
@@ -634,31 +645,32 @@ fn initial<S: Schema>(
     Ok(initial)
 }
 
-/// The standing of a starting node among its peers, and its guard against their restarts.
+/// The admission state of a starting node, and its guard against their restarts.
 fn guards<P: Process>(
     config: &Config,
-    watch: &Watch,
+    reporter: &Reporter,
     start: &mut Start<P>,
-) -> (Arc<Standing>, RestartGuard) {
+) -> (Arc<Admission>, RestartGuard) {
     let guard = RestartGuard::new(config.internal(), config.restart);
-    let Some(Credentials { folder, peers }) = start.credentials.take() else {
-        return (Arc::new(Standing::new(config, watch, None)), guard);
+    let Some(RestartNotes { folder, peers }) = start.restart_notes.take() else {
+        return (Arc::new(Admission::new(config, reporter, None)), guard);
     };
-    let notebook = folder.notebook.clone();
-    let standing = Standing::new(config, watch, Some(folder));
-    let guard = guard.lasting(&start.contacts.met, peers, notebook, standing.admission());
-    (Arc::new(standing), guard)
+    let note_writer = folder.note_writer.clone();
+    let admission = Admission::new(config, reporter, Some(folder));
+    let guard =
+        guard.durable(&start.counts.next_received, peers, note_writer, admission.admitted());
+    (Arc::new(admission), guard)
 }
 
 /// Writes the changes of the directory to the data folder of the node `at`, if it has one.
-async fn keep_directory(at: Loc, directory: &Directory, standing: &Standing, mut stop: Stopping) {
-    let Some(folder) = standing.folder() else { return };
+async fn keep_directory(at: Loc, directory: &Directory, admission: &Admission, mut stop: Stopping) {
+    let Some(folder) = admission.folder() else { return };
     let mut changes = directory.changes();
     let mut written = None;
     let mut is_last = false;
     loop {
         if let Some(note) = directory.note().filter(|note| written.as_ref() != Some(note)) {
-            match folder.notebook.write(Note::Directory, note.clone()).await {
+            match folder.note_writer.write(Note::Directory, note.clone()).await {
                 Ok(()) => written = Some(note),
                 Err(error) => {
                     warn!("{at}: a restart would forget added and retired nodes: {error}")

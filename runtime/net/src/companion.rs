@@ -3,7 +3,7 @@
 //! A server that applies commands in the order of a protocol is such a client. Unlike an
 //! [`EmbeddedClient`](crate::EmbeddedClient), it receives messages only from its own node. If nodes
 //! have a data folder, the folder contains the client's state, too: when the program is started
-//! again, the client gets the [last state](Companion::state) that it has given, and then all
+//! again, the client gets the [last state](Companion::state) that it has saved, and then all
 //! messages that followed.
 
 use std::collections::VecDeque;
@@ -13,7 +13,7 @@ use tokio::sync::{mpsc, watch};
 
 use crate::embedded::Sender;
 use crate::handshake::MessageId;
-use crate::inbox::{Delivery, Inbox, LocalClient};
+use crate::inbox::{Delivery, Inbox, LocalSender};
 use crate::journal::Request;
 use crate::observe::Loss;
 
@@ -21,13 +21,13 @@ use crate::observe::Loss;
 /// [`Cluster::companion`](crate::Cluster::companion) or
 /// [`Cluster::application`](crate::Cluster::application).
 pub struct Companion<S: Schema> {
-    pub(crate) outlet: Outlet<S>,
+    pub(crate) outbound: Outbound<S>,
     /// Whether its node has to wait.
     pub(crate) pause: watch::Sender<bool>,
     pub(crate) inbox: Inbox<S::Msg>,
-    /// The last state that it has given in an earlier run.
+    /// The last state that it has saved before the restart.
     pub(crate) state: Option<Vec<u8>>,
-    /// The messages that followed.
+    /// The messages after that state, which the client receives again.
     pub(crate) forgotten: VecDeque<S::Msg>,
     /// Whether the node has run before with its data folder.
     pub(crate) has_run: bool,
@@ -38,15 +38,15 @@ pub struct Companion<S: Schema> {
     pub(crate) request: Option<Request>,
 }
 
-/// The way on which a companion sends.
-pub(crate) enum Outlet<S: Schema> {
+/// The channel on which a companion sends.
+pub(crate) enum Outbound<S: Schema> {
     /// Links to all nodes.
     Links(Box<Sender<S>>),
     /// The inbox of its own node. `next` has the companion's location and its next message.
-    Inbox { node: Loc, inbox: LocalClient<S::Msg>, next: (Loc, MessageId) },
+    Inbox { node: Loc, inbox: LocalSender<S::Msg>, next: (Loc, MessageId) },
 }
 
-/// The next input of a [`Companion`].
+/// The next input of a [`Companion`]: a message, or a request for its state.
 pub enum Turn<M> {
     /// The node has sent a message.
     Message(M),
@@ -59,25 +59,26 @@ pub enum Turn<M> {
 pub struct Save(Request);
 
 impl Save {
-    /// Gives the state.
+    /// Hands the state to the node, which stores it.
     pub fn with(self, state: Vec<u8>) {
         (self.0.finish)(state);
     }
 }
 
 impl<S: Schema> Companion<S> {
-    /// The last state that the client has given before this program was started, if any.
+    /// The last state that the client has saved before this program was started, if any.
     pub fn state(&mut self) -> Option<Vec<u8>> {
         self.state.take()
     }
 
-    /// Whether the node goes on with its data folder. Earlier messages of the client may still
-    /// arrive then.
+    /// Whether the node has recovered from its data folder. Earlier messages of the client may
+    /// still arrive then.
     pub fn has_run(&self) -> bool {
         self.has_run
     }
 
-    /// How many of the next messages are from earlier runs.
+    /// How many of the next messages are replayed: the node had sent them before it restarted,
+    /// after the client's last state.
     pub fn forgotten(&self) -> usize {
         self.forgotten.len()
     }
@@ -88,10 +89,10 @@ impl<S: Schema> Companion<S> {
     /// If there is no such node, its queue is full, the message is longer than a frame, or
     /// [`only-inputs`](crate::inputs) forbids it.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
-        match &mut self.outlet {
-            Outlet::Links(sender) => sender.send(to, msg),
-            Outlet::Inbox { node, .. } if *node != to => Err(Loss::NoPlace),
-            Outlet::Inbox { inbox, next, .. } => {
+        match &mut self.outbound {
+            Outbound::Links(sender) => sender.send(to, msg),
+            Outbound::Inbox { node, .. } if *node != to => Err(Loss::NoPlace),
+            Outbound::Inbox { inbox, next, .. } => {
                 let delivery = Delivery { from: Some(*next), msg: msg.clone(), unverified: None };
                 next.1.number += 1;
                 inbox.push(delivery).then_some(()).ok_or(Loss::Stopped)
@@ -99,8 +100,8 @@ impl<S: Schema> Companion<S> {
         }
     }
 
-    /// Makes the node handle no events, or go on. A client that is slower than its node does this
-    /// to limit its backlog.
+    /// Pauses or resumes the node. A client that is slower than its node does this to limit its
+    /// backlog.
     pub fn pause(&self, is_paused: bool) {
         self.pause.send_if_modified(|was| std::mem::replace(was, is_paused) != is_paused);
     }

@@ -23,55 +23,55 @@ pub const LINE_INTERVAL: Duration = Duration::from_secs(1);
 /// The greatest time between two lines about a persistent cause.
 pub const LINE_INTERVAL_MAX: Duration = Duration::from_secs(600);
 
-/// The subject for which a cause is counted.
+/// The locations for which a cause is counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum About {
+pub(crate) enum Scope {
     /// The node alone.
     Node,
     /// The node and another location of the configuration.
     Other,
     /// The node and a location that is not in the configuration.
-    Nowhere,
+    Unknown,
     /// A client within the program of the nodes, alone.
     Client,
 }
 
-/// Every error that a [`Counters`] counts.
-pub(crate) const CAUSES: [(&str, About); 34] = [
-    ("fault", About::Node),
-    ("lost: backlog full", About::Client),
-    ("lost: no such location", About::Nowhere),
-    ("lost: not connected", About::Nowhere),
-    ("lost: only-inputs", About::Client),
-    ("lost: queue full", About::Other),
-    ("lost: signature", About::Other),
-    ("lost: stopped", About::Other),
-    ("lost: too long", About::Other),
-    ("lost: version", About::Other),
-    ("rejected: TLS", About::Node),
-    ("rejected: cannot accept", About::Node),
-    ("rejected: certificate", About::Node),
-    ("rejected: cut", About::Node),
-    ("rejected: cut in handshake", About::Node),
-    ("rejected: fingerprint", About::Node),
-    ("rejected: garbage", About::Node),
-    ("rejected: message", About::Node),
-    ("rejected: no handshake in time", About::Node),
-    ("rejected: only-inputs", About::Node),
-    ("rejected: oversized frame", About::Node),
-    ("rejected: protocol version", About::Node),
-    ("rejected: refused", About::Node),
-    ("rejected: restarted", About::Node),
-    ("rejected: signature", About::Node),
-    ("rejected: too many connections", About::Node),
-    ("rejected: truncated frame", About::Node),
-    ("rejected: unknown peer", About::Node),
-    ("rejected: version", About::Node),
-    ("rejected: wrong location", About::Node),
-    ("unreached: cut", About::Other),
-    ("unreached: handshake", About::Other),
-    ("unreached: no connection", About::Other),
-    ("unsigned", About::Other),
+/// The causes of all errors that [`Counters`] count.
+pub(crate) const CAUSES: [(&str, Scope); 34] = [
+    ("fault", Scope::Node),
+    ("lost: backlog full", Scope::Client),
+    ("lost: no such location", Scope::Unknown),
+    ("lost: not connected", Scope::Unknown),
+    ("lost: only-inputs", Scope::Client),
+    ("lost: queue full", Scope::Other),
+    ("lost: signature", Scope::Other),
+    ("lost: stopped", Scope::Other),
+    ("lost: too long", Scope::Other),
+    ("lost: version", Scope::Other),
+    ("rejected: TLS", Scope::Node),
+    ("rejected: cannot accept", Scope::Node),
+    ("rejected: certificate", Scope::Node),
+    ("rejected: cut", Scope::Node),
+    ("rejected: cut in handshake", Scope::Node),
+    ("rejected: fingerprint", Scope::Node),
+    ("rejected: garbage", Scope::Node),
+    ("rejected: message", Scope::Node),
+    ("rejected: no handshake in time", Scope::Node),
+    ("rejected: only-inputs", Scope::Node),
+    ("rejected: oversized frame", Scope::Node),
+    ("rejected: protocol version", Scope::Node),
+    ("rejected: refused", Scope::Node),
+    ("rejected: restarted", Scope::Node),
+    ("rejected: signature", Scope::Node),
+    ("rejected: too many connections", Scope::Node),
+    ("rejected: truncated frame", Scope::Node),
+    ("rejected: unknown peer", Scope::Node),
+    ("rejected: version", Scope::Node),
+    ("rejected: wrong location", Scope::Node),
+    ("unreached: cut", Scope::Other),
+    ("unreached: handshake", Scope::Other),
+    ("unreached: no connection", Scope::Other),
+    ("unsigned", Scope::Other),
 ];
 
 /// The counters of one node.
@@ -115,17 +115,17 @@ struct Entry {
 }
 
 impl Counters {
-    /// Counters that start at 0 for everything known, because monitoring does not see an increase
-    /// in a counter that appears later. Messages are counted by header, which takes some time per
-    /// message.
+    /// Counters that start at 0 for all known headers, causes and locations, because monitoring
+    /// does not see an increase in a counter that appears later. Messages are counted by header,
+    /// which takes some time per message.
     pub(crate) fn from_zero<'h>(
         headers: impl IntoIterator<Item = &'h Header>,
         others: impl Iterator<Item = Loc> + Clone,
     ) -> Self {
         let headers = headers.into_iter().map(|header| (header.clone(), (0, 0))).collect();
-        let causes = CAUSES.into_iter().flat_map(|(cause, about)| {
-            let itself = (about == About::Node).then_some(None);
-            let others = others.clone().filter(move |_| about == About::Other).map(Some);
+        let causes = CAUSES.into_iter().flat_map(|(cause, scope)| {
+            let itself = (scope == Scope::Node).then_some(None);
+            let others = others.clone().filter(move |_| scope == Scope::Other).map(Some);
             itself.into_iter().chain(others).map(move |of| ((cause, of), Entry::default()))
         });
         let causes = Mutex::new(causes.collect());
@@ -149,7 +149,7 @@ impl Counters {
     /// Counters that start at 0 for a client within the program of the nodes.
     pub(crate) fn of_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
         let counters = Self::from_zero([], others);
-        let own = CAUSES.into_iter().filter(|(_, about)| *about == About::Client);
+        let own = CAUSES.into_iter().filter(|(_, scope)| *scope == Scope::Client);
         locked(&counters.causes).extend(own.map(|(cause, _)| ((cause, None), Entry::default())));
         counters
     }
@@ -209,7 +209,7 @@ impl Counters {
         self.count_header(header, 1, 0);
     }
 
-    /// Counts a message that the node wants sent.
+    /// Counts a message that the process sends, even if it is then lost.
     #[inline]
     pub(crate) fn sending<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.count_header(header, 0, 1);

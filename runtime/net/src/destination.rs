@@ -2,22 +2,22 @@
 
 use evc_runtime::Loc;
 
-use crate::inbox::{LocalClient, Neighbour};
+use crate::inbox::{LocalSender, NodeSender};
 use crate::link::Link;
 
-/// Where messages to another location go.
+/// The link to another location, and the local channel that bypasses it, if any.
 pub(crate) struct Destination<M> {
     /// The link. It does the handshake with a node of this program even if it carries no messages.
     pub link: Link,
-    pub shortcut: Option<Shortcut<M>>,
+    pub local_channel: Option<LocalChannel<M>>,
     /// Whether messages to it are outputs.
     pub external: bool,
 }
 
-/// A path within the program that delivers messages without decoding them.
-pub(crate) enum Shortcut<M> {
-    Client(LocalClient<M>),
-    Node(Neighbour<M>),
+/// A channel within the program that delivers messages without decoding them.
+pub(crate) enum LocalChannel<M> {
+    Client(LocalSender<M>),
+    Node(NodeSender<M>),
 }
 
 /// The destinations of a node.

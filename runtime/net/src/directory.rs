@@ -5,7 +5,7 @@
 //! without closing the connections that it has. Links, the restart guard and metrics follow the
 //! directory. No process sees it: a protocol learns of members from its own inputs.
 //!
-//! A *retired* location is refused for good. A node with a data folder keeps the locations that
+//! A *retired* location is refused permanently. A node with a data folder keeps the locations that
 //! were added or retired there.
 //!
 //! A *guest* is a client that the configuration admits by a pattern. It has no entry and no
@@ -34,12 +34,12 @@ use crate::config::Config;
 pub(crate) use address::Address;
 
 /// How many peers an open directory learns from their hellos.
-const MET_MAX: usize = 1024;
+const LEARNED_MAX: usize = 1024;
 
-/// The sign between the name of a machine and the rest of a location's name.
+/// The separator between the name of a machine and the rest of a location's name.
 pub const INCARNATION: char = '+';
 
-/// The locations of a running program. Clones share them.
+/// The locations of a running program, with their addresses. Clones share them.
 #[derive(Clone, Debug)]
 pub struct Directory(Arc<Shared>);
 
@@ -60,7 +60,8 @@ struct Entries {
     guests: Vec<String>,
     /// The number of the cluster; 0 while it is unknown.
     cluster: u64,
-    /// The number by which founders meet, if the node is one.
+    /// The provisional number of the cluster, with which founders recognise each other; `None` if
+    /// the node is no founder.
     founding: Option<u64>,
 }
 
@@ -82,7 +83,7 @@ pub(crate) struct Peer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Source {
     /// The hello of the location.
-    Met,
+    Hello,
     /// A call of [`Directory::add`].
     Added,
     /// The configuration.
@@ -207,9 +208,9 @@ impl Directory {
         if entries.retired.contains(&loc) {
             return Err(DirectoryError::Retired(loc));
         }
-        let was_met = entries.get(loc).is_some_and(|entry| entry.peer.source == Source::Met);
+        let was_learned = entries.get(loc).is_some_and(|entry| entry.peer.source == Source::Hello);
         let effect = entries.put(Peer { loc, external: false, source: Source::Added }, address);
-        if was_met || effect != Effect::Nothing {
+        if was_learned || effect != Effect::Nothing {
             self.0.changes.send_replace(());
         }
         Ok(loc)
@@ -229,15 +230,15 @@ impl Directory {
         }
     }
 
-    /// Refuses a location for good: its connections are closed, and messages to it are lost.
+    /// Refuses a location permanently: its connections are closed, and messages to it are lost.
     pub fn retire(&self, name: &str) {
         if self.lock().retire(Loc::new(name)) {
             self.0.changes.send_replace(());
         }
     }
 
-    /// Takes over the locations of a configuration, their addresses, its guests and its list
-    /// `retired`. A location that the configuration does not have stays as it is.
+    /// Applies a configuration: its locations, their addresses, its guests and its list `retired`.
+    /// A location that the configuration does not have stays as it is.
     pub fn change(&self, config: &Config) -> Moves {
         let mut moves = Moves::default();
         let mut entries = self.lock();
@@ -279,7 +280,8 @@ impl Directory {
         self.lock().founding = Some(founding);
     }
 
-    /// The number by which founders meet, if the node is one.
+    /// The provisional number of the cluster, with which founders recognise each other; `None` if
+    /// the node is no founder.
     pub(crate) fn founding(&self) -> Option<u64> {
         self.lock().founding
     }
@@ -323,13 +325,14 @@ impl Directory {
     }
 
     /// Adds a node that has given its address in a hello; `false` if there are too many.
-    pub(crate) fn meet(&self, loc: Loc, address: &str) -> bool {
+    pub(crate) fn learn(&self, loc: Loc, address: &str) -> bool {
         let mut entries = self.lock();
-        let met = entries.places.iter().filter(|entry| entry.peer.source == Source::Met);
-        if entries.get(loc).is_none() && met.count() >= MET_MAX {
+        let learned = entries.places.iter().filter(|entry| entry.peer.source == Source::Hello);
+        if entries.get(loc).is_none() && learned.count() >= LEARNED_MAX {
             return false;
         }
-        if entries.put(Peer { loc, external: false, source: Source::Met }, address) == Effect::New {
+        if entries.put(Peer { loc, external: false, source: Source::Hello }, address) == Effect::New
+        {
             self.0.changes.send_replace(());
         }
         true
@@ -351,7 +354,7 @@ impl Directory {
         entries.get(loc).map_or(entries.retired.contains(&loc), |entry| !entry.peer.external)
     }
 
-    /// The address of a location from now on, unless it is unknown or retired.
+    /// A handle to the current address of a location, unless it is unknown or retired.
     pub(crate) fn follow(&self, loc: Loc) -> Option<Address> {
         self.lock().get(loc).map(|entry| Address(entry.address.subscribe()))
     }
@@ -381,7 +384,7 @@ impl Directory {
         (!is_empty).then_some(bytes)
     }
 
-    /// Takes over the locations of a note.
+    /// Restores the added and the retired locations from a note.
     pub(crate) fn restore(&self, note: &[u8]) -> Result<(), WireError> {
         let mut input = Reader::trusting(note);
         let (added, retired) = <(Vec<(Loc, String)>, Vec<Loc>)>::decode(&mut input)?;

@@ -1,4 +1,5 @@
-//! Clients of servers: within the program of the nodes, or in a program of their own.
+//! Long-lived clients, such as servers have: within the program of the nodes, or in a program of
+//! their own.
 //!
 //! A server that applies commands in the order of a protocol is such a client: it forwards requests
 //! to the nodes, and applies what the node beside it delivers. Unlike a [`Client`](crate::Client),
@@ -24,13 +25,13 @@ use crate::counters::Counters;
 use crate::directory::Directory;
 use crate::frame;
 use crate::handshake::{self, Hello, MessageId};
-use crate::inbox::{Delivery, Inbox, LocalClient};
+use crate::inbox::{Delivery, Inbox, LocalSender};
 use crate::inputs::InputRule;
-use crate::link::{Contact, Link, Route, Speaker};
-use crate::metrics::{Gauge, Gauges};
-use crate::observe::{Loss, Silent, Watch};
+use crate::link::{Link, LinkContext, LinkStatus, Route};
+use crate::metrics::{Gauge, MetricSources};
+use crate::observe::{Loss, Reporter, Silent};
 use crate::security::Security;
-use crate::signing::{PublicKeys, Signer, Signers};
+use crate::signing::{PublicKeys, Signer, Verifier};
 use crate::stop::{Stopper, Stopping};
 use crate::versions::Versions;
 
@@ -47,7 +48,7 @@ pub(crate) struct Receiver<M> {
     /// The task of the listener; it ends with the client.
     _listening: JoinSet<()>,
     /// A channel without messages, which closes when a guest has tried to reach each node once.
-    tries: mpsc::Receiver<Infallible>,
+    first_attempts: mpsc::Receiver<Infallible>,
 }
 
 /// The links of a client to the nodes.
@@ -60,7 +61,7 @@ pub(crate) struct Sender<S: Schema> {
     input_rule: InputRule,
     links: BTreeMap<Loc, Link>,
     /// The keys for signed values, if messages contain signed ones.
-    keys: Option<(Signers, Option<Signer>)>,
+    keys: Option<(Verifier, Option<Signer>)>,
     /// The last frame that was written; the next one reuses its memory.
     frame: Vec<u8>,
     /// The tasks of the links; they end with the client.
@@ -70,21 +71,21 @@ pub(crate) struct Sender<S: Schema> {
 }
 
 /// The data that a client needs to create its links.
-pub(crate) struct Reach<'a, S, F> {
+pub(crate) struct ClientSetup<'a, S, F> {
     pub config: &'a Config,
     pub schema: &'a Arc<S>,
     pub keys: &'a Arc<PublicKeys>,
     /// The messages of the version that the nodes take over from.
     pub old: Option<&'a Table>,
-    pub watch: Watch,
+    pub reporter: Reporter,
     pub security: Security,
     pub stopping: Stopping,
     pub directory: &'a Directory,
-    /// Its introduction to each location, and the dialers of nodes in this program.
+    /// A function from a node to the hello for it, and to its dialer if it runs in this program.
     pub route: F,
 }
 
-impl<S: Schema, F> Reach<'_, S, F> {
+impl<S: Schema, F> ClientSetup<'_, S, F> {
     fn versions(&self) -> Versions {
         Versions::of_client(Table::of(&**self.schema), self.old.cloned())
     }
@@ -92,47 +93,48 @@ impl<S: Schema, F> Reach<'_, S, F> {
 
 impl<S: Schema> Sender<S> {
     /// Creates links to all nodes.
-    pub fn open<F>(reach: &Reach<'_, S, F>) -> Result<Self, ClientError>
+    pub fn open<F>(client_setup: &ClientSetup<'_, S, F>) -> Result<Self, ClientError>
     where
         F: Fn(Loc) -> (Hello, Option<LocalDialer>),
     {
-        let config = reach.config;
-        let at = reach.watch.at;
-        let fingerprint = reach.schema.fingerprint();
-        let input_rule = InputRule::of(config, &**reach.schema)?;
-        let keys = match reach.schema.has_signed_values() {
-            true => {
-                let signers = Signers::new(at, Arc::clone(reach.keys));
-                Some((signers, Signer::of(config, at, fingerprint)?))
-            }
-            false => None,
+        let config = client_setup.config;
+        let at = client_setup.reporter.at;
+        let fingerprint = client_setup.schema.fingerprint();
+        let input_rule = InputRule::of(config, &**client_setup.schema)?;
+        let keys = if client_setup.schema.has_signed_values() {
+            let verifier = Verifier::new(at, Arc::clone(client_setup.keys));
+            Some((verifier, Signer::of(config, at, fingerprint)?))
+        } else {
+            None
         };
-        let versions = Arc::new(reach.versions());
+        let versions = Arc::new(client_setup.versions());
         let table = Arc::clone(&versions.table);
-        let speaker = Speaker { versions, keys: Arc::clone(reach.keys), signer: None };
+        let link_context =
+            LinkContext { versions, keys: Arc::clone(client_setup.keys), signer: None };
         let mut tasks = JoinSet::new();
         let mut links = BTreeMap::new();
-        for place in reach.config.places.iter().filter(|place| !place.external) {
-            let Some(address) = reach.directory.follow(place.loc) else { continue };
-            let (hello, local_dialer) = (reach.route)(place.loc);
-            let security = reach.security.clone();
+        for place in client_setup.config.places.iter().filter(|place| !place.external) {
+            let Some(address) = client_setup.directory.follow(place.loc) else { continue };
+            let (hello, local_dialer) = (client_setup.route)(place.loc);
+            let security = client_setup.security.clone();
             let route = Route {
                 hello,
-                speaker: speaker.clone(),
+                link_context: link_context.clone(),
                 address,
                 security,
                 local_dialer,
                 at_once: false,
                 stays_connected: false,
-                standing: None,
+                admission: None,
             };
-            let (link, work) = Link::new(route, reach.watch.clone(), reach.stopping.clone());
+            let (link, work) =
+                Link::new(route, client_setup.reporter.clone(), client_setup.stopping.clone());
             tasks.spawn(work);
             links.insert(place.loc, link);
         }
-        let schema = Arc::clone(reach.schema);
+        let schema = Arc::clone(client_setup.schema);
         let frame = Vec::new();
-        let counters = Arc::clone(&reach.watch.counters);
+        let counters = Arc::clone(&client_setup.reporter.counters);
         Ok(Self {
             schema,
             counters,
@@ -147,13 +149,17 @@ impl<S: Schema> Sender<S> {
         })
     }
 
-    /// The source of the metrics of the client that `reach` describes.
-    pub fn gauges<F>(&self, reach: &Reach<'_, S, F>, inbox: Gauge) -> Gauges {
+    /// The source of the metrics of the client that `client_setup` describes.
+    pub fn metric_sources<F>(
+        &self,
+        client_setup: &ClientSetup<'_, S, F>,
+        inbox: Gauge,
+    ) -> MetricSources {
         let counters = Arc::clone(&self.counters);
         let queues = self.links.iter().map(|(to, link)| (*to, link.waiting())).collect();
         let queues = Arc::new(Mutex::new(queues));
-        let expiries = reach.security.expiries();
-        Gauges { at: reach.watch.at, counters, inbox, queues, expiries }
+        let expiries = client_setup.security.expiries();
+        MetricSources { at: client_setup.reporter.at, counters, inbox, queues, expiries }
     }
 
     /// Queues `msg` for the node `to`. A loss is counted but not logged, since the caller gets it.
@@ -175,8 +181,8 @@ impl<S: Schema> Sender<S> {
     }
 
     /// The state of the connection to a node.
-    pub fn contact(&self, to: Loc) -> Result<Arc<Contact>, Loss> {
-        self.link(to).map(Link::contact)
+    pub fn status(&self, to: Loc) -> Result<Arc<LinkStatus>, Loss> {
+        self.link(to).map(Link::status)
     }
 
     /// Queues a frame for a node.
@@ -187,10 +193,10 @@ impl<S: Schema> Sender<S> {
     /// The frame of a message, if the client may send it.
     pub fn encode(&mut self, msg: &S::Msg) -> Result<&[u8], Loss> {
         self.input_rule.enforce(&*self.schema, msg).map_err(Loss::Input)?;
-        if let Some((signers, signer)) = &self.keys {
-            let signer = || signer.as_ref().ok_or(signers.nobody());
-            let proven = signers.prove(&*self.schema, msg, signer);
-            proven.map_err(Loss::Signature)?;
+        if let Some((verifier, signer)) = &self.keys {
+            let signer = || signer.as_ref().ok_or(verifier.missing_key());
+            let signed = verifier.sign_values(&*self.schema, msg, signer);
+            signed.map_err(Loss::Signature)?;
         }
         frame::write(&mut self.frame, |out| self.schema.encode(msg, out)).map_err(Loss::TooLong)?;
         Ok(&self.frame)
@@ -218,44 +224,50 @@ impl<S: Schema> EmbeddedClient<S> {
         let version = handshake::version(schema.has_signed_values());
         let first = MessageId::begin();
         let counters = Arc::new(Counters::of_client(config.others(at)));
-        let reach = Reach {
+        let client_setup = ClientSetup {
             config,
             schema: &Arc::new(schema),
             keys: &PublicKeys::of(config, fingerprint)?,
             old: None,
-            watch: Watch { at, counters, observer: Arc::new(Silent), recorder: None },
+            reporter: Reporter { at, counters, observer: Arc::new(Silent), recorder: None },
             security: client_security(config, at)?,
             stopping: stopper.stopping(),
             directory: &Directory::of(config),
             route: |to| (Hello { version, fingerprint, from: at, to, first }, None),
         };
-        let (mut client, _, _) = Self::open(reach).await?;
+        let (mut client, _, _) = Self::open(client_setup).await?;
         client.sender.stopper = Some(stopper);
-        client.receiver.tries.recv().await;
+        client.receiver.first_attempts.recv().await;
         Ok(client)
     }
 
     /// Creates a client, the connection to it for nodes of this program, and its metrics.
     pub(crate) async fn open<F>(
-        reach: Reach<'_, S, F>,
-    ) -> Result<(Self, LocalClient<S::Msg>, Gauges), ClientError>
+        client_setup: ClientSetup<'_, S, F>,
+    ) -> Result<(Self, LocalSender<S::Msg>, MetricSources), ClientError>
     where
         F: Fn(Loc) -> (Hello, Option<LocalDialer>),
     {
-        let watch = reach.watch.clone();
-        let stopping = reach.stopping.clone();
-        let Listening { mut listener, inbox, tries } =
-            listen(reach.config, reach.schema, reach.keys, &reach.security, watch, stopping)
-                .await?;
-        listener.versions = Arc::new(reach.versions());
-        listener.directory = reach.directory.clone();
+        let reporter = client_setup.reporter.clone();
+        let stopping = client_setup.stopping.clone();
+        let Listening { mut listener, inbox, first_attempts } = listen(
+            client_setup.config,
+            client_setup.schema,
+            client_setup.keys,
+            &client_setup.security,
+            reporter,
+            stopping,
+        )
+        .await?;
+        listener.versions = Arc::new(client_setup.versions());
+        listener.directory = client_setup.directory.clone();
         let local = listener.inbox.local();
-        let sender = Sender::open(&reach)?;
-        let gauges = sender.gauges(&reach, listener.waiting());
+        let sender = Sender::open(&client_setup)?;
+        let metric_sources = sender.metric_sources(&client_setup, listener.waiting());
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
-        let receiver = Receiver { inbox, _listening: listening, tries };
-        Ok((Self { sender, receiver }, local, gauges))
+        let receiver = Receiver { inbox, _listening: listening, first_attempts };
+        Ok((Self { sender, receiver }, local, metric_sources))
     }
 
     /// Its two halves, for separate tasks.

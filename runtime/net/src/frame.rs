@@ -92,7 +92,7 @@ pub(crate) fn take_buffered(
     true
 }
 
-/// Empties a buffer for the next frame. Few frames are long, so it does not keep their memory.
+/// Empties a buffer for the next frame. Frees a large buffer, because few frames are long.
 pub(crate) fn empty(buffer: &mut Vec<u8>) {
     if buffer.capacity() > KEPT_BYTES_MAX {
         *buffer = Vec::new();

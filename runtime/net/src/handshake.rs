@@ -8,20 +8,20 @@
 //!      4      2  protocol version: 6 with an open directory, 5 from a node with a data folder to a
 //!                node, otherwise 4
 //!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
-//!     22      8  run of the dialling side, a number by chance that it keeps until it ends
-//!     30      8  number of the message that comes first, among all from here to there in that run
+//!     22      8  run of the dialling side, a random number that it keeps until it ends
+//!     30      8  sequence number of the first message on this connection, within that run
 //!     38      1  length n of the next name
 //!     39      n  name of the location that dials, UTF-8
 //!   39+n      1  length m of the next name
 //!   40+n      m  name of the location it wants to reach, UTF-8
 //! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry;
 //!                5 for a [bulk connection](crate::bulk); 6 for the outputs of a guest
-//! 41+n+m     33  introduction
+//! 41+n+m     33  version info
 //! 74+n+m      8  in version 6: the number of its cluster (`cluster`), or 0
 //! 82+n+m    2+k  in version 6: the length k of its address, and the address
 //! ```
 //!
-//! An *introduction* has three parts: one byte for the node's stage in a switch, the digest of its
+//! The *version info* has three parts: one byte for the node's stage in a switch, the digest of its
 //! specification's version, and the digest of the version before. 0 is an unknown version.
 //!
 //! Messages are counted from 0 without gaps, so the run and the number identify every message.
@@ -34,7 +34,7 @@
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
 //!      4      2  protocol version
-//!      6      1  0: accepted, and an introduction follows; 1: refused; 2: the fingerprints differ
+//!      6      1  0: accepted, and version info follows; 1: refused; 2: the fingerprints differ
 //!      7      2  if refused: length n of the reason
 //!      9      n  the reason, text for people, UTF-8, at most 1024 bytes
 //! ```
@@ -51,8 +51,8 @@
 //! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
 //! when its node knows the connection, and then frames.
 //!
-//! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
-//! accept a plain handshake with their own fingerprint or with that of their
+//! The *legacy* handshake of the versions 2 and 3 has no purpose, version info or tables. Nodes
+//! accept a legacy handshake with their own fingerprint or with that of their
 //! [predecessor](crate::Predecessor), and try both fingerprints if a peer refuses version 4.
 //!
 //! A connection that does not start with the magic is closed without an answer. After an
@@ -64,8 +64,8 @@
 //! The fingerprint distinguishes honest nodes with different specifications. It is no protection:
 //! anyone who can connect can impersonate any location, unless the configuration has a table
 //! `[tls]`. Then all this is sent inside TLS 1.3, both sides show a certificate, and the name in a
-//! hello must be in the certificate. A node with TLS answers a plain hello with a refusal; one
-//! without TLS answers a TLS handshake with the alert `handshake_failure`.
+//! hello must be in the certificate. A node with TLS answers an unencrypted hello with a refusal;
+//! one without TLS answers a TLS handshake with the alert `handshake_failure`.
 
 mod challenge;
 mod cluster;
@@ -88,8 +88,8 @@ use tokio::time::timeout;
 use crate::directory::Directory;
 use crate::lineage::Stage;
 use crate::starts::Starts;
-use crate::versions::{Introduction, Purpose, Versions};
-use error::shown;
+use crate::versions::{Purpose, VersionInfo, Versions};
+use error::escaped;
 
 pub(crate) use challenge::challenge;
 pub(crate) use error::RETIRED;
@@ -109,8 +109,8 @@ pub(crate) const CHALLENGED: u16 = 5;
 /// The version of nodes with an open directory.
 pub(crate) const OPEN: u16 = 6;
 
-/// The version of the plain handshake, which depends on whether messages can contain signed values.
-/// In version 2, each signed value had its own signature.
+/// The version of the legacy handshake, which depends on whether messages can contain signed
+/// values. In version 2, each signed value had its own signature.
 #[must_use]
 pub const fn version(has_signed_values: bool) -> u16 {
     if has_signed_values { 3 } else { 2 }
@@ -143,7 +143,7 @@ const TABLE_MESSAGES_MAX: usize = 1 << 12;
 /// The hello of the connecting side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// The [version] of the plain handshake.
+    /// The [version] of the legacy handshake.
     pub version: u16,
     /// The fingerprint of its messages.
     pub fingerprint: u128,
@@ -158,7 +158,7 @@ pub struct Hello {
 /// The requirements of the accepting side.
 #[derive(Clone, Debug)]
 pub struct AcceptPolicy {
-    /// The [version] of the plain handshake.
+    /// The [version] of the legacy handshake.
     pub version: u16,
     /// The fingerprint of its messages.
     pub fingerprint: u128,
@@ -181,42 +181,42 @@ impl AcceptPolicy {
 
 /// The peer's authenticated identity.
 pub enum Proof {
-    /// Nothing, and no authentication is required: any claim is accepted.
+    /// No authentication is required, so the peer may name any location.
     NotAsked,
-    /// Nothing, although a certificate is required.
+    /// A certificate is required, but the peer has sent none.
     Missing,
     /// Its certificate is for the locations that pass this test.
     Of(Box<dyn Fn(Loc) -> bool + Send + Sync>),
 }
 
-/// The peer of a completed handshake.
+/// The result of a handshake.
 #[derive(Clone, Debug)]
-pub(crate) struct Met {
-    pub introduction: Introduction,
+pub(crate) struct Negotiated {
+    pub version_info: VersionInfo,
     /// The table by which the frames of the connection are encoded.
     pub table: Arc<Table>,
-    /// Whether the handshake was plain, as those of an older evc are.
-    pub is_plain: bool,
+    /// Whether the handshake was the legacy one of an older evc.
+    pub is_legacy: bool,
     /// Whether the connection has a challenge and gaps.
     pub is_challenged: bool,
     pub purpose: Purpose,
 }
 
-impl Met {
-    /// A peer that has taken part in a plain handshake for this table.
-    pub fn plain(table: Arc<Table>) -> Self {
-        let introduction = Introduction::default();
+impl Negotiated {
+    /// A peer that has taken part in a legacy handshake for this table.
+    pub fn legacy(table: Arc<Table>) -> Self {
+        let version_info = VersionInfo::default();
         Self {
-            introduction,
+            version_info,
             table,
-            is_plain: true,
+            is_legacy: true,
             is_challenged: false,
             purpose: Purpose::Messages,
         }
     }
 }
 
-/// Plain handshake of the connecting side.
+/// The legacy handshake of the connecting side.
 ///
 /// # Errors
 /// If the peer refuses, is not a node, fails, or takes too long.
@@ -235,13 +235,13 @@ pub async fn dial(
 }
 
 /// Handshake of the connecting side. With `starts`, it answers a challenge.
-pub(crate) async fn introduce(
+pub(crate) async fn initiate(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
     versions: &Versions,
     purpose: Purpose,
     starts: Option<&Starts>,
-) -> Result<Met, HandshakeError> {
+) -> Result<Negotiated, HandshakeError> {
     let is_challenged = starts.is_some();
     let open = versions.directory.as_ref().filter(|directory| directory.is_open());
     let version = match open {
@@ -254,7 +254,7 @@ pub(crate) async fn introduce(
     in_time(async {
         let mut bytes = hello_bytes(hello);
         bytes.push(purpose as u8);
-        push_introduction(&mut bytes, versions.introduction());
+        push_version_info(&mut bytes, versions.version_info());
         if let Some(directory) = open {
             bytes.extend(cluster::own(directory, purpose).await?.to_be_bytes());
             // A node that has retired itself has no address.
@@ -271,15 +271,15 @@ pub(crate) async fn introduce(
         if answer != ACCEPTED {
             return Err(HandshakeError::Answer);
         }
-        let introduction = read_introduction(stream).await?;
-        versions.admit(hello.to, introduction).map_err(HandshakeError::Incompatible)?;
+        let version_info = read_version_info(stream).await?;
+        versions.admit(hello.to, version_info).map_err(HandshakeError::Incompatible)?;
         if let Some(starts) = starts {
             answer_challenge(stream, hello, starts).await?;
         }
         if needs_record && stream.read_u8().await? != TAKEN {
             return Err(HandshakeError::Answer);
         }
-        Ok(Met { introduction, table, is_plain: false, is_challenged, purpose })
+        Ok(Negotiated { version_info, table, is_legacy: false, is_challenged, purpose })
     })
     .await
 }
@@ -294,21 +294,22 @@ async fn answer_challenge(
     if starts.cover(hello.to, witnessed, hello.first.number) {
         return Ok(send(stream, &challenge::start_bytes(Some(starts.current()))).await?);
     }
-    // The folder is an old copy, whether or not the peer hears of it.
+    // The folder is an old copy, whether or not this answer reaches the peer.
     drop(send(stream, &challenge::start_bytes(None)).await);
     Err(HandshakeError::StaleFolder(hello.from))
 }
 
-/// Tells a peer that has inquired that its run is on disk.
+/// Ends an inquiry: tells the peer that its run is on disk here.
 pub(crate) async fn confirm(stream: &mut (impl AsyncWrite + Unpin)) {
-    // Only a founder waits for this, and asks again without it. Other peers have gone.
+    // Only a founder waits for this, and asks again without it. Other peers have closed the
+    // connection already.
     drop(send(stream, &[TAKEN]).await);
 }
 
 async fn in_time<T>(
-    shake: impl Future<Output = Result<T, HandshakeError>>,
+    attempt: impl Future<Output = Result<T, HandshakeError>>,
 ) -> Result<T, HandshakeError> {
-    timeout(HANDSHAKE_TIME_MAX, shake).await.unwrap_or(Err(HandshakeError::TimedOut))
+    timeout(HANDSHAKE_TIME_MAX, attempt).await.unwrap_or(Err(HandshakeError::TimedOut))
 }
 
 async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> std::io::Result<()> {
@@ -326,7 +327,7 @@ async fn read_answer(
     match stream.read_u8().await? {
         REFUSED => {
             let fingerprint = hello.fingerprint;
-            let reason = shown(&read_reason(stream).await?);
+            let reason = escaped(&read_reason(stream).await?);
             Err(HandshakeError::Refused { theirs, ours, fingerprint, reason })
         }
         ACCEPTED if theirs != ours => Err(HandshakeError::Version { theirs, ours }),
@@ -347,48 +348,50 @@ pub async fn accept(
     let table = Table::unlisted(policy.fingerprint);
     let directory = Directory::of_names(&policy.known);
     let versions = Versions::of_client(table, None);
-    let (hello, _) = greet(stream, policy, &directory, &versions, proof).await?;
+    let (hello, _) = respond(stream, policy, &directory, &versions, proof).await?;
     Ok(hello)
 }
 
 /// Handshake of the accepting side. Otherwise the same as [`accept`].
-pub(crate) async fn greet(
+pub(crate) async fn respond(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     policy: &AcceptPolicy,
     directory: &Directory,
     versions: &Versions,
     proof: &Proof,
-) -> Result<(Hello, Met), HandshakeError> {
-    let judged = in_time(async {
-        let spoken = read_start(stream).await;
+) -> Result<(Hello, Negotiated), HandshakeError> {
+    let checked = in_time(async {
+        let their_version = read_start(stream).await;
         // A refusal in an older version would make the peer try that version.
-        let refusing = match spoken {
-            Ok(spoken @ (CHALLENGED | OPEN)) => spoken,
+        let refusing = match their_version {
+            Ok(their_version @ (CHALLENGED | OPEN)) => their_version,
             _ => VERSION,
         };
-        let judged = match spoken {
-            Ok(spoken) => check_hello(stream, spoken, policy, directory, versions, proof).await,
+        let checked = match their_version {
+            Ok(their_version) => {
+                check_hello(stream, their_version, policy, directory, versions, proof).await
+            }
             Err(error) => Err(error),
         };
-        let mut answer = start(judged.as_ref().map_or(refusing, |(hello, _)| hello.version));
-        match &judged {
-            Ok((_, met)) if met.is_plain => answer.push(ACCEPTED),
+        let mut answer = start(checked.as_ref().map_or(refusing, |(hello, _)| hello.version));
+        match &checked {
+            Ok((_, negotiated)) if negotiated.is_legacy => answer.push(ACCEPTED),
             Ok(_) => {
                 answer.push(ACCEPTED);
-                push_introduction(&mut answer, versions.introduction());
+                push_version_info(&mut answer, versions.version_info());
             }
             Err(HandshakeError::UnwantedTls) => answer = TLS_REFUSAL.to_vec(),
             Err(error) if error.is_refusal() => push_refusal(&mut answer, &error.reason()),
-            Err(_) => return judged,
+            Err(_) => return checked,
         }
         send(stream, &answer).await?;
-        judged
+        checked
     })
     .await;
-    if judged.as_ref().is_err_and(HandshakeError::is_refusal) {
+    if checked.as_ref().is_err_and(HandshakeError::is_refusal) {
         linger(stream).await;
     }
-    judged
+    checked
 }
 
 /// Waits until a refused peer has read the reason. Closing the connection with unread bytes would
@@ -403,69 +406,75 @@ pub(crate) async fn linger(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
     drop(timeout(LINGER_TIME_MAX, end).await);
 }
 
-/// Reads and checks the rest of a hello in the version `spoken`.
+/// Reads and checks the rest of a hello in the version `their_version`.
 async fn check_hello(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    spoken: u16,
+    their_version: u16,
     policy: &AcceptPolicy,
     directory: &Directory,
     versions: &Versions,
     proof: &Proof,
-) -> Result<(Hello, Met), HandshakeError> {
+) -> Result<(Hello, Negotiated), HandshakeError> {
     // Before anything else is read from an unauthenticated peer.
     if matches!(proof, Proof::Missing) {
         return Err(HandshakeError::WithoutTls);
     }
-    let (understood, ours) = match directory.is_open() {
-        true => (&[OPEN][..], OPEN),
-        false => (&[version(false), version(true), VERSION, CHALLENGED][..], VERSION),
+    let (understood, ours) = if directory.is_open() {
+        (&[OPEN][..], OPEN)
+    } else {
+        (&[version(false), version(true), VERSION, CHALLENGED][..], VERSION)
     };
-    if !understood.contains(&spoken) {
-        return Err(HandshakeError::Version { theirs: spoken, ours });
+    if !understood.contains(&their_version) {
+        return Err(HandshakeError::Version { theirs: their_version, ours });
     }
     let fingerprint = stream.read_u128().await?;
     let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
-    let met = match spoken {
+    let negotiated = match their_version {
         VERSION | CHALLENGED | OPEN => {
-            let is_spoken = |purpose: &Purpose| match purpose {
-                Purpose::Inquiry => spoken >= CHALLENGED,
-                Purpose::Bulk => spoken == OPEN,
+            let is_supported = |purpose: &Purpose| match purpose {
+                Purpose::Inquiry => their_version >= CHALLENGED,
+                Purpose::Bulk => their_version == OPEN,
                 _ => true,
             };
-            let purpose = Purpose::numbered(stream.read_u8().await?).filter(is_spoken);
+            let purpose = Purpose::numbered(stream.read_u8().await?).filter(is_supported);
             let purpose = purpose.ok_or(HandshakeError::Magic)?;
-            let is_challenged = spoken >= CHALLENGED && purpose != Purpose::Bulk;
-            let introduction = read_introduction(stream).await?;
+            let is_challenged = their_version >= CHALLENGED && purpose != Purpose::Bulk;
+            let version_info = read_version_info(stream).await?;
             let table = Arc::clone(&versions.table);
-            Met { introduction, table, is_plain: false, is_challenged, purpose }
+            Negotiated { version_info, table, is_legacy: false, is_challenged, purpose }
         }
-        _ => Met::plain(plain_table(policy, versions, spoken, fingerprint)?),
+        _ => Negotiated::legacy(legacy_table(policy, versions, their_version, fingerprint)?),
     };
     let mut opening = None;
-    if spoken == OPEN {
+    if their_version == OPEN {
         opening = Some((stream.read_u64().await?, read_reason(stream).await?));
     }
-    let is_bulk = met.purpose == Purpose::Bulk;
+    let is_bulk = negotiated.purpose == Purpose::Bulk;
     if wanted != policy.at.name() && !(is_bulk && wanted == directory.machine(policy.at).name()) {
-        return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
+        return Err(HandshakeError::WrongPlace { wanted: escaped(&wanted), here: policy.at });
     }
     let from = identify(&from, directory, proof)?;
-    // This comes first: a peer that is told that it is retired stays out of its own cluster, too.
+    // The cluster is checked first. A peer that is told that it is retired excludes itself, and
+    // would then be lost to its own cluster.
     if let Some((theirs, _)) = &opening {
-        cluster::check(directory, from, met.purpose, *theirs).await?;
+        cluster::check(directory, from, negotiated.purpose, *theirs).await?;
     }
     if directory.is_retired(from) {
         return Err(HandshakeError::Retired(from));
     }
-    if met.purpose != Purpose::Messages
-        && directory.is_guest(from) != (met.purpose == Purpose::Outputs)
+    if negotiated.purpose != Purpose::Messages
+        && directory.is_guest(from) != (negotiated.purpose == Purpose::Outputs)
     {
-        let why = "guests ask for nothing but their outputs, and other locations have an address";
-        return Err(HandshakeError::Incompatible(why.to_owned()));
+        let why = if directory.is_guest(from) {
+            format!("`{from}` is a guest, so it can only send inputs and receive its outputs")
+        } else {
+            format!("`{from}` connects as a guest, but is not in `guests`")
+        };
+        return Err(HandshakeError::Incompatible(why));
     }
-    if fingerprint != met.table.fingerprint {
+    if fingerprint != negotiated.table.fingerprint {
         if versions.table.messages.is_empty() {
             return Err(HandshakeError::Fingerprint {
                 theirs: fingerprint,
@@ -476,37 +485,39 @@ async fn check_hello(
             .await?;
         compare(&versions.table, &read_table(stream).await?)?;
     }
-    if opening.is_some_and(|(_, address)| !directory.meet(from, &shown(&address))) {
-        return Err(HandshakeError::UnknownPeer(shown(from.name())));
+    if opening.is_some_and(|(_, address)| !directory.learn(from, &escaped(&address))) {
+        return Err(HandshakeError::UnknownPeer(escaped(from.name())));
     }
-    versions.admit(from, met.introduction).map_err(HandshakeError::Incompatible)?;
-    let hello = Hello { version: spoken, fingerprint, from, to: policy.at, first };
+    versions.admit(from, negotiated.version_info).map_err(HandshakeError::Incompatible)?;
+    let hello = Hello { version: their_version, fingerprint, from, to: policy.at, first };
     if is_bulk {
-        return Ok((hello, met));
+        return Ok((hello, negotiated));
     }
     if versions.directory.is_some() && directory.is_node(from) {
-        policy.restart_guard.watch(from);
+        policy.restart_guard.track(from);
     }
-    if met.purpose != Purpose::Inquiry {
-        policy.restart_guard.admission().await;
+    if negotiated.purpose != Purpose::Inquiry {
+        policy.restart_guard.admitted().await;
     }
-    match met.is_challenged {
-        true => policy.restart_guard.check_run(from, first.run)?,
-        false => policy.restart_guard.admit(from, first)?,
+    if negotiated.is_challenged {
+        policy.restart_guard.check_run(from, first.run)?;
+    } else {
+        policy.restart_guard.admit(from, first)?;
     }
-    let served = versions.serve(met.purpose, from, met.introduction).await;
+    let served = versions.serve(negotiated.purpose, from, negotiated.version_info).await;
     served.map_err(HandshakeError::Incompatible)?;
-    Ok((hello, met))
+    Ok((hello, negotiated))
 }
 
 /// The location that a peer claims to be, if it is known and has its certificate.
 fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, HandshakeError> {
     let is_known = |loc: &Loc| directory.peer(*loc).is_some() || directory.is_retired(*loc);
-    let from = match directory.is_open() || directory.admits_guest(name) {
-        true => Some(name).filter(|name| *name == shown(name)).and_then(Loc::admit),
-        false => Loc::lookup(name).filter(is_known),
+    let from = if directory.is_open() || directory.admits_guest(name) {
+        Some(name).filter(|name| *name == escaped(name)).and_then(Loc::admit)
+    } else {
+        Loc::lookup(name).filter(is_known)
     };
-    let from = from.ok_or_else(|| HandshakeError::UnknownPeer(shown(name)))?;
+    let from = from.ok_or_else(|| HandshakeError::UnknownPeer(escaped(name)))?;
     match proof {
         Proof::NotAsked => Ok(from),
         Proof::Of(certifies) if certifies(directory.machine(from)) => Ok(from),
@@ -514,11 +525,11 @@ fn identify(name: &str, directory: &Directory, proof: &Proof) -> Result<Loc, Han
     }
 }
 
-/// The table that a plain hello stands for.
-fn plain_table(
+/// The table that a legacy hello stands for.
+fn legacy_table(
     policy: &AcceptPolicy,
     versions: &Versions,
-    spoken: u16,
+    their_version: u16,
     fingerprint: u128,
 ) -> Result<Arc<Table>, HandshakeError> {
     let (table, expected) = match &versions.old {
@@ -531,8 +542,8 @@ fn plain_table(
             });
         }
     };
-    if spoken != expected {
-        return Err(HandshakeError::Version { theirs: spoken, ours: expected });
+    if their_version != expected {
+        return Err(HandshakeError::Version { theirs: their_version, ours: expected });
     }
     compare(&versions.table, table).map(|()| Arc::clone(table))
 }
@@ -544,7 +555,7 @@ pub(crate) fn compare(ours: &Table, theirs: &Table) -> Result<(), HandshakeError
         Some(Conflict::Unrelated) => {
             Err(HandshakeError::Fingerprint { theirs: theirs.fingerprint, ours: ours.fingerprint })
         }
-        Some(conflict) => Err(HandshakeError::Incompatible(shown(&conflict.to_string()))),
+        Some(conflict) => Err(HandshakeError::Incompatible(escaped(&conflict.to_string()))),
     }
 }
 
@@ -563,20 +574,20 @@ fn table_bytes(table: &Table) -> Vec<u8> {
     [&u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes(), &bytes[..]].concat()
 }
 
-async fn read_introduction(
+async fn read_version_info(
     stream: &mut (impl AsyncRead + Unpin),
-) -> Result<Introduction, HandshakeError> {
-    Ok(Introduction {
+) -> Result<VersionInfo, HandshakeError> {
+    Ok(VersionInfo {
         stage: Stage::numbered(stream.read_u8().await?).ok_or(HandshakeError::Magic)?,
         version: stream.read_u128().await?,
         predecessor: stream.read_u128().await?,
     })
 }
 
-fn push_introduction(bytes: &mut Vec<u8>, introduction: Introduction) {
-    bytes.push(introduction.stage as u8);
-    bytes.extend(introduction.version.to_be_bytes());
-    bytes.extend(introduction.predecessor.to_be_bytes());
+fn push_version_info(bytes: &mut Vec<u8>, version_info: VersionInfo) {
+    bytes.push(version_info.stage as u8);
+    bytes.extend(version_info.version.to_be_bytes());
+    bytes.extend(version_info.predecessor.to_be_bytes());
 }
 
 /// Reads magic and version, which come first in every version.

@@ -1,4 +1,4 @@
-//! A small HTTP server for pages that can only be read, on a thread of its own.
+//! A small HTTP server for read-only pages, on a thread of its own.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -62,7 +62,7 @@ async fn serve<F: Future<Output = Page> + Send + 'static>(
                 }
                 let page = Arc::clone(&page);
                 readers.push_back(tokio::spawn(async move {
-                    let answered = timeout(READING_TIME_MAX, tell(stream, page)).await;
+                    let answered = timeout(READING_TIME_MAX, serve_request(stream, page)).await;
                     if !matches!(answered, Ok(Ok(()))) {
                         debug!("{peer} did not read the answer: {answered:?}");
                     }
@@ -79,7 +79,7 @@ async fn serve<F: Future<Output = Page> + Send + 'static>(
 }
 
 /// Answers one request.
-async fn tell<F: Future<Output = Page>>(
+async fn serve_request<F: Future<Output = Page>>(
     stream: TcpStream,
     page: Arc<impl Fn(Request<Incoming>) -> F>,
 ) -> hyper::Result<()> {
@@ -99,27 +99,27 @@ async fn answer<F: Future<Output = Page>>(
     // RFC 9112, section 3.2.
     let hosts = request.headers().get_all(HOST).iter().count();
     if hosts > 1 || hosts == 0 && request.version() >= Version::HTTP_11 {
-        return said(StatusCode::BAD_REQUEST, "a request needs one header `Host`\n");
+        return text_page(StatusCode::BAD_REQUEST, "a request needs one header `Host`\n");
     }
     let only_reads = [Method::GET, Method::HEAD].contains(request.method());
     let found = page(request).await;
     if only_reads || found.status() == StatusCode::NOT_FOUND {
         return found;
     }
-    let mut refused = said(StatusCode::METHOD_NOT_ALLOWED, "only GET and HEAD are allowed\n");
+    let mut refused = text_page(StatusCode::METHOD_NOT_ALLOWED, "only GET and HEAD are allowed\n");
     refused.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
     refused
 }
 
 /// A page of plain text.
-pub(crate) fn said(status: StatusCode, text: impl Into<Bytes>) -> Page {
+pub(crate) fn text_page(status: StatusCode, text: impl Into<Bytes>) -> Page {
     let mut page = Response::new(Full::new(text.into()));
     *page.status_mut() = status;
-    typed(page, "text/plain; charset=utf-8")
+    with_content_type(page, "text/plain; charset=utf-8")
 }
 
 /// The same page with another type of content.
-pub(crate) fn typed(mut page: Page, content_type: &'static str) -> Page {
+pub(crate) fn with_content_type(mut page: Page, content_type: &'static str) -> Page {
     page.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
     page
 }

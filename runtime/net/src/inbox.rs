@@ -25,7 +25,7 @@ use tokio::task::yield_now;
 use crate::handshake::MessageId;
 use crate::metrics::Gauge;
 use crate::queue::{Loss, QUEUE_BYTES_MAX};
-use crate::signing::values::Claim;
+use crate::signing::values::ValueSignature;
 use crate::unverified::Unverified;
 
 /// How many messages may wait for one node before it stops reading. It takes them all at once, and
@@ -34,7 +34,7 @@ pub const INBOX_MAX: usize = 1024;
 
 /// How many messages of one node may wait for another node of its program. Two nodes that send more
 /// to each other in one event lose some, so this is far more than a link's queue holds.
-pub(crate) const HANDED_OVER_MAX: usize = 32 * INBOX_MAX;
+pub(crate) const LOCAL_MESSAGES_MAX: usize = 32 * INBOX_MAX;
 
 /// The total size of a node's messages at which the node stops reading.
 pub(crate) const SIZE_MAX: usize = 1 << 20;
@@ -50,10 +50,10 @@ pub(crate) struct Delivery<M> {
 struct Shared<M> {
     waiting: Mutex<Waiting<M>>,
     /// Notifies the node of messages, or of the end of the inbox.
-    news: Notify,
+    changed: Notify,
     /// Notifies senders of free space, or that the node has stopped.
     room: Notify,
-    /// The lock of the sender that gets room next.
+    /// The lock that serves waiting senders in order.
     next_sender: tokio::sync::Mutex<()>,
 }
 
@@ -64,7 +64,7 @@ struct Waiting<M> {
     /// The size of all messages that are decoded but not handled.
     reserved: usize,
     /// How many of the deliveries are from nodes of this program.
-    handed_over: usize,
+    local_messages: usize,
     /// How often the node has taken the deliveries.
     refills: u64,
     /// Whether one of the two ends is closed.
@@ -73,7 +73,7 @@ struct Waiting<M> {
 
 impl<M> Waiting<M> {
     fn is_full(&self) -> bool {
-        self.deliveries.len() - self.handed_over >= INBOX_MAX || self.reserved >= SIZE_MAX
+        self.deliveries.len() - self.local_messages >= INBOX_MAX || self.reserved >= SIZE_MAX
     }
 }
 
@@ -85,35 +85,35 @@ impl<M> Shared<M> {
 
     fn close(&self) {
         self.lock().closed = true;
-        self.news.notify_one();
+        self.changed.notify_one();
         self.room.notify_waiters();
     }
 }
 
 /// Creates an inbox and the sender for it.
-pub(crate) fn inbox<M>() -> (Slot<M>, Inbox<M>) {
+pub(crate) fn inbox<M>() -> (InboxSender<M>, Inbox<M>) {
     let deliveries = VecDeque::new();
     let waiting =
-        Waiting { deliveries, size: 0, reserved: 0, handed_over: 0, refills: 0, closed: false };
+        Waiting { deliveries, size: 0, reserved: 0, local_messages: 0, refills: 0, closed: false };
     let shared = Arc::new(Shared {
         waiting: Mutex::new(waiting),
-        news: Notify::new(),
+        changed: Notify::new(),
         room: Notify::new(),
         next_sender: tokio::sync::Mutex::default(),
     });
-    (Slot(Arc::clone(&shared)), Inbox { shared, taken: VecDeque::new(), taken_size: 0 })
+    (InboxSender(Arc::clone(&shared)), Inbox { shared, taken: VecDeque::new(), taken_size: 0 })
 }
 
-/// Room in an inbox for messages that will be delivered.
+/// A reservation of space in an inbox, for decoded messages that will be delivered.
 #[must_use = "the room is free again only after the delivery"]
 pub(crate) struct Reservation {
     size: usize,
 }
 
 /// The sending end of an inbox. When it is dropped, the inbox ends.
-pub(crate) struct Slot<M>(Arc<Shared<M>>);
+pub(crate) struct InboxSender<M>(Arc<Shared<M>>);
 
-impl<M> Slot<M> {
+impl<M> InboxSender<M> {
     /// Waits until the inbox is not full, or the node has stopped. Senders are served in order.
     pub async fn room(&self) {
         let _turn = self.0.next_sender.lock().await;
@@ -147,7 +147,7 @@ impl<M> Slot<M> {
         waiting.size += size;
         drop(waiting);
         if first {
-            self.0.news.notify_one();
+            self.0.changed.notify_one();
         }
         true
     }
@@ -164,19 +164,19 @@ impl<M> Slot<M> {
     }
 }
 
-impl<M> Slot<M> {
+impl<M> InboxSender<M> {
     /// The sender for nodes of the same program, if this is the inbox of a client.
-    pub fn local(&self) -> LocalClient<M> {
-        LocalClient(Arc::clone(&self.0))
+    pub fn local(&self) -> LocalSender<M> {
+        LocalSender(Arc::clone(&self.0))
     }
 
     /// The sender for one node of the same program, if this is the inbox of a node.
-    pub fn neighbour(&self) -> Neighbour<M> {
-        Neighbour { shared: Arc::clone(&self.0), refills: 0, messages: 0, bytes: 0 }
+    pub fn node_sender(&self) -> NodeSender<M> {
+        NodeSender { shared: Arc::clone(&self.0), refills: 0, messages: 0, bytes: 0 }
     }
 }
 
-impl<M: Send + 'static> Slot<M> {
+impl<M: Send + 'static> InboxSender<M> {
     /// Reports how many messages wait.
     pub fn waiting(&self) -> Gauge {
         let shared = Arc::downgrade(&self.0);
@@ -184,16 +184,16 @@ impl<M: Send + 'static> Slot<M> {
     }
 }
 
-impl<M> Drop for Slot<M> {
+impl<M> Drop for InboxSender<M> {
     fn drop(&mut self) {
         self.0.close();
     }
 }
 
 /// An unbounded sender, for callers that must neither wait nor lose messages.
-pub(crate) struct LocalClient<M>(Arc<Shared<M>>);
+pub(crate) struct LocalSender<M>(Arc<Shared<M>>);
 
-impl<M> LocalClient<M> {
+impl<M> LocalSender<M> {
     /// Delivers a message; `false` if the inbox is closed.
     pub fn push(&self, delivery: Delivery<M>) -> bool {
         let mut waiting = self.0.lock();
@@ -204,20 +204,20 @@ impl<M> LocalClient<M> {
         waiting.deliveries.push_back(delivery);
         drop(waiting);
         if first {
-            self.0.news.notify_one();
+            self.0.changed.notify_one();
         }
         true
     }
 }
 
-impl<M> Clone for LocalClient<M> {
+impl<M> Clone for LocalSender<M> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
 }
 
 /// The sender with which a node hands messages over to another node of its program.
-pub(crate) struct Neighbour<M> {
+pub(crate) struct NodeSender<M> {
     shared: Arc<Shared<M>>,
     /// How often the receiver had taken its deliveries at the last message.
     refills: u64,
@@ -227,37 +227,42 @@ pub(crate) struct Neighbour<M> {
     bytes: usize,
 }
 
-/// Why a message is not handed over.
-pub(crate) enum Refusal<M> {
+/// Why a [`NodeSender`] cannot deliver a message.
+pub(crate) enum PushError<M> {
     /// The waiting messages of the sender are too many or too long.
     Full(M),
     /// The receiver has stopped.
     Closed,
 }
 
-impl<M> Neighbour<M> {
+impl<M> NodeSender<M> {
     /// Delivers a message whose encoding is `bytes` long.
     #[inline]
-    pub fn push(&mut self, from: (Loc, MessageId), msg: M, bytes: usize) -> Result<(), Refusal<M>> {
+    pub fn push(
+        &mut self,
+        from: (Loc, MessageId),
+        msg: M,
+        bytes: usize,
+    ) -> Result<(), PushError<M>> {
         let mut waiting = self.shared.lock();
         if waiting.closed {
-            return Err(Refusal::Closed);
+            return Err(PushError::Closed);
         }
         if self.refills != waiting.refills {
             self.refills = waiting.refills;
             self.messages = 0;
             self.bytes = 0;
-        } else if self.messages >= HANDED_OVER_MAX || self.bytes + bytes > QUEUE_BYTES_MAX {
-            return Err(Refusal::Full(msg));
+        } else if self.messages >= LOCAL_MESSAGES_MAX || self.bytes + bytes > QUEUE_BYTES_MAX {
+            return Err(PushError::Full(msg));
         }
         self.messages += 1;
         self.bytes += bytes;
-        waiting.handed_over += 1;
+        waiting.local_messages += 1;
         let is_first = waiting.deliveries.is_empty();
         waiting.deliveries.push_back(Delivery { from: Some(from), msg, unverified: None });
         drop(waiting);
         if is_first {
-            self.shared.news.notify_one();
+            self.shared.changed.notify_one();
         }
         Ok(())
     }
@@ -276,15 +281,15 @@ impl<M> Neighbour<M> {
             yield_now().await;
             match self.push(from, waiting, bytes) {
                 Ok(()) => return Ok(()),
-                Err(Refusal::Full(msg)) => waiting = msg,
-                Err(Refusal::Closed) => return Err(Loss::Stopped),
+                Err(PushError::Full(msg)) => waiting = msg,
+                Err(PushError::Closed) => return Err(Loss::Stopped),
             }
         }
         Err(Loss::QueueFull)
     }
 }
 
-impl<M> Clone for Neighbour<M> {
+impl<M> Clone for NodeSender<M> {
     fn clone(&self) -> Self {
         Self { shared: Arc::clone(&self.shared), refills: 0, messages: 0, bytes: 0 }
     }
@@ -321,7 +326,7 @@ impl<M> Inbox<M> {
         let mut waiting = self.shared.lock();
         let was_full = waiting.is_full();
         waiting.reserved -= self.taken_size;
-        waiting.handed_over = 0;
+        waiting.local_messages = 0;
         waiting.refills += 1;
         self.taken_size = std::mem::take(&mut waiting.size);
         std::mem::swap(&mut waiting.deliveries, &mut self.taken);
@@ -336,9 +341,9 @@ impl<M> Inbox<M> {
     }
 
     /// The signatures that the node has to verify for messages that it has taken.
-    pub fn unverified_claims(&self) -> impl Iterator<Item = &Claim> {
+    pub fn unverified_signatures(&self) -> impl Iterator<Item = &ValueSignature> {
         let unverified = self.taken.iter().filter_map(|delivery| delivery.unverified.as_ref());
-        unverified.flat_map(Unverified::claims)
+        unverified.flat_map(Unverified::signatures)
     }
 
     /// Waits for the next message; `None` if the inbox has ended. Cancelling the future loses
@@ -351,7 +356,7 @@ impl<M> Inbox<M> {
             if delivery.is_some() || closed {
                 return delivery;
             }
-            self.shared.news.notified().await;
+            self.shared.changed.notified().await;
         }
     }
 

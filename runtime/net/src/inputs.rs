@@ -47,7 +47,7 @@ fn names(inputs: &[Header]) -> String {
 /// The reaction to a message that breaks the rule.
 enum Reaction {
     Accept,
-    /// A warning, unless the flag says that there was one.
+    /// One warning. The flag records that it has been logged.
     Warn(AtomicBool),
     Refuse,
 }

@@ -13,24 +13,26 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tracing::warn;
 
+use crate::admission::{Admission, DataFolder, Unconfirmed};
 use crate::link::{BACK_OFF, Route, dial};
 use crate::listener::report_panic;
 use crate::observe::DialError;
-use crate::standing::{Doubt, OwnFolder, Standing};
 use crate::stop::Stopping;
 use crate::versions::Purpose;
 
 /// How long a node waits for a peer that neither answers nor refuses the connection.
-const PATIENCE: Duration = Duration::from_secs(3);
+const ANSWER_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Asks the peers on these routes, and admits the node unless they exclude it.
-pub(crate) async fn inquire(standing: &Standing, peers: Vec<Route>, mut stopping: Stopping) {
-    let Some(folder) = standing.folder().filter(|_| !standing.is_excluded()) else { return };
+pub(crate) async fn inquire(admission: &Admission, peers: Vec<Route>, mut stopping: Stopping) {
+    let Some(folder) = admission.folder().filter(|_| !admission.is_excluded()) else { return };
     let mut asking = JoinSet::new();
     for route in peers {
-        match folder.doubt {
-            Some((doubt, _)) => asking.spawn(insist(route, doubt, origin(folder))),
-            None => asking.spawn(async move { drop(timeout(PATIENCE, ask(&route)).await) }),
+        match folder.unconfirmed {
+            Some((unconfirmed, _)) => {
+                asking.spawn(ask_until_answered(route, unconfirmed, origin(folder)))
+            }
+            None => asking.spawn(async move { drop(timeout(ANSWER_TIME_MAX, ask(&route)).await) }),
         };
     }
     let answers = async {
@@ -39,41 +41,44 @@ pub(crate) async fn inquire(standing: &Standing, peers: Vec<Route>, mut stopping
         }
     };
     tokio::select! {
-        () = standing.exclusion() => {}
+        () = admission.exclusion() => {}
         () = stopping.wait() => {}
-        () = answers => standing.admit().await,
+        () = answers => admission.admit().await,
     }
     // The tasks keep the folder locked.
     asking.shutdown().await;
 }
 
 /// The path of the note that says that a folder is a copy.
-fn origin(folder: &OwnFolder) -> String {
+fn origin(folder: &DataFolder) -> String {
     folder.path.join(Note::Origin.name()).display().to_string()
 }
 
-/// Asks a peer once. The standing of the route gets the answer.
+/// Asks a peer once. [`dial`] records the answer in the route's [`Admission`].
 async fn ask(route: &Route) -> Result<(), DialError> {
     dial(route, Purpose::Inquiry).await.map(drop)
 }
 
-/// Asks a peer until it says what it has seen.
-async fn insist(route: Route, doubt: Doubt, origin: String) {
+/// Asks a peer until it accepts the node or reports a lost state.
+async fn ask_until_answered(route: Route, unconfirmed: Unconfirmed, origin: String) {
     let (mut pause, pause_max) = BACK_OFF;
-    let mut is_told = false;
+    let mut has_warned = false;
     while let Err(error) = ask(&route).await {
         if matches!(&error, DialError::Handshake(error) if error.lost_state().is_some()) {
             return;
         }
         // Founders are rarely started at the same moment.
-        if doubt == Doubt::New && pause == pause_max && !std::mem::replace(&mut is_told, true) {
+        if unconfirmed == Unconfirmed::New
+            && pause == pause_max
+            && !std::mem::replace(&mut has_warned, true)
+        {
             warn!(
                 "{}: waits for the founder {}: {error}. If that node is gone for good, remove it \
                  from the configuration and start again; it can then come back only as a new member",
                 route.hello.from, route.hello.to
             );
         }
-        if doubt == Doubt::Copy && pause == BACK_OFF.0 {
+        if unconfirmed == Unconfirmed::Copy && pause == BACK_OFF.0 {
             warn!(
                 "{}: its data folder is a copy, so the node waits until {} has confirmed the \
                  copy: {error}. If that node is gone for good, and this is the newest copy, \

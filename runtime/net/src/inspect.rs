@@ -13,13 +13,13 @@ use tokio::sync::{mpsc, oneshot};
 
 pub(crate) use pages::serve;
 
-/// How many inspections may wait for one node; further callers wait for a place.
+/// How many inspections may wait for one node; further callers wait until the queue has space.
 const WAITING_MAX: usize = 16;
 
 /// The requests for a copy of the process of a node.
 pub(crate) type Inspections<P> = mpsc::Receiver<oneshot::Sender<Option<P>>>;
 
-/// Looks into the nodes of a [`Cluster`](crate::Cluster) while they run.
+/// Reads the states of the nodes of a [`Cluster`](crate::Cluster) while they run.
 #[derive(Clone)]
 pub struct Inspector<P>(BTreeMap<Loc, mpsc::Sender<oneshot::Sender<Option<P>>>>);
 

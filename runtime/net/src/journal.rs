@@ -1,20 +1,21 @@
 //! The journal of a node with a data folder, from which it continues after a kill.
 //!
-//! The node notes each event before its process handles it (`entry`), and threads write the notes
-//! to a store (`writer`). Messages that follow from an event are held back until the event would
-//! survive a crash; the node goes on in the meantime. Only messages to itself need not wait. When
-//! the log has become long, the state of the node (`past`) replaces it. When the node starts again,
-//! `restore` reads that state, and `replay` lets the process handle the events since then. Each log
-//! begins with a `head`, which describes the log to another version for a `takeover`.
+//! The journal is a write-ahead log. The node records each event before its process handles it
+//! (`entry`), and threads write the entries to a store (`writer`). Messages that follow from an
+//! event are held back until the event is durable; the node continues in the meantime. Only
+//! messages to itself need not wait. When the log has become long, a `snapshot` of the node's state
+//! replaces it. After a restart, `restore` reads the snapshot, and `replay` lets the process handle
+//! the events since then. Each log begins with a `head`, which describes the log to another version
+//! for a `takeover`.
 
-pub(crate) mod credentials;
 pub(crate) mod entry;
 mod error;
 mod head;
 pub mod history;
-pub(crate) mod past;
 mod replay;
+pub(crate) mod restart_notes;
 pub(crate) mod restore;
+pub(crate) mod snapshot;
 mod takeover;
 mod writer;
 
@@ -33,24 +34,24 @@ use crate::config::file_name;
 use crate::directory::Directory;
 use crate::handshake::MessageId;
 use crate::lineage::Lineage;
-use credentials::Credentials;
 use entry::Entry;
-use past::{Contacts, Past};
+use restart_notes::RestartNotes;
 use restore::{Restored, Restorer};
+use snapshot::{MessageCounts, Snapshot};
 use writer::{Progress, Writer};
 
 pub use error::DataError;
 pub use restore::Predecessor;
 pub use takeover::Report;
 
-/// How many bytes of notes may wait when no message waits for them.
+/// How many bytes of entries may wait when no message waits for them.
 const LAZY_BYTES_MAX: usize = 1 << 16;
 
-/// How many bytes of notes a busy node collects before it gives them to the writer.
-const NOTES_BYTES_MAX: usize = 1 << 20;
+/// How many bytes of entries a busy node collects before it gives them to the writer.
+const BUFFER_BYTES_MAX: usize = 1 << 20;
 
-/// How long the note of a received message may stay unwritten if no outgoing message waits for it.
-/// Syncing the note at once would delay the next note that a message does wait for.
+/// How long the entry of a received message may stay unwritten if no outgoing message waits for it.
+/// Syncing it at once would delay the next entry that a message does wait for.
 const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 
 /// A log that has this many events and is longer than the last state is replaced by a state.
@@ -64,9 +65,9 @@ pub(crate) const BYTES_MAX: usize = 16 << 20;
 /// How many messages may wait for the disk before the node waits, too.
 const HELD_MAX: usize = 1 << 16;
 
-/// Something that waits until the events before it would survive a crash.
+/// An effect that waits until the events before it are durable.
 pub(crate) enum Held<M> {
-    /// A message leaves.
+    /// A message to another location.
     Message(Loc, M, Sent),
     /// The node asks its client for the client's state, or shows its own.
     Call(Box<dyn FnOnce() + Send>),
@@ -75,21 +76,21 @@ pub(crate) enum Held<M> {
 /// The journal of a running node.
 pub(crate) struct Journal<M> {
     writer: Writer,
-    /// Notes that the writer does not have yet.
-    notes: Vec<u8>,
-    /// The number of all notes.
+    /// The encoded entries that the writer does not have yet.
+    buffer: Vec<u8>,
+    /// The number of all entries.
     entries: u64,
-    /// The number of the notes that the writer has.
+    /// The number of the entries that the writer has.
     appended: u64,
-    /// The length of the notes that the writer has received since it was last fully synced.
+    /// The length of the entries that the writer has received since it was last fully synced.
     backlog_bytes: usize,
-    /// Whether a message waits for notes that the writer does not have.
+    /// Whether a message waits for entries that the writer does not have.
     is_urgent: bool,
-    /// When the notes have to be written in any case.
+    /// When the entries have to be written in any case.
     due: Option<Instant>,
-    /// The waiting messages, each with the number of the last note before it.
+    /// The waiting messages, each with the number of the last entry before it.
     held: VecDeque<(u64, Held<M>)>,
-    pub contacts: Contacts,
+    pub counts: MessageCounts,
     /// When the node started, and how long it had run before.
     began: Instant,
     age_before: u64,
@@ -97,9 +98,9 @@ pub(crate) struct Journal<M> {
     age: u64,
     /// Whether states can be stored.
     is_stored: bool,
-    /// Whether the messages in the notes have lengths.
+    /// Whether the messages in the entries have lengths.
     has_lengths: bool,
-    /// The notes since the last state, and their length.
+    /// The entries since the last state, and their length.
     since: u64,
     bytes: usize,
 }
@@ -107,17 +108,17 @@ pub(crate) struct Journal<M> {
 /// A node that continues from its data folder.
 pub(crate) struct Reopened<P: Process> {
     pub journal: Journal<P::Msg>,
-    pub past: Past<P, P::Msg>,
+    pub snapshot: Snapshot<P, P::Msg>,
     /// The number by which others recognise the node.
     pub run: u64,
     pub is_new: bool,
     pub lineage: Lineage,
     /// The writer of the [`Lineage::agreement`].
     pub notes: Notes<Disk>,
-    pub credentials: Credentials,
+    pub restart_notes: RestartNotes,
 }
 
-/// Opens the folder of a node, and restores what it was doing. If that is refused, nothing in the
+/// Opens the folder of a node, and recovers its state. If the state does not fit, nothing in the
 /// folder changes.
 ///
 /// # Errors
@@ -139,9 +140,9 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     })?;
     let (untouched, kept) = Untouched::read(disk)?;
     let storage = restorer.process.storage();
-    let Restored { past, head, lineage, comprised, takeover } =
+    let Restored { snapshot, head, lineage, snapshot_events, takeover } =
         restorer.restore(&shown, &kept, None)?;
-    let stored = credentials::Stored::read(&kept);
+    let stored = restart_notes::Stored::read(&kept);
     let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
     let restored = kept.notes.get(&Note::Directory).map(|note| directory.restore(note));
     restored.transpose().map_err(|error| DataError::unreadable(&shown, error))?;
@@ -151,19 +152,20 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let head = head.bytes();
     let log = store.begin(&head)?;
     if let Some(takeover) = &takeover {
-        store.states().keep(log, &past.save(schema))?;
+        store.states().keep(log, &snapshot.save(schema))?;
         info!("{at}: {takeover}");
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
-    let credentials = stored.renew(&folder, &past.contacts.sent, store.notes(), is_founder)?;
+    let restart_notes = stored.renew(&folder, &snapshot.counts.sent, store.notes(), is_founder)?;
     let is_new = kept.run.is_none();
-    match is_new {
-        true => info!("{at}: keeps its state in `{shown}`"),
-        false => info!(
+    if is_new {
+        info!("{at}: keeps its state in `{shown}`");
+    } else {
+        info!(
             "{at}: goes on after {} events, restored from `{shown}` in {} ms",
-            past.events,
+            snapshot.events,
             started.elapsed().as_millis()
-        ),
+        );
     }
     if let Err(why) = &storage.shape {
         warn!(
@@ -179,23 +181,23 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
     let journal = Journal {
         writer,
-        notes: Vec::new(),
+        buffer: Vec::new(),
         entries: 0,
         appended: 0,
         backlog_bytes: 0,
         is_urgent: false,
         due: None,
         held: VecDeque::new(),
-        contacts: past.contacts.clone(),
+        counts: snapshot.counts.clone(),
         began: Instant::now(),
-        age_before: past.age,
-        age: past.age,
+        age_before: snapshot.age,
+        age: snapshot.age,
         is_stored: storage.shape.is_ok(),
         has_lengths,
-        since: if takeover.is_some() { 0 } else { past.events - comprised },
+        since: if takeover.is_some() { 0 } else { snapshot.events - snapshot_events },
         bytes: batches.map(Vec::len).sum(),
     };
-    Ok(Reopened { journal, past, run, is_new, lineage, notes, credentials })
+    Ok(Reopened { journal, snapshot, run, is_new, lineage, notes, restart_notes })
 }
 
 impl<M> Journal<M> {
@@ -211,45 +213,45 @@ impl<M> Journal<M> {
         self.age_before.saturating_add(u64::try_from(age).unwrap_or(u64::MAX))
     }
 
-    /// Notes an event, before the process handles it.
-    pub fn note<S: Schema<Msg = M>>(&mut self, schema: &S, entry: &Entry<&M>) {
+    /// Records an event, before the process handles it.
+    pub fn record<S: Schema<Msg = M>>(&mut self, schema: &S, entry: &Entry<&M>) {
         let age = self.age();
-        entry::put(schema, self.has_lengths, age - self.age, entry, &mut self.notes);
+        entry::put(schema, self.has_lengths, age - self.age, entry, &mut self.buffer);
         self.age = age;
         self.entries += 1;
         self.since += 1;
         match entry {
             // The sender relies on its message being kept. Events that the node causes itself need
-            // no deadline, because it can repeat them.
+            // no deadline, because it can replay them.
             Entry::Received(from, message_id, _) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.contacts.meet(*from, *message_id);
+                self.counts.record_received(*from, *message_id);
             }
             Entry::Initial(_) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.contacts.initial += 1;
+                self.counts.initial += 1;
             }
             Entry::Own | Entry::Action(_) | Entry::Due(_) => {}
         }
-        if self.notes.len() > NOTES_BYTES_MAX {
+        if self.buffer.len() > BUFFER_BYTES_MAX {
             self.write();
         }
     }
 
-    /// Holds a message to another location back until all events so far would survive a crash.
+    /// Holds a message to another location back until all events so far are durable.
     pub fn hold(&mut self, to: Loc, msg: M, sent: Sent) {
         self.is_urgent = true;
-        *self.contacts.sent.entry(to).or_default() += 1;
+        *self.counts.sent.entry(to).or_default() += 1;
         self.held.push_back((self.entries, Held::Message(to, msg, sent)));
     }
 
-    /// Holds a call back until all events so far would survive a crash.
-    pub fn when_kept(&mut self, call: Box<dyn FnOnce() + Send>) {
+    /// Holds a call back until all events so far are durable.
+    pub fn when_durable(&mut self, call: Box<dyn FnOnce() + Send>) {
         self.is_urgent = true;
         self.held.push_back((self.entries, Held::Call(call)));
     }
 
-    /// Takes the next held item, if the events before it would survive a crash.
+    /// Takes the next held item, if the events before it are durable.
     pub fn release(&mut self) -> Option<Held<M>> {
         let (entry, _) = self.held.front()?;
         if *entry > self.writer.synced() {
@@ -259,40 +261,41 @@ impl<M> Journal<M> {
         }
     }
 
-    /// Whether a message waits for notes that the writer does not have.
+    /// Whether a message waits for entries that the writer does not have.
     pub fn is_urgent(&self) -> bool {
         self.is_urgent
     }
 
-    /// Gives the notes to the writer if a message waits for them, or they have waited long enough.
+    /// Gives the entries to the writer if a message waits for them, or they have waited long
+    /// enough.
     pub fn flush(&mut self) {
         let is_due = || self.due.is_some_and(|due| due <= Instant::now());
-        if self.is_urgent || self.notes.len() > LAZY_BYTES_MAX || is_due() {
+        if self.is_urgent || self.buffer.len() > LAZY_BYTES_MAX || is_due() {
             self.write();
         }
     }
 
-    /// When the notes have to be written in any case.
+    /// When the entries have to be written in any case.
     pub fn next_due(&self) -> Option<Instant> {
         self.due
     }
 
     fn write(&mut self) {
-        if !self.notes.is_empty() {
-            self.bytes += self.notes.len();
+        if !self.buffer.is_empty() {
+            self.bytes += self.buffer.len();
             if self.is_synced() {
                 self.backlog_bytes = 0;
             }
-            self.backlog_bytes += self.notes.len();
+            self.backlog_bytes += self.buffer.len();
             self.appended = self.entries;
-            let room = Vec::with_capacity(self.notes.len());
-            self.writer.append(std::mem::replace(&mut self.notes, room), self.entries);
+            let room = Vec::with_capacity(self.buffer.len());
+            self.writer.append(std::mem::replace(&mut self.buffer, room), self.entries);
         }
         (self.is_urgent, self.due) = (false, None);
     }
 
     /// Whether the state of the node should replace the log now.
-    pub fn is_long(&self) -> bool {
+    pub fn needs_snapshot(&self) -> bool {
         if !self.is_stored || self.since <= EVENTS_MAX && self.bytes <= BYTES_MAX {
             return false;
         }
@@ -300,12 +303,12 @@ impl<M> Journal<M> {
         progress == Progress::Written && self.bytes > last
     }
 
-    /// Whether all notes that the writer has would survive a crash.
+    /// Whether all entries that the writer has are durable.
     fn is_synced(&self) -> bool {
         self.writer.synced() >= self.appended
     }
 
-    /// Whether the node has to wait for the disk: too many messages or notes wait for it, or its
+    /// Whether the node has to wait for the disk: too many messages or entries wait for it, or its
     /// state is being written and the log that follows has become long, too.
     pub fn is_full(&self) -> bool {
         if self.held.len() > HELD_MAX || self.backlog_bytes > BYTES_MAX && !self.is_synced() {
@@ -323,19 +326,19 @@ impl<M> Journal<M> {
     /// after sending the messages that are held now.
     pub fn save(
         &mut self,
-        client: Option<&Asked>,
+        client: Option<&CompanionHandle>,
         state: impl FnOnce(BTreeMap<Loc, Vec<u8>>) -> Vec<u8> + Send + 'static,
     ) {
         self.write();
         (self.since, self.bytes) = (0, 0);
         let saving = self.writer.save();
-        let Some(Asked { at, ask }) = client else {
+        let Some(CompanionHandle { at, ask }) = client else {
             saving.finish(|| state(BTreeMap::new()));
             return;
         };
         let at = *at;
         let ask = ask.clone();
-        let after = self.contacts.sent.get(&at).copied().unwrap_or(0);
+        let after = self.counts.sent.get(&at).copied().unwrap_or(0);
         let finish =
             Box::new(move |bytes| saving.finish(move || state(BTreeMap::from([(at, bytes)]))));
         // The state is not needed if the client has ended.
@@ -344,11 +347,11 @@ impl<M> Journal<M> {
     }
 
     /// Whether the log contains events, and a state could replace them.
-    pub fn is_open(&self) -> bool {
+    pub fn has_events(&self) -> bool {
         self.is_stored && self.since > 0
     }
 
-    /// Whether a state is expected.
+    /// Whether a snapshot has been started but is not yet written.
     pub fn is_saving(&self) -> bool {
         self.writer.state().0 != Progress::Written
     }
@@ -359,8 +362,8 @@ impl<M> Journal<M> {
     }
 
     /// Waits until more messages may leave, or the writer has failed.
-    pub fn news(&self) -> impl Future<Output = ()> + Send + use<M> {
-        self.writer.news()
+    pub fn changed(&self) -> impl Future<Output = ()> + Send + use<M> {
+        self.writer.changed()
     }
 
     /// Whether nothing can be written any more.
@@ -379,8 +382,8 @@ impl<M> Journal<M> {
     }
 }
 
-/// How a node asks its client for its state.
-pub(crate) struct Asked {
+/// The handle with which a node asks its companion for the companion's state.
+pub(crate) struct CompanionHandle {
     pub at: Loc,
     pub ask: mpsc::UnboundedSender<Request>,
 }

@@ -4,13 +4,15 @@
 //! only the source of its messages differs. This crate does not depend on the specification: a
 //! [`Schema`](evc_runtime::Schema) encodes the messages.
 //!
+//! [`Cluster::builder`] starts nodes. [`NodeMain`] puts a command line in front of it.
+//!
 //! Reading order: [`config`] describes a deployment; [`frame`] and [`handshake`] are the protocol
 //! of a connection; [`link`] and [`listener`] are its two ends; `inbox` and `node` connect them to
 //! a process; [`cluster`] runs nodes, [`client`] communicates with them, [`embedded`] and
 //! [`companion`] are clients within the nodes' program, and a [`gateway`] is a client for programs
 //! in other languages; [`mod@program`] is the `main` of a generated program, whose processes a
 //! simulator may step through [`remote`]. [`observe`], [`counters`] and [`metrics`] report what
-//! happens. In an upgrade, `versions` says which peers a node works with, `dialect` translates
+//! happens. In an upgrade, `versions` says which peers a node works with, `translator` converts
 //! frames for those peers, and [`switch`] makes nodes refuse older versions.
 //!
 //! Bytes from the network are validated before they reach a process, and never stop a node. Without
@@ -19,13 +21,36 @@
 //! feature `tls`. Messages between nodes of one program stay in memory. Specifications can also
 //! [sign](signing) single messages, which needs the feature `signing`.
 //!
+//! # Terms
+//!
+//! | term | meaning |
+//! |---|---|
+//! | node | a location that runs a process; a *client* is an external location |
+//! | guest | a client without an address, which the configuration admits by a pattern of names |
+//! | companion | a client in a node's program, whose state that node stores |
+//! | run | one execution of a [`Cluster`] |
+//! | run of a node | its incarnation, named by a random number; a data folder keeps it |
+//! | start | one execution of a node with a data folder; its run has one or more starts |
+//! | directory | the known locations with their addresses; an *open* one learns of new peers |
+//! | founder | one of the first members of a cluster with an open directory |
+//! | hello | the first message of a handshake |
+//! | table | the message types of one version of a specification; its hash is the *fingerprint* |
+//! | gap | a frame that stands for lost messages, so that later ones keep their numbers |
+//! | challenge | a peer's test that a node's data folder is not stale |
+//! | inquiry | the challenges that a starting node asks for; after them, it is *admitted* |
+//! | journal | the write-ahead log of a node's events, with its snapshots |
+//! | head | the header of a log file: the version and the parameters that wrote it |
+//! | note | a small file in a data folder, beside the journal, which is replaced atomically |
+//! | takeover | the migration of a stored state to another version or other parameters |
+//! | switch | the two-phase commit after which nodes refuse older versions |
+//!
 //! # Where things happen
 //!
 //! | behaviour | module |
 //! |---|---|
 //! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
 //! | refusing a node that has lost its state | `handshake::restart_guard` |
-//! | staying out with an old copy of the data folder | `starts`, `inquiry`; `standing` |
+//! | excluding a node with a stale data folder | `starts`, `inquiry`; `admission` |
 //! | keeping the order of messages across the connections of a peer | `listener::order` |
 //! | limits for unfinished frames, and for decoded messages | `listener::reassembly`, `inbox` |
 //! | timers and messages to oneself; actions | `timers`; `actions` |
@@ -35,7 +60,7 @@
 //! | output, log and trace that never block a node | `spool` |
 //! | refusing what clients must not send | `inputs` |
 //! | adding and retiring locations | [`directory`]; `routes`, `node::peers` |
-//! | clients without an address | `listener::guests`, `arrivals` |
+//! | clients without an address | `listener::guests`, `guest_links` |
 //! | requests with their replies | [`calls`] |
 //! | the states of running nodes | [`inspect`] |
 //! | data that are too large for messages | [`bulk`] |
@@ -50,7 +75,7 @@
 
 mod actions;
 pub mod addresses;
-mod arrivals;
+mod admission;
 mod background;
 pub mod bulk;
 pub mod calls;
@@ -61,12 +86,12 @@ pub mod companion;
 mod connection;
 pub mod counters;
 mod destination;
-mod dialect;
 pub mod directory;
 pub mod embedded;
 pub mod frame;
 pub mod gateway;
 mod generated;
+mod guest_links;
 pub mod handshake;
 mod http;
 mod inbox;
@@ -79,7 +104,7 @@ pub mod link;
 pub mod listener;
 pub mod metrics;
 mod node;
-mod notebook;
+mod note_writer;
 pub mod observe;
 mod printable;
 pub mod program;
@@ -92,7 +117,6 @@ mod security;
 pub mod signing;
 mod socket;
 mod spool;
-mod standing;
 mod starts;
 mod stop;
 mod streams;
@@ -100,6 +124,7 @@ pub mod switch;
 mod timers;
 #[cfg(feature = "tls")]
 pub mod tls;
+mod translator;
 mod types;
 mod unverified;
 mod versions;

@@ -17,7 +17,7 @@ pub(crate) fn version(storage: &Storage) -> u128 {
     storage.description.as_ref().and_then(|described| described.version().ok()).unwrap_or(UNKNOWN)
 }
 
-/// The history of a node.
+/// The versions that a node has run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Lineage {
     /// The version before this one, or [`UNKNOWN`].
@@ -50,7 +50,7 @@ impl Stage {
     }
 }
 
-/// The agreement of a node to a switch. Its data folder keeps it as the note.
+/// The agreement of a node to a switch. Its data folder keeps it in a note.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Agreement {
     /// The version that has agreed, and the one before it.
@@ -141,5 +141,5 @@ pub(crate) fn take_digests(input: &mut Reader<'_>) -> Result<Vec<u128>, WireErro
 /// Reads a digest.
 pub(crate) fn take_digest(input: &mut Reader<'_>) -> Result<u128, WireError> {
     let bytes = input.take_bytes(size_of::<u128>())?;
-    Ok(u128::from_be_bytes(bytes.try_into().expect("so many were taken")))
+    Ok(u128::from_be_bytes(bytes.try_into().expect("the slice has 16 bytes")))
 }

@@ -28,7 +28,7 @@
 //! again on the next connection. To detect a cut early, an idle link watches for the peer to close
 //! the connection.
 
-mod contact;
+mod status;
 
 use std::io;
 use std::sync::Arc;
@@ -40,24 +40,24 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::yield_now;
 use tokio::time::{sleep, timeout};
 
-use self::contact::State;
+use self::status::State;
+use crate::admission::Admission;
 use crate::connection::{Connection, GONE, LocalDialer};
-use crate::dialect::Dialect;
 use crate::directory::Address;
 use crate::frame::{self, Whole};
-use crate::handshake::{self, HandshakeError, Hello, Met, TAKEN};
+use crate::handshake::{self, HandshakeError, Hello, Negotiated, TAKEN};
 use crate::metrics::Gauge;
-use crate::observe::{DialError, Watch};
+use crate::observe::{DialError, Reporter};
 use crate::queue::{Loss, Queue};
 use crate::security::Security;
 use crate::signing::{PublicKeys, Signer};
 use crate::socket;
-use crate::standing::Standing;
 use crate::starts::Starts;
 use crate::stop::Stopping;
-use crate::versions::{Introduction, Purpose, Versions};
+use crate::translator::Translator;
+use crate::versions::{Purpose, VersionInfo, Versions};
 
-pub(crate) use self::contact::Contact;
+pub(crate) use self::status::LinkStatus;
 pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
 pub use crate::socket::PEER_TIMEOUT;
 
@@ -70,20 +70,20 @@ pub const FLUSH_TIME_MAX: Duration = Duration::from_secs(1);
 /// How often other tasks may run before a message for a full queue is lost.
 const TURNS_WHEN_FULL: u32 = 8;
 
-/// The data that the links of a location need to speak with other versions.
+/// The data that all links of a location share: its versions, and its keys.
 #[derive(Clone)]
-pub(crate) struct Speaker {
+pub(crate) struct LinkContext {
     pub versions: Arc<Versions>,
     pub keys: Arc<PublicKeys>,
     /// Its private key, if it signs messages.
     pub signer: Option<Arc<Signer>>,
 }
 
-/// Where a link goes.
+/// The destination of a link, and how to connect to it.
 #[derive(Clone)]
 pub(crate) struct Route {
     pub hello: Hello,
-    pub speaker: Speaker,
+    pub link_context: LinkContext,
     pub address: Address,
     pub security: Security,
     /// The connection to a node of the same program.
@@ -92,14 +92,14 @@ pub(crate) struct Route {
     pub at_once: bool,
     /// Whether to connect again after a cut even if there is nothing to send.
     pub stays_connected: bool,
-    /// The standing of the sender, if both ends are nodes.
-    pub standing: Option<Arc<Standing>>,
+    /// The admission state of the sender, if both ends are nodes.
+    pub admission: Option<Arc<Admission>>,
 }
 
 impl Route {
     /// The starts of the sender, if it answers challenges on this route.
     fn starts(&self) -> Option<&Starts> {
-        self.standing.as_ref()?.starts()
+        self.admission.as_ref()?.starts()
     }
 }
 
@@ -109,24 +109,28 @@ pub(crate) struct Link {
     queue: Arc<Queue>,
     /// Whether lost messages keep their numbers.
     has_gaps: bool,
-    contact: Arc<Contact>,
+    status: Arc<LinkStatus>,
 }
 
 impl Link {
     /// Creates a link, and the task that has to run for it.
-    pub fn new(route: Route, watch: Watch, stopping: Stopping) -> (Self, impl Future<Output = ()>) {
+    pub fn new(
+        route: Route,
+        reporter: Reporter,
+        stopping: Stopping,
+    ) -> (Self, impl Future<Output = ()>) {
         let queue = Arc::new(Queue::default());
         let mut link = Self::over(&queue);
         link.has_gaps = route.starts().is_some();
-        let contact = link.contact();
-        let table = Arc::clone(&route.speaker.versions.table);
+        let status = link.status();
+        let table = Arc::clone(&route.link_context.versions.table);
         let pending = Vec::new();
         let worker = Worker {
             route,
-            watch,
+            reporter,
             stopping,
             queue,
-            contact,
+            status,
             pending,
             table,
             begin: 0,
@@ -137,12 +141,12 @@ impl Link {
 
     /// The sending end of a queue that the caller writes to a connection.
     pub fn over(queue: &Arc<Queue>) -> Self {
-        Self { queue: Arc::clone(queue), has_gaps: false, contact: Arc::new(Contact::new()) }
+        Self { queue: Arc::clone(queue), has_gaps: false, status: Arc::new(LinkStatus::new()) }
     }
 
     /// The state of its connection.
-    pub fn contact(&self) -> Arc<Contact> {
-        Arc::clone(&self.contact)
+    pub fn status(&self) -> Arc<LinkStatus> {
+        Arc::clone(&self.status)
     }
 
     /// Reports how many messages wait.
@@ -159,7 +163,7 @@ impl Link {
         self.queue.push(frame)
     }
 
-    /// Notes that the next message is lost.
+    /// Skips the number of a lost message.
     pub fn skip(&self) {
         if self.has_gaps {
             self.queue.skip();
@@ -188,29 +192,35 @@ impl Drop for Link {
     }
 }
 
-/// Connects and shakes hands.
-pub(crate) async fn dial(route: &Route, purpose: Purpose) -> Result<(Connection, Met), DialError> {
-    let Speaker { versions, keys, .. } = &route.speaker;
-    let introduce = async |purpose, starts| {
+/// Connects and does the handshake. Falls back to older versions of the protocol if the peer
+/// refuses.
+pub(crate) async fn dial(
+    route: &Route,
+    purpose: Purpose,
+) -> Result<(Connection, Negotiated), DialError> {
+    let LinkContext { versions, keys, .. } = &route.link_context;
+    let initiate = async |purpose, starts| {
         let mut connection = connect(route).await?;
-        let met = handshake::introduce(&mut connection, route.hello, versions, purpose, starts);
-        let met = met.await.map_err(DialError::Handshake)?;
-        Ok((connection, met))
+        let negotiated =
+            handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
+        let negotiated = negotiated.await.map_err(DialError::Handshake)?;
+        Ok((connection, negotiated))
     };
-    let mut dialled = introduce(purpose, route.starts()).await;
+    let mut dialled = initiate(purpose, route.starts()).await;
     // An older evc knows no inquiry. It accepts or refuses the node like any other connection.
     let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
     if route.starts().is_some() && is_refused_before(&dialled, handshake::CHALLENGED) {
-        dialled = introduce(purpose, None).await;
+        dialled = initiate(purpose, None).await;
     }
     if purpose == Purpose::Messages && is_refused_before(&dialled, handshake::VERSION) {
-        dialled = dial_plainly(route).await;
+        dialled = dial_legacy(route).await;
     }
-    if let Some(standing) = &route.standing {
-        standing.hear(route.hello.to, dialled.as_ref().map(drop)).await;
+    if let Some(admission) = &route.admission {
+        admission.record_handshake(route.hello.to, dialled.as_ref().map(drop)).await;
     }
     let dialled = dialled?;
-    keys.scopes.meet(route.hello.to, dialled.1.is_plain.then_some(dialled.1.table.fingerprint));
+    keys.scopes
+        .set_peer(route.hello.to, dialled.1.is_legacy.then_some(dialled.1.table.fingerprint));
     Ok(dialled)
 }
 
@@ -224,24 +234,24 @@ fn is_refused_before<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
 
 /// Connects to a node of an older evc, which accepts only the messages of its own version. Tries
 /// the handshake of the predecessor first, then that of this version.
-async fn dial_plainly(route: &Route) -> Result<(Connection, Met), DialError> {
-    let versions = &route.speaker.versions;
-    let admitted = versions.admit(route.hello.to, Introduction::default());
+async fn dial_legacy(route: &Route) -> Result<(Connection, Negotiated), DialError> {
+    let versions = &route.link_context.versions;
+    let admitted = versions.admit(route.hello.to, VersionInfo::default());
     admitted.map_err(|why| DialError::Handshake(HandshakeError::Incompatible(why)))?;
-    let shake = async |hello, table: &Arc<Table>| {
+    let attempt = async |hello, table: &Arc<Table>| {
         let mut connection = connect(route).await?;
         handshake::dial(&mut connection, hello).await.map_err(DialError::Handshake)?;
         handshake::compare(&versions.table, table).map_err(DialError::Handshake)?;
-        Ok((connection, Met::plain(Arc::clone(table))))
+        Ok((connection, Negotiated::legacy(Arc::clone(table))))
     };
     if let Some(old) = &versions.old {
         let version = handshake::version(old.has_signed_values());
-        match shake(Hello { version, fingerprint: old.fingerprint, ..route.hello }, old).await {
+        match attempt(Hello { version, fingerprint: old.fingerprint, ..route.hello }, old).await {
             Err(DialError::Handshake(HandshakeError::Refused { .. })) => {}
             dialled => return dialled,
         }
     }
-    shake(route.hello, &versions.table).await
+    attempt(route.hello, &versions.table).await
 }
 
 async fn connect(route: &Route) -> Result<Connection, DialError> {
@@ -250,17 +260,17 @@ async fn connect(route: &Route) -> Result<Connection, DialError> {
     }
     let stream = socket::connect(&route.address.now()).await.map_err(DialError::Connect)?;
     let to = route.hello.to;
-    let machine = route.speaker.versions.directory.as_ref().map_or(to, |it| it.machine(to));
+    let machine = route.link_context.versions.directory.as_ref().map_or(to, |it| it.machine(to));
     let secured = route.security.dial(stream, machine).await;
     secured.map_err(DialError::Handshake)
 }
 
 struct Worker {
     route: Route,
-    watch: Watch,
+    reporter: Reporter,
     stopping: Stopping,
     queue: Arc<Queue>,
-    contact: Arc<Contact>,
+    status: Arc<LinkStatus>,
     /// Messages taken from the queue, in the form in which they are written.
     pending: Vec<u8>,
     /// The table by which they are encoded.
@@ -281,7 +291,7 @@ enum End {
 impl Worker {
     async fn run(mut self) {
         let mut stopping = self.stopping.clone();
-        let directory = self.route.speaker.versions.directory.clone();
+        let directory = self.route.link_context.versions.directory.clone();
         let to = self.to();
         let retirement = async {
             match &directory {
@@ -296,10 +306,10 @@ impl Worker {
             }
             sleep(FLUSH_TIME_MAX).await;
         };
-        let standing = self.route.standing.clone();
+        let admission = self.route.admission.clone();
         let exclusion = async {
-            match &standing {
-                Some(standing) => standing.exclusion().await,
+            match &admission {
+                Some(admission) => admission.exclusion().await,
                 None => std::future::pending().await,
             }
         };
@@ -312,16 +322,17 @@ impl Worker {
         self.abandon();
     }
 
-    /// Counts the messages that the link has not sent.
+    /// Closes the link, and reports its unsent messages as lost.
     fn abandon(self) {
         self.queue.close();
-        self.contact.set(State::Failing);
+        self.status.set(State::Failing);
         let pending = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
         let left = pending.messages + self.queue.messages();
-        let directory = self.route.speaker.versions.directory.as_ref();
-        match directory.is_some_and(|directory| directory.is_retired(self.to())) {
-            true => (0..left).for_each(|_| self.watch.lost(self.to(), &Loss::NoPlace)),
-            false => self.watch.left(self.to(), left),
+        let directory = self.route.link_context.versions.directory.as_ref();
+        if directory.is_some_and(|directory| directory.is_retired(self.to())) {
+            (0..left).for_each(|_| self.reporter.lost(self.to(), &Loss::NoPlace));
+        } else {
+            self.reporter.left(self.to(), left);
         }
     }
 
@@ -330,8 +341,8 @@ impl Worker {
     }
 
     async fn carry(&mut self) {
-        if let Some(standing) = &self.route.standing
-            && !standing.is_admitted(&mut self.stopping).await
+        if let Some(admission) = &self.route.admission
+            && !admission.wait_until_admitted(&mut self.stopping).await
         {
             return;
         }
@@ -339,10 +350,10 @@ impl Worker {
             if self.pending.is_empty() && !self.is_needed().await {
                 return;
             }
-            let Some((mut connection, met)) = self.connect().await else { return };
-            self.contact.set(State::Connected(Arc::clone(&met.table)));
-            let end = self.serve(&mut connection, &met).await;
-            self.contact.set(State::Idle);
+            let Some((mut connection, negotiated)) = self.connect().await else { return };
+            self.status.set(State::Connected(Arc::clone(&negotiated.table)));
+            let end = self.serve(&mut connection, &negotiated).await;
+            self.status.set(State::Idle);
             match end {
                 End::Done => return,
                 // When a run stops, nodes close each other's connections; this loses nothing.
@@ -361,25 +372,25 @@ impl Worker {
         tokio::select! {
             biased;
             more = self.queue.wait() => more,
-            () = self.contact.wanted() => true,
+            () = self.status.wanted() => true,
             () = sleep(BACK_OFF.1), if was_cut && self.route.stays_connected => true,
         }
     }
 
     fn unreached(&mut self, error: &DialError) {
         let last = self.failing.replace(error.cause());
-        self.watch.unreached(self.to(), &self.route.address.now(), error, last != self.failing);
+        self.reporter.unreached(self.to(), &self.route.address.now(), error, last != self.failing);
     }
 
     /// Connects, with retries; gives up at the first failure after the node has stopped.
-    async fn connect(&mut self) -> Option<(Connection, Met)> {
+    async fn connect(&mut self) -> Option<(Connection, Negotiated)> {
         let (mut pause, pause_max) = BACK_OFF;
         loop {
             let last = self.stopping.is_set();
             self.route.address.forget_changes();
             match dial(&self.route, Purpose::Messages).await {
                 Ok(connection) => {
-                    self.watch.reached(
+                    self.reporter.reached(
                         self.to(),
                         &self.route.address.now(),
                         self.failing.is_some(),
@@ -389,7 +400,7 @@ impl Worker {
                 }
                 Err(error) => self.unreached(&error),
             }
-            self.contact.set(State::Failing);
+            self.status.set(State::Failing);
             if last {
                 return None;
             }
@@ -401,7 +412,7 @@ impl Worker {
         }
     }
 
-    async fn serve(&mut self, connection: &mut Connection, met: &Met) -> End {
+    async fn serve(&mut self, connection: &mut Connection, negotiated: &Negotiated) -> End {
         loop {
             if self.pending.is_empty() {
                 tokio::select! {
@@ -418,11 +429,13 @@ impl Worker {
                 }
                 self.gather();
             }
-            if let Err(why) = self.route.speaker.versions.admit(self.to(), met.introduction) {
+            if let Err(why) =
+                self.route.link_context.versions.admit(self.to(), negotiated.version_info)
+            {
                 return End::Cut(io::Error::other(why));
             }
-            self.translate(&met.table);
-            if self.route.starts().is_some() && !met.is_challenged {
+            self.translate(&negotiated.table);
+            if self.route.starts().is_some() && !negotiated.is_challenged {
                 self.remove_gaps();
             }
             if let Err(error) = self.write(connection).await {
@@ -435,29 +448,33 @@ impl Worker {
     fn gather(&mut self) {
         frame::empty(&mut self.pending);
         self.queue.take(&mut self.pending);
-        if !Arc::ptr_eq(&self.table, &self.route.speaker.versions.table) {
-            self.table = Arc::clone(&self.route.speaker.versions.table);
+        if !Arc::ptr_eq(&self.table, &self.route.link_context.versions.table) {
+            self.table = Arc::clone(&self.route.link_context.versions.table);
         }
         if self.route.local_dialer.is_none() {
-            self.watch.flush_trace();
+            self.reporter.flush_trace();
         }
     }
 
     /// Encodes the pending messages by the table of a connection.
     fn translate(&mut self, table: &Arc<Table>) {
         let to = self.to();
-        let signer = self.route.speaker.signer.as_deref();
-        let codecs = &self.route.speaker.versions.table.codecs;
-        let Some(dialect) = Dialect::new(&self.table, table, codecs, to, signer) else { return };
+        let signer = self.route.link_context.signer.as_deref();
+        let codecs = &self.route.link_context.versions.table.codecs;
+        let Some(translator) = Translator::new(&self.table, table, codecs, to, signer) else {
+            return;
+        };
         let frames = self.pending.get(self.begin..).unwrap_or_default();
         let has_gaps = self.route.starts().is_some();
-        self.pending = dialect.translate(frames, has_gaps, &mut |loss| self.watch.lost(to, &loss));
+        self.pending =
+            translator.translate(frames, has_gaps, &mut |loss| self.reporter.lost(to, &loss));
         self.begin = 0;
         self.table = Arc::clone(table);
         self.queue.resized(self.pending.len());
     }
 
-    /// Removes the pending gaps for an older evc. The next connection starts behind them.
+    /// Removes the pending gaps for an older evc. The numbers of the next connection start after
+    /// them.
     fn remove_gaps(&mut self) {
         let frames = self.pending.get(self.begin..).unwrap_or_default();
         let lost = frame::whole(frames).lost;
@@ -489,7 +506,7 @@ impl Worker {
             self.queue.written(bytes);
             // The next connection starts after them.
             self.route.hello.first.number += messages as u64 + lost;
-            self.watch.counters.sent(messages);
+            self.reporter.counters.sent(messages);
         }
         self.pending.clear();
         self.begin = 0;
@@ -527,7 +544,7 @@ async fn next_byte(connection: &mut Connection) -> io::Result<Option<u8>> {
     Ok(byte.into_iter().take(count).next())
 }
 
-/// The error if the peer sends something, which it should not.
+/// The error for a peer that closes the connection or sends data. A link expects neither.
 fn unexpected(end: io::Result<Option<u8>>) -> io::Error {
     use io::{Error, ErrorKind};
     match end {

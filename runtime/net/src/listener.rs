@@ -6,7 +6,7 @@
 //!
 //! If the inbox is full, the listener stops reading, which blocks the peer's writes (backpressure).
 //! The number of connections is limited. Silent peers are disconnected when the time for the
-//! [handshake] is over, or sooner if a new connection needs the place.
+//! [handshake] is over, or sooner if a new connection needs the slot.
 
 mod guests;
 mod order;
@@ -25,23 +25,23 @@ use tokio::task::{AbortHandle, JoinError, JoinSet};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
-use self::guests::Trying;
+use self::guests::FirstAttempt;
 use self::order::ConnectionOrder;
 use self::reassembly::{Budget, Reassembly};
-use crate::arrivals::Arrivals;
 use crate::connection::{Connection, Stream};
 use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Met, Proof, TAKEN};
-use crate::inbox::{Delivery, SIZE_MAX, Slot};
+use crate::guest_links::GuestLinks;
+use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Negotiated, Proof, TAKEN};
+use crate::inbox::{Delivery, InboxSender, SIZE_MAX};
 use crate::inputs::InputRule;
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
-use crate::observe::{Rejection, Watch};
+use crate::observe::{Rejection, Reporter};
 use crate::renumbering::{Renumbered, Renumbering};
 use crate::security::Security;
-use crate::signing::values::{Claim, is_few};
-use crate::signing::{SignatureError, Signers};
+use crate::signing::values::{ValueSignature, is_few};
+use crate::signing::{SignatureError, Verifier};
 use crate::socket::{Acceptor, Peer};
 use crate::starts::StartId;
 use crate::stop::Stopping;
@@ -63,18 +63,18 @@ pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
 
 /// The source of the connections of a listener.
-pub(crate) enum Intake {
+pub(crate) enum ConnectionSource {
     /// Peers connect to a socket, which follows an address.
     Socket(Acceptor, Address),
     /// The location is a guest, which connects to the nodes.
-    Visits(Trying),
+    Subscriptions(FirstAttempt),
 }
 
 /// The listener of one location.
 pub(crate) struct Listener<S: Schema> {
-    pub intake: Intake,
+    pub connection_source: ConnectionSource,
     /// The links to the guests that have connected.
-    pub arrivals: Arc<Arrivals>,
+    pub guest_links: Arc<GuestLinks>,
     /// Connections from nodes of the same program.
     pub local: mpsc::UnboundedReceiver<Connection>,
     pub policy: AcceptPolicy,
@@ -83,11 +83,11 @@ pub(crate) struct Listener<S: Schema> {
     pub bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
     pub versions: Arc<Versions>,
     pub security: Security,
-    pub signers: Arc<Signers>,
+    pub verifier: Arc<Verifier>,
     pub schema: Arc<S>,
     pub input_rule: Arc<InputRule>,
-    pub inbox: Slot<S::Msg>,
-    pub watch: Watch,
+    pub inbox: InboxSender<S::Msg>,
+    pub reporter: Reporter,
     pub stopping: Stopping,
     /// Whether the node verifies messages with few signatures itself.
     pub defers_verification: bool,
@@ -102,19 +102,19 @@ impl<S: Schema> Listener<S> {
     /// Accepts connections until the run stops or the inbox is closed.
     pub async fn run(self) {
         let Self {
-            intake,
-            arrivals,
+            connection_source,
+            guest_links,
             mut local,
             policy,
             directory,
             bulk,
             versions,
             security,
-            signers,
+            verifier,
             schema,
             input_rule,
             inbox,
-            watch,
+            reporter,
             mut stopping,
             defers_verification,
         } = self;
@@ -127,24 +127,24 @@ impl<S: Schema> Listener<S> {
             bulk,
             versions,
             security,
-            signers,
+            verifier,
             schema,
             input_rule,
             inbox,
-            watch,
+            reporter,
             connection_order,
             budget,
-            arrivals,
-            guest_places: Semaphore::new(GUEST_CONNECTIONS_MAX),
+            guest_links,
+            guest_permits: Semaphore::new(GUEST_CONNECTIONS_MAX),
             defers_verification,
         });
-        let (mut socket, address) = match intake {
-            Intake::Socket(socket, address) => (socket, address),
-            Intake::Visits(trying) => {
+        let (mut socket, address) = match connection_source {
+            ConnectionSource::Socket(socket, address) => (socket, address),
+            ConnectionSource::Subscriptions(first_attempt) => {
                 return tokio::select! {
                     () = stopping.wait() => {}
                     () = shared.inbox.closed() => {}
-                    () = shared.visit_all(trying) => {}
+                    () = shared.receive_all_outputs(first_attempt) => {}
                 };
             }
         };
@@ -154,9 +154,9 @@ impl<S: Schema> Listener<S> {
         let (sender, mut moves) = mpsc::channel(1);
         // It ends with this function.
         let mut moving = JoinSet::new();
-        moving.spawn(move_along(shared.watch.at, address, here.clone(), sender));
+        moving.spawn(follow_address(shared.reporter.at, address, here.clone(), sender));
         loop {
-            shared.watch.counters.connected(connections.len());
+            shared.reporter.counters.connected(connections.len());
             tokio::select! {
                 () = stopping.wait() => break,
                 () = shared.inbox.closed() => break,
@@ -173,16 +173,16 @@ impl<S: Schema> Listener<S> {
                         let serve = Arc::clone(&shared).serve(stream, peer.clone(), token);
                         let task = connections.spawn(serve);
                         handshakes.push_back(Handshake { pending, peer, task });
-                        let free = shared.guest_places.available_permits();
+                        let free = shared.guest_permits.available_permits();
                         if connections.len() > connections_max + GUEST_CONNECTIONS_MAX - free {
                             let oldest = handshakes.pop_front().expect("there is the new one");
                             oldest.task.abort();
                             let rejection = Rejection::TooManyConnections(connections_max);
-                            shared.watch.rejected(&oldest.peer, None, &rejection);
+                            shared.reporter.rejected(&oldest.peer, None, &rejection);
                         }
                     }
                     Err(error) => {
-                        shared.watch.accept_failed(&error);
+                        shared.reporter.accept_failed(&error);
                         sleep(ACCEPT_PAUSE).await;
                     }
                 },
@@ -203,7 +203,12 @@ struct Handshake {
 
 /// Listens at each new address of a location, and sends the sockets. Retries if the new address is
 /// not assigned to the machine yet.
-async fn move_along(at: Loc, mut address: Address, mut here: Peer, moves: mpsc::Sender<Acceptor>) {
+async fn follow_address(
+    at: Loc,
+    mut address: Address,
+    mut here: Peer,
+    moves: mpsc::Sender<Acceptor>,
+) {
     let mut failing = None;
     loop {
         tokio::select! {
@@ -255,16 +260,16 @@ struct Shared<S: Schema> {
     bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
     versions: Arc<Versions>,
     security: Security,
-    signers: Arc<Signers>,
+    verifier: Arc<Verifier>,
     schema: Arc<S>,
     input_rule: Arc<InputRule>,
-    inbox: Slot<S::Msg>,
-    watch: Watch,
+    inbox: InboxSender<S::Msg>,
+    reporter: Reporter,
     connection_order: ConnectionOrder,
     budget: Budget,
-    arrivals: Arc<Arrivals>,
+    guest_links: Arc<GuestLinks>,
     /// One permit for each further connection of a guest.
-    guest_places: Semaphore,
+    guest_permits: Semaphore,
     defers_verification: bool,
 }
 
@@ -278,7 +283,7 @@ async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
 }
 
 /// The result of a handshake.
-type Accepted = Result<(BufReader<Connection>, Hello, Met), HandshakeError>;
+type Accepted = Result<(BufReader<Connection>, Hello, Negotiated), HandshakeError>;
 
 /// The kind of a peer, which decides what it may send.
 #[derive(Clone, Copy)]
@@ -293,7 +298,7 @@ enum Role {
 struct Source<'s> {
     from: Loc,
     role: Role,
-    met: &'s Met,
+    negotiated: &'s Negotiated,
     /// The translation of its messages, unless they are those of this version.
     numbers: Option<&'s Renumbering>,
     /// Whether its messages may mention locations that the directory does not have.
@@ -310,7 +315,7 @@ impl Source<'_> {
 struct Decoded<M> {
     msg: M,
     /// The signatures of values in it that have to be verified.
-    claims: Vec<Claim>,
+    signatures: Vec<ValueSignature>,
     /// Its size, as the inbox counts it.
     size: usize,
 }
@@ -335,37 +340,41 @@ impl<S: Schema> Shared<S> {
     async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
         let mut stream = BufReader::new(connection);
         let Self { policy, directory, versions, .. } = self;
-        let greeted = handshake::greet(&mut stream, policy, directory, versions, proof);
-        let (hello, met) = greeted.await?;
-        self.signers.keys.scopes.meet(hello.from, met.is_plain.then_some(met.table.fingerprint));
-        Ok((stream, hello, met))
+        let responded = handshake::respond(&mut stream, policy, directory, versions, proof);
+        let (hello, negotiated) = responded.await?;
+        self.verifier
+            .keys
+            .scopes
+            .set_peer(hello.from, negotiated.is_legacy.then_some(negotiated.table.fingerprint));
+        Ok((stream, hello, negotiated))
     }
 
     /// Receives the messages of a connection, and reports why it is closed.
     async fn receive(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
         match accepted {
-            Err(error) => self.watch.rejected(peer, None, &Rejection::Handshake(error)),
-            Ok((stream, hello, met)) if met.purpose == Purpose::Bulk => {
+            Err(error) => self.reporter.rejected(peer, None, &Rejection::Handshake(error)),
+            Ok((stream, hello, negotiated)) if negotiated.purpose == Purpose::Bulk => {
                 if let Some(bulk) = &self.bulk {
                     // If the application has ended, closing the connection tells the peer.
                     drop(bulk.send((hello.from, Box::new(stream))).await);
                 }
             }
-            Ok((stream, hello, met)) => {
-                let served = match self.directory.is_guest(hello.from) {
-                    true => self.serve_guest(stream, hello, &met, is_local).await,
-                    false => self.take_frames(stream, hello, &met, is_local).await,
+            Ok((stream, hello, negotiated)) => {
+                let served = if self.directory.is_guest(hello.from) {
+                    self.serve_guest(stream, hello, &negotiated, is_local).await
+                } else {
+                    self.take_frames(stream, hello, &negotiated, is_local).await
                 };
                 if let Err(rejection) = served {
-                    self.watch.rejected(peer, Some(hello.from), &rejection);
+                    self.reporter.rejected(peer, Some(hello.from), &rejection);
                 }
             }
         }
     }
 
     /// Challenges a node with a data folder, and returns its start. Records the start, unless the
-    /// node only inquires. With an open directory, an inquiry records a new peer, and then confirms
-    /// that: founders rely on it.
+    /// connection is an inquiry. With an open directory, an inquiry records a new peer, and then
+    /// confirms that: founders rely on it.
     async fn challenge(
         &self,
         stream: &mut BufReader<Connection>,
@@ -392,16 +401,17 @@ impl<S: Schema> Shared<S> {
         &self,
         mut stream: BufReader<Connection>,
         Hello { from, first: mut message_id, .. }: Hello,
-        met: &Met,
+        negotiated: &Negotiated,
         is_local: bool,
     ) -> Result<(), Rejection> {
-        let mut lease = self.connection_order.wait(from, message_id.run).await;
+        let mut connection_guard = self.connection_order.wait(from, message_id.run).await;
         let mut start = None;
-        if met.is_challenged {
-            let challenged = self.challenge(&mut stream, from, message_id.run, met.purpose).await;
+        if negotiated.is_challenged {
+            let challenged =
+                self.challenge(&mut stream, from, message_id.run, negotiated.purpose).await;
             start = Some(challenged.map_err(Rejection::Handshake)?);
         }
-        if met.purpose == Purpose::Inquiry {
+        if negotiated.purpose == Purpose::Inquiry {
             return Ok(());
         }
         let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
@@ -413,24 +423,24 @@ impl<S: Schema> Shared<S> {
         };
         let mut payload = Vec::new();
         let mut batch = Vec::new();
-        let mut claims = Vec::new();
+        let mut signatures = Vec::new();
         let table = &self.versions.table;
-        let numbers = Renumbering::between(&met.table, table, &table.codecs);
+        let numbers = Renumbering::between(&negotiated.table, table, &table.codecs);
         let origin = self.defers_verification.then(Arc::<ConnectionState>::default);
         loop {
             let read = tokio::select! {
                 biased;
                 read = reassembly.read(&mut stream, &mut payload) => read,
-                () = lease.expired() => return Ok(()),
+                () = connection_guard.expired() => return Ok(()),
                 error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
-            lease.mark_used();
+            connection_guard.mark_used();
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;
             let admits_names = self.directory.is_open() || self.directory.has_guests();
-            let source = Source { from, role, met, numbers: numbers.as_ref(), admits_names };
+            let source = Source { from, role, negotiated, numbers: numbers.as_ref(), admits_names };
             let decoded = loop {
                 let number = message_id;
                 let gap = start.and_then(|_| frame::gap(&payload));
@@ -440,9 +450,13 @@ impl<S: Schema> Shared<S> {
                     duplicates = duplicates.saturating_sub(gap.unwrap_or(1));
                 } else {
                     match self.decode(&source, &payload) {
-                        Ok(Some(Decoded { msg, claims: carried, size: more })) => {
+                        Ok(Some(Decoded { msg, signatures: carried, size: more })) => {
                             size += more;
-                            claims.extend(carried.into_iter().map(|claim| (batch.len(), claim)));
+                            signatures.extend(
+                                carried
+                                    .into_iter()
+                                    .map(|value_signature| (batch.len(), value_signature)),
+                            );
                             batch.push(Delivery {
                                 from: Some((from, number)),
                                 msg,
@@ -460,15 +474,15 @@ impl<S: Schema> Shared<S> {
             let reservation = self.inbox.reserve(size);
             frame::empty(&mut payload);
             drop(share);
-            let verified = self.verify(&mut claims, &mut batch, origin.as_ref()).await;
+            let verified = self.verify(&mut signatures, &mut batch, origin.as_ref()).await;
             let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
-            self.versions.admit(from, met.introduction).map_err(refused)?;
+            self.versions.admit(from, negotiated.version_info).map_err(refused)?;
             if self.directory.is_retired(from) {
                 batch.clear();
                 self.inbox.deliver(&mut batch, reservation);
                 return Err(Rejection::Handshake(HandshakeError::Retired(from)));
             }
-            if !self.policy.restart_guard.note(from, start, message_id)
+            if !self.policy.restart_guard.advance(from, start, message_id)
                 || !self.inbox.deliver(&mut batch, reservation)
             {
                 // The peer has started again, or the node has stopped. Closing without the last
@@ -491,23 +505,24 @@ impl<S: Schema> Shared<S> {
     /// first invalid one remain in the batch.
     async fn verify(
         &self,
-        claims: &mut Vec<(usize, Claim)>,
+        signatures: &mut Vec<(usize, ValueSignature)>,
         batch: &mut Vec<Delivery<S::Msg>>,
         origin: Option<&Arc<ConnectionState>>,
     ) -> Result<(), Rejection> {
         let mut verified = Ok(());
-        if !claims.is_empty() && (origin.is_none() || !is_few(claims.len())) {
-            verified = self.signers.verify(std::mem::take(claims)).await;
+        if !signatures.is_empty() && (origin.is_none() || !is_few(signatures.len())) {
+            verified = self.verifier.verify(std::mem::take(signatures)).await;
         }
-        if let Err((place, _)) = verified {
-            batch.truncate(place);
+        if let Err((index, _)) = verified {
+            batch.truncate(index);
         }
         if let Some(origin) = origin {
-            let mut claims = claims.drain(..).peekable();
-            for (place, delivery) in batch.iter_mut().enumerate() {
-                let taken = std::iter::from_fn(|| claims.next_if(|(of, _)| *of == place));
-                delivery.unverified =
-                    Some(origin.unverified(taken.map(|(_, claim)| claim).collect()));
+            let mut signatures = signatures.drain(..).peekable();
+            for (index, delivery) in batch.iter_mut().enumerate() {
+                let taken = std::iter::from_fn(|| signatures.next_if(|(of, _)| *of == index));
+                delivery.unverified = Some(
+                    origin.unverified(taken.map(|(_, value_signature)| value_signature).collect()),
+                );
             }
         }
         verified.map_err(|(_, error)| Rejection::Signature(error))
@@ -519,8 +534,8 @@ impl<S: Schema> Shared<S> {
         source: &Source<'_>,
         payload: &[u8],
     ) -> Result<Option<Decoded<S::Msg>>, Rejection> {
-        let Source { from, role, met, numbers, .. } = *source;
-        let opened = self.signers.open(met.table.fingerprint, from, payload);
+        let Source { from, role, negotiated, numbers, .. } = *source;
+        let opened = self.verifier.open(negotiated.table.fingerprint, from, payload);
         let (mut message, signed) = opened.map_err(Rejection::Signature)?;
         let mut renumbered = Vec::new();
         if let Some(numbers) = numbers {
@@ -528,7 +543,7 @@ impl<S: Schema> Shared<S> {
             if let Renumbered::Unknown(header) | Renumbered::Inexpressible(header) =
                 written.map_err(Rejection::Message)?
             {
-                self.watch.skipped(from, header);
+                self.reporter.skipped(from, header);
                 return Ok(None);
             }
             message = &renumbered;
@@ -545,16 +560,17 @@ impl<S: Schema> Shared<S> {
         match role {
             Role::Node => {}
             Role::Client => {
-                let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
+                let admitted = self.input_rule.admit(self.reporter.at, from, &*self.schema, &msg);
                 admitted.map_err(Rejection::Input)?;
             }
             Role::Guest => self.input_rule.check(&*self.schema, &msg).map_err(Rejection::Guest)?,
         }
-        let claims = match has_signed {
-            true => self.signers.claims(&*self.schema, &msg).map_err(Rejection::Signature)?,
-            false => Vec::new(),
+        let signatures = if has_signed {
+            self.verifier.signatures(&*self.schema, &msg).map_err(Rejection::Signature)?
+        } else {
+            Vec::new()
         };
         let msg = if signed { self.schema.mark(msg, true) } else { msg };
-        Ok(Some(Decoded { msg, claims, size }))
+        Ok(Some(Decoded { msg, signatures, size }))
     }
 }

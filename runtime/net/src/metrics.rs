@@ -39,17 +39,17 @@ use crate::readiness::Unready;
 
 pub(crate) use server::Server;
 
-/// How many messages wait somewhere.
+/// A function that returns the current length of a queue.
 pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;
 
-/// The certificates that a location depends on, each with its end in seconds of Unix time.
+/// The certificates that a location depends on, each with its expiry in seconds of Unix time.
 pub(crate) type Expiries = Box<dyn Fn() -> Vec<(&'static str, u64)> + Send + Sync>;
 
 /// The queue of each link of a location.
 pub(crate) type Queues = Arc<Mutex<Vec<(Loc, Gauge)>>>;
 
 /// The source of one node's metrics.
-pub(crate) struct Gauges {
+pub(crate) struct MetricSources {
     pub at: Loc,
     pub counters: Arc<Counters>,
     pub inbox: Gauge,
@@ -80,10 +80,10 @@ impl Metric {
 type Sample = (Vec<(&'static str, String)>, u64);
 
 /// The page with the metrics of those nodes.
-pub(crate) fn text(nodes: &[Gauges]) -> String {
+pub(crate) fn text(nodes: &[MetricSources]) -> String {
     let mut text = String::new();
     let by_header = |which: fn(&(u64, u64)) -> u64| {
-        move |node: &Gauges| {
+        move |node: &MetricSources| {
             let counted = node.counters.headers_counted().into_iter();
             let counted = counted.map(|(header, counts)| (header.to_string(), which(&counts)));
             counted.map(|(header, count)| (vec![("header", header)], count)).collect()
@@ -156,7 +156,7 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
 }
 
 /// One line for each reason for which one of the nodes is not ready.
-fn unready_lines(nodes: &[Gauges]) -> String {
+fn unready_lines(nodes: &[MetricSources]) -> String {
     let mut lines = String::new();
     for node in nodes {
         for reason in node.counters.readiness().reasons() {
@@ -170,8 +170,8 @@ fn unready_lines(nodes: &[Gauges]) -> String {
 fn family(
     text: &mut String,
     Metric { name, kind, help }: Metric,
-    nodes: &[Gauges],
-    samples: impl Fn(&Gauges) -> Vec<Sample>,
+    nodes: &[MetricSources],
+    samples: impl Fn(&MetricSources) -> Vec<Sample>,
 ) {
     *text += &format!("# HELP evc_{name} {help}\n# TYPE evc_{name} {kind}\n");
     for node in nodes {

@@ -32,20 +32,20 @@ use tokio::time::{Instant, timeout_at};
 use tracing::{Level, error, trace, trace_span, warn};
 
 use crate::actions::{Actions, Pacing};
-use crate::arrivals::Arrivals;
+use crate::admission::Admission;
 use crate::destination::Destinations;
+use crate::guest_links::GuestLinks;
 use crate::handshake::MessageId;
-use crate::inbox::{Delivery, HANDED_OVER_MAX, Inbox, Slot};
+use crate::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
 use crate::inspect::Inspections;
 use crate::journal::entry::Entry;
-use crate::journal::past::{Past, Timer};
-use crate::journal::{Asked, Held, Journal};
+use crate::journal::snapshot::{Snapshot, Timer};
+use crate::journal::{CompanionHandle, Held, Journal};
 use crate::link::FLUSH_TIME_MAX;
 use crate::metrics;
-use crate::observe::Watch;
+use crate::observe::Reporter;
 use crate::routes::Routes;
-use crate::signing::{Signer, Signers};
-use crate::standing::Standing;
+use crate::signing::{Signer, Verifier};
 use crate::stop::{Stopper, Stopping};
 use crate::timers::{Delayed, Queues};
 use crate::unverified::{ProcessCopier, Unverified};
@@ -54,32 +54,32 @@ use crate::unverified::{ProcessCopier, Unverified};
 const EVENTS_IN_A_ROW: u32 = 64;
 
 /// After this number of events, a node without log or signatures lets other tasks of the program
-/// run; other nodes do so after [`EVENTS_IN_A_ROW`]. Links write then, so a longer turn saves
+/// run; other nodes do so after [`EVENTS_IN_A_ROW`]. Links write then, so a longer time slice saves
 /// system calls.
 const EVENTS_IN_A_TURN: u32 = 4 * EVENTS_IN_A_ROW;
 
 /// How often other tasks may run before a message for a node of this program is lost. This many
-/// turns let the receiver handle all the messages that it has taken from its inbox.
-const TURNS_WHEN_FULL: u32 = 4 * HANDED_OVER_MAX as u32 / EVENTS_IN_A_TURN;
+/// yields let the receiver handle all the messages that it has taken from its inbox.
+const TURNS_WHEN_FULL: u32 = 4 * LOCAL_MESSAGES_MAX as u32 / EVENTS_IN_A_TURN;
 
 /// The number of waiting messages to itself at which a node prefers them to its inbox.
 pub(crate) const OWN_MAX: usize = 1024;
 
 /// One node.
 pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
-    pub watch: Watch,
+    pub reporter: Reporter,
     /// `None` where the specification places no process.
     pub process: Option<P>,
     pub schema: Arc<S>,
     /// Its private key, if it signs.
     pub signer: Option<Arc<Signer>>,
     /// The public keys of all signers; `None` if the node's messages contain no signed values.
-    pub signers: Option<Arc<Signers>>,
+    pub verifier: Option<Arc<Verifier>>,
     pub copier: ProcessCopier,
     pub inbox: Inbox<P::Msg>,
     pub destinations: Destinations<P::Msg>,
     pub routes: Routes,
-    pub arrivals: Arc<Arrivals>,
+    pub guest_links: Arc<GuestLinks>,
     /// The requests for a copy of its process.
     pub inspections: Inspections<P>,
     /// The signal that the directory has changed.
@@ -90,13 +90,13 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub links: JoinSet<()>,
     pub stopper: Stopper,
     pub stopping: Stopping,
-    pub standing: Arc<Standing>,
+    pub admission: Arc<Admission>,
     /// The next message that the node receives from itself.
     pub message_id: MessageId,
     /// How many events there have been.
     pub events: u64,
-    /// Whether it has no log, trace or signatures.
-    pub is_plain: bool,
+    /// Whether it takes the fast path, because it has no log, trace or signatures.
+    pub has_fast_path: bool,
     /// The output after which the run stops.
     pub until: Option<Header>,
     /// Whether that output is being sent.
@@ -111,8 +111,8 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub frame: Vec<u8>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
-    /// The client that belongs to it. Its inbox ends with the node.
-    pub companion: Option<(Asked, Slot<P::Msg>)>,
+    /// Its companion, whose inbox ends with the node.
+    pub companion: Option<(CompanionHandle, InboxSender<P::Msg>)>,
     /// Whether that client wants the node to wait.
     pub pause: Option<watch::Receiver<bool>>,
 }
@@ -122,11 +122,11 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
 enum Cause {
     /// The receipt of a message, with its sender and number; `None` for initial messages.
     Message(Option<(Loc, MessageId)>),
-    /// An action, with its place among those that the process offered.
+    /// An action, with its index among those that the process offered.
     Action(usize),
 }
 
-/// The note of an event in the log of the node `at`.
+/// The entry of an event in the log of the node `at`.
 fn entry<M>(at: Loc, cause: Cause, msg: &M) -> Entry<&M> {
     match cause {
         Cause::Message(None) => Entry::Initial(msg),
@@ -188,13 +188,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// If the node cannot keep its state on disk any more. It then sends no message that follows
     /// from an event that it would forget.
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
-        if self.standing.is_admitted(&mut self.stopping).await {
+        if self.admission.wait_until_admitted(&mut self.stopping).await {
             self.handle_all(first).await;
         }
         let has_folder = self.journal.is_some();
-        let kept = match self.standing.is_excluded() {
-            true => self.stay_out().await,
-            false => self.keep().await,
+        let kept = if self.admission.is_excluded() {
+            self.wait_as_excluded().await
+        } else {
+            self.close_journal().await
         };
         if kept.is_err() {
             // Links try to reach their peers until the run stops.
@@ -210,8 +211,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Handles `first`, then arriving messages, until the run stops or the node is excluded.
     async fn handle_all(&mut self, first: Vec<P::Msg>) {
         let mut fx = Effects::new();
-        if let (Some(fault), Some(recorder)) = (self.offer(), &self.watch.recorder) {
-            recorder.offer_fault(self.watch.at, &fault);
+        if let (Some(fault), Some(recorder)) = (self.offer(), &self.reporter.recorder) {
+            recorder.offer_fault(self.reporter.at, &fault);
         }
         if self.events > 0 {
             self.actions.expire();
@@ -247,7 +248,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     }
 
     /// Drops the messages that an excluded node holds, and waits until the run stops.
-    async fn stay_out(&mut self) -> Result<(), StoreError> {
+    async fn wait_as_excluded(&mut self) -> Result<(), StoreError> {
         if let Some(journal) = self.journal.take() {
             drop(journal.close().await?);
         }
@@ -257,10 +258,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Writes the events that the node has handled to its log, and sends the messages held for
     /// them.
-    async fn keep(&mut self) -> Result<(), StoreError> {
+    async fn close_journal(&mut self) -> Result<(), StoreError> {
         let _storing = self.stopper.storing();
-        if self.saved().await && self.journal.as_ref().is_some_and(Journal::is_open) {
-            // So that another version of the specification can go on.
+        if self.saved().await && self.journal.as_ref().is_some_and(Journal::has_events) {
+            // With a snapshot, another version of the specification can start without replaying
+            // events.
             self.save();
             self.saved().await;
         }
@@ -284,13 +286,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if !journal.is_saving() {
                 return true;
             }
-            let news = journal.news();
+            let changed = journal.changed();
             if !journal.awaits_client() {
-                news.await;
-            } else if timeout_at(deadline, news).await.is_err()
+                changed.await;
+            } else if timeout_at(deadline, changed).await.is_err()
                 && self.journal.as_ref().is_some_and(Journal::awaits_client)
             {
-                let at = self.watch.at;
+                let at = self.reporter.at;
                 warn!(
                     "{at}: its client does not answer, so the node stores only its events, not \
                      its state"
@@ -308,7 +310,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let due = journal.age_at(*due);
             (*number, Timer { due, to: *to, msg: msg.clone(), sent: *sent })
         });
-        let past = Past {
+        let snapshot = Snapshot {
             process: process.clone(),
             own: self.queues.own.clone(),
             timers: timers.collect(),
@@ -316,17 +318,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             age: journal.age_at(Instant::now()),
             events: self.events,
             received: self.message_id.number,
-            contacts: journal.contacts.clone(),
+            counts: journal.counts.clone(),
             clients: BTreeMap::new(),
             outputs: BTreeMap::new(),
         };
         let schema = Arc::clone(&self.schema);
-        journal.save(self.companion.as_ref().map(|(asked, _)| asked), move |clients| {
-            Past { clients, ..past }.save(&*schema)
+        journal.save(self.companion.as_ref().map(|(handle, _)| handle), move |clients| {
+            Snapshot { clients, ..snapshot }.save(&*schema)
         });
     }
 
-    /// Sends what follows from events that would survive a crash.
+    /// Sends the held messages whose events are durable.
     async fn release(&mut self) {
         while let Some(held) = self.journal.as_mut().and_then(Journal::release) {
             self.release_one(held).await;
@@ -344,11 +346,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a message as soon as the events that caused it would survive a crash.
+    /// Sends a message as soon as the events that caused it are durable.
     #[inline(always)]
     fn send(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
         match &mut self.journal {
-            Some(journal) if to != self.watch.at => journal.hold(to, msg, sent),
+            Some(journal) if to != self.reporter.at => journal.hold(to, msg, sent),
             _ => return self.post(to, msg, sent),
         }
         Ok(())
@@ -379,7 +381,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 }
                 journal.flush();
             }
-            if !self.is_plain || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
+            if !self.has_fast_path || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
                 self.queues.events_in_a_row = 0;
                 self.follow_directory();
                 if let Ok(reply) = self.inspections.try_recv() {
@@ -390,12 +392,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let mut has_yielded = false;
         loop {
-            if self.stopping.is_set() || self.standing.is_excluded() {
+            if self.stopping.is_set() || self.admission.is_excluded() {
                 return None;
             }
             self.release().await;
             self.send_due().await;
-            if self.journal.as_ref().is_some_and(Journal::is_long) {
+            if self.journal.as_ref().is_some_and(Journal::needs_snapshot) {
                 self.save();
             }
             // A client that has ended does not keep the node waiting.
@@ -405,10 +407,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let is_paused = self.pause.as_mut().is_some_and(is_set);
             let is_full =
                 is_paused || self.is_stuck || self.journal.as_ref().is_some_and(Journal::is_full);
-            let next = match is_busy {
-                _ if is_full => None,
-                true => self.action().or_else(|| self.waiting()),
-                false => self.waiting().or_else(|| self.action()),
+            let next = if is_full {
+                None
+            } else if is_busy {
+                self.action().or_else(|| self.waiting())
+            } else {
+                self.waiting().or_else(|| self.action())
             };
             if next.is_some() {
                 return next;
@@ -421,19 +425,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
             // Only now is the node idle: a message after each yield must not postpone the log.
             self.queues.events_in_a_row = 0;
-            let news = self.journal.as_mut().map(|journal| {
+            let changed = self.journal.as_mut().map(|journal| {
                 journal.flush();
-                journal.news()
+                journal.changed()
             });
             let kept = async {
-                match news {
-                    Some(news) => news.await,
+                match changed {
+                    Some(changed) => changed.await,
                     None => std::future::pending().await,
                 }
             };
-            let notes = self.journal.as_ref().and_then(Journal::next_due);
+            let flush = self.journal.as_ref().and_then(Journal::next_due);
             let action = self.actions.next_due().filter(|_| !is_full);
-            let due = [self.queues.next_due(), action, notes];
+            let due = [self.queues.next_due(), action, flush];
             let due = due.into_iter().flatten().min();
             let resumed = async {
                 match self.pause.as_mut().filter(|_| is_paused) {
@@ -446,12 +450,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 () = resumed => {}
                 _ = self.changes.changed() => self.connect(|_| None),
                 Some(reply) = self.inspections.recv() => self.show(reply),
-                () = self.queues.wakeup.ring(due) => {}
+                () = self.queues.wakeup.wait(due) => {}
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
                 },
                 delivery = self.inbox.next(), if !is_full => {
-                    let delivery = delivery.filter(|_| !self.standing.is_excluded())?;
+                    let delivery = delivery.filter(|_| !self.admission.is_excluded())?;
                     if !self.actions.has_deadlines() {
                         return Some(delivery.into());
                     }
@@ -461,26 +465,26 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a copy of the process, as soon as the events so far would survive a crash.
+    /// Sends a copy of the process, as soon as the events so far are durable.
     fn show(&mut self, reply: oneshot::Sender<Option<P>>) {
         let process = self.process.clone();
         // The caller may have given up.
         let show = move || drop(reply.send(process));
         match &mut self.journal {
-            Some(journal) => journal.when_kept(Box::new(show)),
+            Some(journal) => journal.when_durable(Box::new(show)),
             None => show(),
         }
     }
 
     /// An action that can happen now.
     fn action(&mut self) -> Option<Input<P::Msg>> {
-        self.actions.take().map(|(place, msg)| Input::new(Cause::Action(place), msg))
+        self.actions.take().map(|(index, msg)| Input::new(Cause::Action(index), msg))
     }
 
     /// A deadline that is due.
     fn deadline(&mut self) -> Option<Input<P::Msg>> {
         let deadline = self.actions.has_deadlines().then(|| self.actions.take_deadline())?;
-        deadline.map(|(place, msg)| Input::new(Cause::Action(place), msg))
+        deadline.map(|(index, msg)| Input::new(Cause::Action(index), msg))
     }
 
     /// A message that can be handled now: alternates between the node's own messages and others.
@@ -524,13 +528,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let Queues { own, own_first, .. } = &mut self.queues;
         let msg = own.pop_front()?;
         *own_first = own_first.saturating_sub(1);
-        let from = Some((self.watch.at, self.message_id));
+        let from = Some((self.reporter.at, self.message_id));
         self.message_id.number += 1;
         Some(Input::new(Cause::Message(from), msg))
     }
 
-    /// Handles an input. A plain node then handles waiting messages, until [`Self::next`] has
-    /// something else to do.
+    /// Handles an input. On the fast path, the node then handles waiting messages, until
+    /// [`Self::next`] has to send a timer, take an action or yield.
     fn handle_in_a_row(
         &mut self,
         first: Input<P::Msg>,
@@ -541,7 +545,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let backlog = self.handle(input, fx);
             let events = self.queues.events_in_a_row + 1;
             if backlog.is_some()
-                || !self.is_plain
+                || !self.has_fast_path
                 || events.is_multiple_of(EVENTS_IN_A_ROW)
                 || self.stopping.is_set()
                 || self.queues.next_due().is_some_and(|due| due <= Instant::now())
@@ -553,16 +557,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Handles an input, and sends what it can without waiting.
+    /// Handles an input, and sends its messages up to the first one whose queue is full.
     #[inline(always)]
     fn handle(
         &mut self,
         input: Input<P::Msg>,
         fx: &mut Effects<P::Msg>,
     ) -> Option<Backlog<P::Msg>> {
-        match self.is_plain {
-            true => drop(self.step(input, fx)),
-            false => self.step_in_full(input, fx),
+        if self.has_fast_path {
+            drop(self.step(input, fx));
+        } else {
+            self.step_slow_path(input, fx);
         }
         let event = self.events;
         self.events += 1;
@@ -579,11 +584,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// A step with its log, trace and signatures.
     #[inline(never)]
-    fn step_in_full(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
+    fn step_slow_path(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
         if let Some(journal) = &mut self.journal {
-            journal.note(&*self.schema, &entry(self.watch.at, input.cause, &input.msg));
+            journal.record(&*self.schema, &entry(self.reporter.at, input.cause, &input.msg));
         }
-        match self.watch.recorder.clone() {
+        match self.reporter.recorder.clone() {
             Some(recorder) => self.step_recorded(&recorder, input, fx),
             None => drop(self.step(input, fx)),
         }
@@ -598,22 +603,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             _ => Pacing::Fixed,
         };
         let fault = self.actions.ask(self.process.as_ref()?, pacing).err()?;
-        self.watch.fault(&fault);
+        self.reporter.fault(&fault);
         Some(fault)
     }
 
     /// Lets the process handle a message or an action, and returns the result.
     fn step(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) -> Step {
         let Input { cause, msg, unverified } = input;
-        self.watch.counters.event(|| self.schema.header(&msg));
-        if self.watch.observer.wants_events() {
+        self.reporter.counters.event(|| self.schema.header(&msg));
+        if self.reporter.observer.wants_events() {
             let header = self.schema.header(&msg);
             let body = self.schema.body(&msg);
             let from = match cause {
                 Cause::Message(from) => from.map(|(from, _)| from),
                 Cause::Action(_) => None,
             };
-            self.watch.observer.event(self.watch.at, from, header, &body);
+            self.reporter.observer.event(self.reporter.at, from, header, &body);
         }
         let Some(process) = self.process.as_mut().filter(|process| !process.halted()) else {
             return Step::Halted;
@@ -621,13 +626,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let is_deadline = matches!(cause, Cause::Action(_)) && self.schema.is_deadline(&msg);
         let span = tracing::enabled!(Level::TRACE).then(|| {
             let header = self.schema.header(&msg);
-            trace!("{}: {header} {}", self.watch.at, self.schema.body(&msg));
-            trace_span!("step", node = %self.watch.at, header = %header).entered()
+            trace!("{}: {header} {}", self.reporter.at, self.schema.body(&msg));
+            trace_span!("step", node = %self.reporter.at, header = %header).entered()
         });
-        let stepped = match (&unverified, &self.signers) {
-            (Some(unverified), Some(signers)) => unverified.step(
-                signers,
-                self.inbox.unverified_claims(),
+        let stepped = match (&unverified, &self.verifier) {
+            (Some(unverified), Some(verifier)) => unverified.step(
+                verifier,
+                self.inbox.unverified_signatures(),
                 &mut self.copier,
                 process,
                 msg,
@@ -637,7 +642,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         };
         drop(span);
         let Some(stepped) = stepped else { return Step::Refused };
-        if matches!(cause, Cause::Message(Some((from, _))) if from != self.watch.at) {
+        if matches!(cause, Cause::Message(Some((from, _))) if from != self.reporter.at) {
             self.actions.interrupted();
         }
         match stepped {
@@ -646,12 +651,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             // another event.
             Err(fault) => {
                 fx.clear();
-                self.watch.fault(&fault);
+                self.reporter.fault(&fault);
                 if is_deadline {
                     self.is_stuck = true;
                     error!(
                         "{}: a deadline has faulted, so the node handles nothing more",
-                        self.watch.at
+                        self.reporter.at
                     );
                 }
                 Step::Faulted(fault)
@@ -666,10 +671,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let now = Instant::now();
         while let Some(Delayed { to, msg, sent, number, .. }) = self.queues.due(now) {
             if let Some(journal) = &mut self.journal {
-                journal.note(&*self.schema, &Entry::Due(number));
+                journal.record(&*self.schema, &Entry::Due(number));
             }
-            if let Some(recorder) = &self.watch.recorder {
-                recorder.departed(self.watch.at, sent);
+            if let Some(recorder) = &self.reporter.recorder {
+                recorder.departed(self.reporter.at, sent);
             }
             if let Err(blocked) = self.send(to, msg, sent) {
                 self.retry(*blocked).await;
@@ -680,18 +685,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Stops accepting messages, and waits until the links have written queued messages or given
     /// up.
     async fn finish(self) {
-        let Self { watch, mut inbox, destinations, mut links, queues, postponed, .. } = self;
+        let Self { reporter, mut inbox, destinations, mut links, queues, postponed, .. } = self;
         drop(destinations);
         inbox.close();
-        let mut left = BTreeMap::from([(watch.at, queues.own.len() + postponed.iter().len())]);
+        let mut left = BTreeMap::from([(reporter.at, queues.own.len() + postponed.iter().len())]);
         while inbox.take().is_some() {
-            *left.entry(watch.at).or_default() += 1;
+            *left.entry(reporter.at).or_default() += 1;
         }
         for Reverse(delayed) in queues.delayed {
             *left.entry(delayed.to).or_default() += 1;
         }
         for (to, messages) in left {
-            watch.left(to, messages);
+            reporter.left(to, messages);
         }
         while let Some(ended) = links.join_next().await {
             if let Err(error) = ended {

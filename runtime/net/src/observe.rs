@@ -184,9 +184,9 @@ impl Rejection {
     }
 }
 
-/// Reports of one node: to its counters, the log and the observer.
+/// The reporter of one node: it updates the counters, writes the log and calls the observer.
 #[derive(Clone)]
-pub(crate) struct Watch {
+pub(crate) struct Reporter {
     pub at: Loc,
     pub counters: Arc<Counters>,
     pub observer: Arc<dyn Observer>,
@@ -194,9 +194,9 @@ pub(crate) struct Watch {
     pub recorder: Option<Arc<Recorder>>,
 }
 
-impl Watch {
+impl Reporter {
     /// Whether the observer needs every event.
-    pub fn sees_events(&self) -> bool {
+    pub fn wants_events(&self) -> bool {
         self.recorder.is_some() || self.observer.wants_events()
     }
 
@@ -213,7 +213,7 @@ impl Watch {
         self.counters.add(cause, of)
     }
 
-    /// The system cannot accept connections.
+    /// Reports that the system cannot accept connections.
     pub fn accept_failed(&self, error: &std::io::Error) {
         if let Some(suppressed) = self.count("rejected: cannot accept", None) {
             warn!("{}: cannot accept connections: {error}{}", self.at, Suppressed(suppressed));
@@ -230,8 +230,8 @@ impl Watch {
             let suppressed = Suppressed(suppressed);
             let named = header.map(|header| format!(" `{header}`")).unwrap_or_default();
             match loss {
-                // Messages that a stopping run, an upgrade or a guest that has left makes
-                // pointless are not an error.
+                // These losses are expected: the run stops, an upgrade is under way, or a guest has
+                // left.
                 Loss::Stopped | Loss::Version(_) | Loss::Value(_) | Loss::Absent => {
                     info!("{}: a message to {to} is not sent: {loss}{suppressed}", self.at)
                 }
@@ -296,19 +296,21 @@ impl Watch {
         self.observer.fault(self.at, fault);
     }
 
-    /// `news` says whether the last attempt had another result. A repeated failure is only logged
-    /// at a lower level.
-    pub fn unreached(&self, to: Loc, address: &str, error: &DialError, news: bool) {
+    /// `has_changed` says whether the last attempt had another result. A repeated failure is only
+    /// logged at a lower level.
+    pub fn unreached(&self, to: Loc, address: &str, error: &DialError, has_changed: bool) {
         let line = self.count(error.cause(), Some(to));
         match (error, line) {
-            (DialError::Handshake(error), Some(suppressed)) if news && !error.is_passing() => {
+            (DialError::Handshake(error), Some(suppressed))
+                if has_changed && !error.is_passing() =>
+            {
                 error!(
                     "{}: cannot communicate with {to} at {address}: {error}{}",
                     self.at,
                     Suppressed(suppressed)
                 );
             }
-            (_, Some(suppressed)) if news => {
+            (_, Some(suppressed)) if has_changed => {
                 let suppressed = Suppressed(suppressed);
                 info!("{}: {to} at {address} is not reached: {error}{suppressed}", self.at);
             }
@@ -319,9 +321,9 @@ impl Watch {
         self.observer.unreached(self.at, to, error);
     }
 
-    /// `news` says whether it was reported as unreachable before.
-    pub fn reached(&self, to: Loc, address: &str, news: bool) {
-        if news {
+    /// `has_changed` says whether it was reported as unreachable before.
+    pub fn reached(&self, to: Loc, address: &str, has_changed: bool) {
+        if has_changed {
             info!("{}: {to} at {address} is reached", self.at);
         } else {
             debug!("{}: {to} at {address} is reached", self.at);

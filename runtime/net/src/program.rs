@@ -32,8 +32,8 @@ use crate::streams::LogWriter;
 pub use builder::NodeMain;
 pub use evc_runtime::specification::{Instance, Program, Specification};
 
-/// The fallback for parameters whose module lists no constructors, either because there are none or
-/// because an older evc has generated the module.
+/// The default for a module that lists no constructors, either because there are none or because an
+/// older evc has generated the module.
 #[doc(hidden)]
 pub trait WithoutConstructors {
     /// The names that values in a configuration may use besides those of locations.
@@ -104,7 +104,7 @@ macro_rules! program {
             const NAME: &'static str = $name;
             const PARAMETERS: &'static [&'static str] = <$Params>::NAMES;
             const CONSTRUCTORS: &'static [&'static str] = {
-                #[allow(unused_imports, reason = "a module that names some goes before")]
+                #[allow(unused_imports, reason = "the module's own constant has precedence")]
                 use $crate::program::WithoutConstructors as _;
                 match <$Params>::CONSTRUCTORS {
                     [] => $constructors,
@@ -171,34 +171,34 @@ type Predecessors<'f> = &'f (dyn Fn(&Config) -> Option<Predecessor> + Sync);
 /// Runs the command line, and returns the exit status.
 fn run(
     specification: &(impl Specification + Sync),
-    usual: Option<&str>,
+    default_config: Option<&str>,
     predecessors: Predecessors<'_>,
 ) -> ExitCode {
     // The values of a specification may be nested deeper than the main thread's stack allows.
-    stack::ample(|| run_on_this_stack(specification, usual, predecessors))
+    stack::ample(|| run_on_this_stack(specification, default_config, predecessors))
 }
 
 fn run_on_this_stack(
     specification: &impl Specification,
-    usual: Option<&str>,
+    default_config: Option<&str>,
     predecessors: Predecessors<'_>,
 ) -> ExitCode {
     let name = specification.name();
-    let code = match parse(std::env::args_os(), usual) {
-        Ok(Command::Help) => print(&help(name, usual)),
+    let code = match parse(std::env::args_os(), default_config) {
+        Ok(Command::Help) => print(&help(name, default_config)),
         Ok(Command::Version) => print(&version_text(name)),
         Ok(Command::Run(request)) => {
             request.log.start();
-            ended(name, serve(specification, &request, predecessors))
+            exit_status(name, serve(specification, &request, predecessors))
         }
-        Ok(Command::Step(config)) => ended(name, be_stepped(specification, &config)),
+        Ok(Command::Step(config)) => exit_status(name, serve_steps(specification, &config)),
         Err(error) => fail(name, &format!("{error}; try `--help`"), 2),
     };
     ExitCode::from(code)
 }
 
 /// The exit status for the result of a program. Also prints the error, if there is one.
-fn ended(name: &str, result: Result<(), ProgramError>) -> u8 {
+fn exit_status(name: &str, result: Result<(), ProgramError>) -> u8 {
     match result {
         Ok(()) => 0,
         Err(error) => fail(name, &error.to_string(), error.exit_code()),
@@ -244,9 +244,10 @@ impl Log {
             .with_max_level(self.level)
             .with_target(false);
         // Fails only if there is a subscriber, which then receives the lines.
-        drop(match self.time {
-            true => tracing::subscriber::set_global_default(lines.finish()),
-            false => tracing::subscriber::set_global_default(lines.without_time().finish()),
+        drop(if self.time {
+            tracing::subscriber::set_global_default(lines.finish())
+        } else {
+            tracing::subscriber::set_global_default(lines.without_time().finish())
         });
     }
 }
@@ -323,10 +324,10 @@ impl ProgramError {
     }
 }
 
-/// Parses a command line. It may omit the configuration if there is a default, `usual`.
+/// Parses a command line. It may omit the configuration if there is a `default_config`.
 fn parse(
     arguments: impl Iterator<Item = OsString>,
-    usual: Option<&str>,
+    default_config: Option<&str>,
 ) -> Result<Command, lexopt::Error> {
     let mut parser = lexopt::Parser::from_iter(arguments);
     let mut config = None;
@@ -369,20 +370,24 @@ fn parse(
             other => return Err(other.unexpected()),
         }
     }
-    let config = match (config, usual) {
+    let config = match (config, default_config) {
         (Some(config), _) => config,
-        (None, Some(usual)) if Path::new(usual).exists() => PathBuf::from(usual),
-        (None, Some(usual)) => {
-            let here =
-                format!("there is no `{usual}` here, so the option `--config FILE` is needed");
+        (None, Some(default_config)) if Path::new(default_config).exists() => {
+            PathBuf::from(default_config)
+        }
+        (None, Some(default_config)) => {
+            let here = format!(
+                "there is no `{default_config}` here, so the option `--config FILE` is needed"
+            );
             return Err(here.into());
         }
         (None, None) => return Err("the option `--config FILE` is needed".into()),
     };
     if stepped {
-        return match nodes.is_empty() && number.is_none() && until.is_none() {
-            true => Ok(Command::Step(config)),
-            false => Err("`--stepped` runs no nodes: leave out `--node` and `--until`".into()),
+        return if nodes.is_empty() && number.is_none() && until.is_none() {
+            Ok(Command::Step(config))
+        } else {
+            Err("`--stepped` runs no nodes: leave out `--node` and `--until`".into())
         };
     }
     Ok(Command::Run(Box::new(Request {
@@ -428,7 +433,7 @@ fn configured<S: Specification>(
 }
 
 /// Lets the program at standard input and output step the processes.
-fn be_stepped(specification: &impl Specification, config: &Path) -> Result<(), ProgramError> {
+fn serve_steps(specification: &impl Specification, config: &Path) -> Result<(), ProgramError> {
     let (_, program) = configured(specification, Config::read(config)?)?;
     let input = std::io::stdin().lock();
     let output = std::io::stdout().lock();
@@ -479,16 +484,18 @@ fn serve(
     Ok(builder.run()?)
 }
 
-fn help(name: &str, usual: Option<&str>) -> String {
-    let (config, usual) = match usual {
+fn help(name: &str, default_config: Option<&str>) -> String {
+    let (config, note) = match default_config {
         None => ("--config FILE", String::new()),
-        Some(usual) => ("[--config FILE]", format!("\n{:23}[default: {usual}]", "")),
+        Some(default_config) => {
+            ("[--config FILE]", format!("\n{:23}[default: {default_config}]", ""))
+        }
     };
     format!(
         "Runs nodes of the specification `{name}` over TCP.\n\n\
          Usage: {name} {config} [--node NAME]... [--until HEADER]\n\n\
          Options:\n  \
-         -c, --config FILE    the configuration: locations and parameters (TOML){usual}\n  \
+         -c, --config FILE    the configuration: locations and parameters (TOML){note}\n  \
          -n, --node NAME      run the node at this location; repeatable [default: all]\n      \
          --until HEADER   stop after an output with this header, tokens separated by spaces\n      \
          --node-number N  run the N-th node of the configuration, counted from 0

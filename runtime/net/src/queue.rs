@@ -73,7 +73,7 @@ impl Loss {
 pub(crate) struct Queue {
     waiting: Mutex<Waiting>,
     /// Notifies the writer of messages, or of the end of the link.
-    news: Notify,
+    changed: Notify,
 }
 
 #[derive(Debug, Default)]
@@ -97,7 +97,7 @@ impl Queue {
 
     pub fn close(&self) {
         self.lock().closed = true;
-        self.news.notify_one();
+        self.changed.notify_one();
     }
 
     /// Waits until there is something to write; `false` if the link has ended.
@@ -109,7 +109,7 @@ impl Queue {
                     return waiting.messages > 0;
                 }
             }
-            self.news.notified().await;
+            self.changed.notified().await;
         }
     }
 
@@ -133,12 +133,12 @@ impl Queue {
         let first = waiting.messages == 1;
         drop(waiting);
         if first {
-            self.news.notify_one();
+            self.changed.notify_one();
         }
         Ok(())
     }
 
-    /// Gives the next number to a message that is lost.
+    /// Skips the number of a lost message; a gap will stand for it.
     pub fn skip(&self) {
         self.lock().lost += 1;
     }
@@ -157,7 +157,7 @@ impl Queue {
         waiting.messages = 0;
     }
 
-    /// Notes the new length of the messages that were taken but are not written yet.
+    /// Records the new length of the messages that were taken but are not written yet.
     pub fn resized(&self, bytes: usize) {
         self.lock().in_writing = bytes;
     }

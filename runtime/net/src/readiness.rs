@@ -1,4 +1,4 @@
-//! The reasons for which a node that runs does not count as a member of its cluster.
+//! Readiness: the reasons for which a running node does not serve its cluster.
 
 use std::sync::atomic::{AtomicU8, Ordering};
 
@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicU8, Ordering};
 pub enum Unready {
     /// It has a data folder, and still asks its peers whether that is the newest one.
     Unconfirmed,
-    /// Its data folder is new or an old copy, and a peer knows what it has forgotten.
+    /// Its data folder is new or an old copy, and a peer has seen messages of the node that the
+    /// folder lacks.
     LostState,
     /// More peers refuse its connections than accept them.
     Refused,
@@ -16,7 +17,7 @@ pub enum Unready {
     LeftBehind,
     /// Its certificate, or that of its authority, has expired.
     CertificateExpired,
-    /// Its peers refuse it for good.
+    /// Its peers refuse it permanently.
     Retired,
     /// Its protocol needs a leader, and it knows none. The application reports this.
     NoLeader,
@@ -61,9 +62,10 @@ pub struct Readiness(AtomicU8);
 impl Readiness {
     /// Records whether a reason applies. Returns whether that is a change.
     pub fn set(&self, reason: Unready, applies: bool) -> bool {
-        let before = match applies {
-            true => self.0.fetch_or(reason.bit(), Ordering::Relaxed),
-            false => self.0.fetch_and(!reason.bit(), Ordering::Relaxed),
+        let before = if applies {
+            self.0.fetch_or(reason.bit(), Ordering::Relaxed)
+        } else {
+            self.0.fetch_and(!reason.bit(), Ordering::Relaxed)
         };
         (before & reason.bit() != 0) != applies
     }

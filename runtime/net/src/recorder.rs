@@ -83,9 +83,12 @@ impl Recorder {
 
     /// Writes an event.
     pub fn event(&self, record: &Record, origin: Origin) {
-        self.write(|out| match self.liars.contains(&record.loc) {
-            true => live::write_event_of_liar(record, origin, out),
-            false => live::write_event(record, origin, out),
+        self.write(|out| {
+            if self.liars.contains(&record.loc) {
+                live::write_event_of_liar(record, origin, out)
+            } else {
+                live::write_event(record, origin, out)
+            }
         });
     }
 

@@ -1,5 +1,5 @@
-//! Encoded messages for another version, which may declare them in another order, and with more or
-//! fewer constructors and fields.
+//! The translation of encoded messages for another version, which may declare them in another
+//! order, and with more or fewer constructors and fields.
 
 use std::sync::Arc;
 
@@ -71,7 +71,7 @@ impl Renumbering {
         input: &mut Reader<'_>,
     ) -> Result<S::Msg, WireError> {
         let number = input.take_variant()?;
-        // Only the version that has handled an event repeats it, so no body has grown.
+        // Only the version that has handled an event replays it, so no body has grown.
         let other = self.translations.get(number as usize).and_then(Option::as_ref);
         let other = other.filter(|translation| translation.crossing.is_none());
         let other = other.ok_or(WireError::UnknownMessage(number))?.number;

@@ -5,23 +5,24 @@ use std::sync::Arc;
 
 use evc_runtime::Loc;
 
+use crate::admission::Admission;
 use crate::connection::LocalDialer;
 use crate::directory::{Address, Directory, Peer, Source};
 use crate::handshake::{Hello, MessageId};
-use crate::link::{Route, Speaker};
+use crate::link::{LinkContext, Route};
 use crate::security::Security;
-use crate::standing::Standing;
 
 /// The data that all routes of a node have in common.
 pub(crate) struct Routes {
     pub directory: Directory,
-    /// The introduction of the node.
+    /// The hello of the node, still without a destination.
     pub hello: Hello,
     pub security: Security,
-    pub speaker: Speaker,
-    pub standing: Arc<Standing>,
-    /// Whether peers have to meet the node early: only then can they notice a loss of its state.
-    pub is_lasting: bool,
+    pub link_context: LinkContext,
+    pub admission: Arc<Admission>,
+    /// Whether links connect at once. Peers can notice that the node has lost its state only if
+    /// they have seen its earlier run.
+    pub connects_early: bool,
     /// For each location, the number of the first message of a new link.
     pub numbers: BTreeMap<Loc, u64>,
     /// The connections to the nodes of this program.
@@ -41,17 +42,17 @@ impl Routes {
     fn to(&self, peer: Peer, address: Address) -> Route {
         let number = self.numbers.get(&peer.loc).copied().unwrap_or(0);
         let first = MessageId { number, ..self.hello.first };
-        // A location that has only said hello may never become a member.
-        let stays_connected = !peer.external && peer.source != Source::Met;
+        // A location that is known only from its hello may never become a member.
+        let stays_connected = !peer.external && peer.source != Source::Hello;
         Route {
             hello: Hello { to: peer.loc, first, ..self.hello },
-            speaker: self.speaker.clone(),
+            link_context: self.link_context.clone(),
             address,
             security: self.security.clone(),
             local_dialer: self.local_dialers.get(&peer.loc).cloned(),
-            at_once: self.is_lasting && stays_connected,
+            at_once: self.connects_early && stays_connected,
             stays_connected,
-            standing: (!peer.external).then(|| Arc::clone(&self.standing)),
+            admission: (!peer.external).then(|| Arc::clone(&self.admission)),
         }
     }
 }

@@ -53,9 +53,9 @@ use evc_runtime::{Loc, Value};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
 use crate::handshake::push_name;
-use keys::{Checker, Secret};
+use keys::{PreparedKey, PrivateKey};
 use scopes::{EVERY_VERSION, Scopes};
-use values::Values;
+use values::ValueVerification;
 
 /// The first two bytes of a signed message's payload.
 const MARK: [u8; 2] = [0x80, 0];
@@ -97,7 +97,7 @@ fn signed(fingerprint: u128, from: Loc, to: Loc, message: &[u8]) -> Vec<u8> {
 pub(crate) struct Signer {
     at: Loc,
     fingerprint: u128,
-    secret: Secret,
+    private_key: PrivateKey,
 }
 
 impl Signer {
@@ -111,21 +111,21 @@ impl Signer {
             return Ok(None);
         };
         let path = config::of(&config.keys, &file_name(at));
-        let secret = read(&path)?;
-        if secret.public() != public.bytes {
+        let private_key = read(&path)?;
+        if private_key.public() != public.bytes {
             let problem = format!("its public key is not the one of `{at}` in [signers]");
             return Err(ConfigError::Key { path: path.display().to_string(), problem });
         }
-        Ok(Some(Self { at, fingerprint, secret }))
+        Ok(Some(Self { at, fingerprint, private_key }))
     }
 
     /// Appends the payload of a signed message to `to`, where `encode` appends the message.
-    pub fn seal(&self, to: Loc, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
-        self.seal_for(self.fingerprint, to, out, encode);
+    pub fn sign_message(&self, to: Loc, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+        self.sign_message_for(self.fingerprint, to, out, encode);
     }
 
     /// Signs for the messages of another version, which have that fingerprint.
-    pub fn seal_for(
+    pub fn sign_message_for(
         &self,
         fingerprint: u128,
         to: Loc,
@@ -136,13 +136,13 @@ impl Signer {
         let start = out.len();
         encode(out);
         let message = out.get(start..).unwrap_or_default();
-        let signature = self.secret.sign(&signed(fingerprint, self.at, to, message));
+        let signature = self.private_key.sign(&signed(fingerprint, self.at, to, message));
         out.extend(signature);
     }
 }
 
 /// The message and the signature in a payload, if it is signed.
-pub(crate) fn unsealed(payload: &[u8]) -> Option<(&[u8], &[u8; SIGNATURE_BYTES])> {
+pub(crate) fn split_signed(payload: &[u8]) -> Option<(&[u8], &[u8; SIGNATURE_BYTES])> {
     payload.strip_prefix(&MARK)?.split_last_chunk()
 }
 
@@ -169,8 +169,8 @@ impl LazySigner {
             return Ok(signer);
         }
         let signer = Signer::of(&self.config, self.at, self.fingerprint)?;
-        let nobody = || ConfigError::NoSigner { file: self.config.file.clone(), loc: self.at };
-        let signer = signer.ok_or_else(nobody)?;
+        let missing_key = || ConfigError::NoSigner { file: self.config.file.clone(), loc: self.at };
+        let signer = signer.ok_or_else(missing_key)?;
         Ok(self.signer.get_or_init(|| signer))
     }
 }
@@ -179,7 +179,7 @@ impl LazySigner {
 ///
 /// # Errors
 /// If a client does not sign, or its private key cannot be used here.
-pub(crate) fn prove_external(
+pub(crate) fn sign_initial(
     config: &Config,
     fingerprint: u128,
     body: &Value,
@@ -189,15 +189,15 @@ pub(crate) fn prove_external(
         signers.insert(*value.signer());
     });
     for at in signers {
-        LazySigner::of(config, at, fingerprint).get()?.prove_own(EVERY_VERSION, body);
+        LazySigner::of(config, at, fingerprint).get()?.sign_own_values(EVERY_VERSION, body);
     }
     Ok(())
 }
 
-fn read(path: &Path) -> Result<Secret, ConfigError> {
+fn read(path: &Path) -> Result<PrivateKey, ConfigError> {
     let failed = |problem| ConfigError::Key { path: path.display().to_string(), problem };
     let text = config::read_text(path).map_err(|error| failed(error.to_string()))?;
-    Secret::read(&text).map_err(failed)
+    PrivateKey::read(&text).map_err(failed)
 }
 
 /// The public key of the private key in a file.
@@ -205,7 +205,7 @@ fn read(path: &Path) -> Result<Secret, ConfigError> {
 /// # Errors
 /// If the file cannot be read or contains no Ed25519 private key.
 pub fn public_key(path: &Path) -> Result<[u8; 32], ConfigError> {
-    read(path).map(|secret| secret.public())
+    read(path).map(|private_key| private_key.public())
 }
 
 /// A new Ed25519 private key in PEM format, in a form that all common tools read.
@@ -213,15 +213,15 @@ pub fn public_key(path: &Path) -> Result<[u8; 32], ConfigError> {
 /// # Errors
 /// If the text contains no such key.
 pub fn portable(text: &str) -> Result<String, String> {
-    Secret::read(text)?.write()
+    PrivateKey::read(text)?.write()
 }
 
 /// The public keys of all locations, and the signatures of values that were found valid. The nodes
 /// of a program share them.
 pub(crate) struct PublicKeys {
     pub scopes: Scopes,
-    known: BTreeMap<Loc, Checker>,
-    values: Values,
+    known: BTreeMap<Loc, PreparedKey>,
+    values: ValueVerification,
 }
 
 impl PublicKeys {
@@ -233,23 +233,27 @@ impl PublicKeys {
         if cfg!(not(feature = "signing")) && !config.signers.is_empty() {
             return Err(ConfigError::WithoutSigning { file: config.file.clone() });
         }
-        let checker = |PublicKey { loc, bytes, line }: &PublicKey| {
+        let key = |PublicKey { loc, bytes, line }: &PublicKey| {
             let problem = || Problem::PublicKey(loc.name().to_owned());
-            let checker = Checker::new(bytes).ok_or_else(|| config.at(*line, problem()));
-            checker.map(|checker| (*loc, checker))
+            let key = PreparedKey::new(bytes).ok_or_else(|| config.at(*line, problem()));
+            key.map(|key| (*loc, key))
         };
-        let known = config.signers.iter().map(checker).collect::<Result<_, _>>()?;
-        Ok(Arc::new(Self { scopes: Scopes::new(fingerprint), known, values: Values::new() }))
+        let known = config.signers.iter().map(key).collect::<Result<_, _>>()?;
+        Ok(Arc::new(Self {
+            scopes: Scopes::new(fingerprint),
+            known,
+            values: ValueVerification::new(),
+        }))
     }
 }
 
 /// Verifies signatures at one location.
-pub(crate) struct Signers {
+pub(crate) struct Verifier {
     at: Loc,
     pub keys: Arc<PublicKeys>,
 }
 
-impl Signers {
+impl Verifier {
     /// Verifies signatures at the location `at`.
     pub fn new(at: Loc, keys: Arc<PublicKeys>) -> Self {
         Self { at, keys }
@@ -266,11 +270,12 @@ impl Signers {
         from: Loc,
         payload: &'p [u8],
     ) -> Result<(&'p [u8], bool), SignatureError> {
-        let Some((message, signature)) = unsealed(payload) else { return Ok((payload, false)) };
-        let checker = self.keys.known.get(&from).ok_or(SignatureError::Unknown(from))?;
-        match checker.accepts(&signed(fingerprint, from, self.at, message), signature) {
-            true => Ok((message, true)),
-            false => Err(SignatureError::False(from)),
+        let Some((message, signature)) = split_signed(payload) else { return Ok((payload, false)) };
+        let key = self.keys.known.get(&from).ok_or(SignatureError::Unknown(from))?;
+        if key.accepts(&signed(fingerprint, from, self.at, message), signature) {
+            Ok((message, true))
+        } else {
+            Err(SignatureError::False(from))
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The history of a node's starts, by which the node recognises an old copy of its data folder.
 //!
-//! Each start has a random number, which is on disk before any peer hears of it. So two folders
-//! that contain the same start have the same history up to it. A peer remembers the last start
-//! that it has met, and the number of the next message. A folder contains everything that this peer
-//! has seen exactly if it has that start, and had sent so many messages by the end of it.
+//! Each start has a random number, which is on disk before any peer learns it. So two folders that
+//! contain the same start have the same history up to it. A peer remembers the last start that it
+//! has seen, and the number of the next message. A folder contains everything that this peer has
+//! seen exactly if it has that start, and had sent so many messages by the end of it.
 //!
 //! `tests/verdicts/old-copies/guard.evml` is a model of this rule.
 
@@ -31,7 +31,7 @@ pub(crate) struct StartId {
 /// A node's knowledge of a peer that has a data folder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Witnessed {
-    /// The last start that it has met; `None` if it has met none, or only one of an older evc.
+    /// The last start that it has seen; `None` if it has seen none, or only one of an older evc.
     pub start: Option<StartId>,
     /// The number of the next message.
     pub next: u64,
@@ -73,8 +73,8 @@ impl Starts {
     pub fn cover(&self, peer: Loc, witnessed: Witnessed, next: u64) -> bool {
         let remembered = witnessed.start.filter(|start| start.index >= self.forgotten);
         let Some(StartId { index, nonce }) = remembered else { return witnessed.next <= next };
-        let place = usize::try_from(index - self.forgotten).unwrap_or(usize::MAX);
-        let mut since = self.starts.iter().skip(place);
+        let position = usize::try_from(index - self.forgotten).unwrap_or(usize::MAX);
+        let mut since = self.starts.iter().skip(position);
         since.next().is_some_and(|start| start.nonce == nonce)
             && since
                 .next()

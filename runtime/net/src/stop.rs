@@ -1,25 +1,25 @@
-//! Stops a run: a switch that is triggered once and observed by every task.
+//! Stops a run: a cancellation token that is set once and observed by every task.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use tokio::sync::watch;
 
-/// Stops the nodes of a run. Clones share the switch.
+/// Stops the nodes of a run. Clones stop the same run.
 #[derive(Clone, Debug)]
-pub struct Stopper(Arc<Switch>);
+pub struct Stopper(Arc<Shared>);
 
 #[derive(Debug)]
-struct Switch {
+struct Shared {
     /// Notifies the waiting tasks.
-    thrown: watch::Sender<bool>,
+    stopped: watch::Sender<bool>,
     /// The same signal as a flag, for a quick check at every event.
-    is_thrown: Arc<AtomicBool>,
+    is_stopped: Arc<AtomicBool>,
     /// The number of nodes that have stopped and are storing their state.
     storing: AtomicUsize,
 }
 
-/// The period in which a node that has stopped stores its state.
+/// A guard that a stopped node holds while it stores its state.
 pub(crate) struct Storing(Stopper);
 
 impl Drop for Storing {
@@ -30,17 +30,17 @@ impl Drop for Storing {
 
 impl Stopper {
     pub(crate) fn new() -> Self {
-        Self(Arc::new(Switch {
-            thrown: watch::Sender::new(false),
-            is_thrown: Arc::default(),
+        Self(Arc::new(Shared {
+            stopped: watch::Sender::new(false),
+            is_stopped: Arc::default(),
             storing: AtomicUsize::new(0),
         }))
     }
 
     /// Asks the nodes to stop: they accept no more messages, write queued ones, and end.
     pub fn stop(&self) {
-        self.0.is_thrown.store(true, Ordering::Release);
-        self.0.thrown.send_replace(true);
+        self.0.is_stopped.store(true, Ordering::Release);
+        self.0.stopped.send_replace(true);
     }
 
     pub(crate) fn storing(&self) -> Storing {
@@ -54,29 +54,29 @@ impl Stopper {
     }
 
     pub(crate) fn stopping(&self) -> Stopping {
-        let is_thrown = Arc::clone(&self.0.is_thrown);
-        Stopping { thrown: self.0.thrown.subscribe(), is_thrown }
+        let is_stopped = Arc::clone(&self.0.is_stopped);
+        Stopping { stopped: self.0.stopped.subscribe(), is_stopped }
     }
 }
 
-/// One task's view of the switch.
+/// The receiver with which one task learns that the run stops.
 #[derive(Clone, Debug)]
 pub(crate) struct Stopping {
-    thrown: watch::Receiver<bool>,
-    is_thrown: Arc<AtomicBool>,
+    stopped: watch::Receiver<bool>,
+    is_stopped: Arc<AtomicBool>,
 }
 
 impl Stopping {
     /// Whether the run was stopped.
     #[inline]
     pub fn is_set(&self) -> bool {
-        self.is_thrown.load(Ordering::Acquire)
+        self.is_stopped.load(Ordering::Acquire)
     }
 
     /// Waits until the run is stopped, or all stoppers are dropped. May be cancelled and called
     /// again.
     pub async fn wait(&mut self) {
         // An error means that all stoppers are dropped, so the task is no longer needed.
-        drop(self.thrown.wait_for(|stop| *stop).await);
+        drop(self.stopped.wait_for(|stop| *stop).await);
     }
 }

@@ -1,4 +1,5 @@
-//! Switches: a message that all nodes get, but only when all of them run the new version.
+//! Switches: a two-phase commit that gives all nodes a message, but only when all of them run the
+//! new version.
 //!
 //! A client takes these steps with every node, each on a connection of its own:
 //!
@@ -18,7 +19,7 @@ use std::time::Duration;
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Schema};
 
-use crate::client::{Client, ClientError, Errand};
+use crate::client::{Client, ClientError, ConnectOptions};
 use crate::lineage::{ANY, Stage};
 use crate::versions::{Purpose, Versions};
 
@@ -43,15 +44,17 @@ pub enum SwitchError {
 
 fn still_refusing(nodes: &[Loc]) -> String {
     let names: Vec<_> = nodes.iter().map(|loc| format!("`{loc}`")).collect();
-    match names.is_empty() {
-        true => String::new(),
-        false => format!("; older versions may still be refused by {}", names.join(", ")),
+    if names.is_empty() {
+        String::new()
+    } else {
+        format!("; older versions may still be refused by {}", names.join(", "))
     }
 }
 
 impl<S: Schema> Client<S> {
     /// Sends `msg` to all nodes if all of them run the specification with the digest `version`, and
-    /// otherwise to none. From then on they refuse older versions. Each step waits for `patience`.
+    /// otherwise to none. From then on they refuse older versions. Each step waits at most for
+    /// `time_limit`.
     ///
     /// # Errors
     /// If a node does not answer, runs another version, or does not accept the message.
@@ -60,14 +63,14 @@ impl<S: Schema> Client<S> {
         version: u128,
         msg: &S::Msg,
         is_signed: bool,
-        patience: Duration,
+        time_limit: Duration,
     ) -> Result<(), SwitchError> {
         let versions = Arc::new(Versions::of_coordinator(Table::of(&*self.schema), version));
         let nodes: Vec<Loc> = self.config.internal().collect();
         let unchanged = |source| SwitchError::NotAgreed { source, agreed: Vec::new() };
         self.prepare(msg, is_signed).map_err(|error| unchanged(error.into()))?;
-        let errand = |to, purpose| Errand { to, versions: &versions, purpose, patience };
-        let ask = async |to, purpose| self.ask(errand(to, purpose)).await.map_err(Box::new);
+        let options = |to, purpose| ConnectOptions { to, versions: &versions, purpose, time_limit };
+        let ask = async |to, purpose| self.ask(options(to, purpose)).await.map_err(Box::new);
         let mut has_switched = false;
         for to in &nodes {
             let peer = ask(*to, Purpose::Messages).await.map_err(unchanged)?;
@@ -88,7 +91,7 @@ impl<S: Schema> Client<S> {
         }
         let mut delivered = Ok(());
         for to in nodes {
-            let sent = self.deliver(errand(to, Purpose::Switch), msg, is_signed).await;
+            let sent = self.deliver(options(to, Purpose::Switch), msg, is_signed).await;
             delivered = delivered.and(sent);
         }
         delivered.map_err(|error| SwitchError::NotDelivered(error.into()))

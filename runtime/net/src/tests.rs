@@ -17,7 +17,8 @@ mod faults;
 mod hostile;
 mod inputs;
 pub mod kit;
-mod reach;
+mod link_failures;
+mod reconnection;
 mod remote;
 mod runs;
 #[cfg(feature = "signing")]
@@ -26,6 +27,5 @@ mod signed;
 mod unix;
 #[cfg(feature = "signing")]
 mod values;
-mod weather;
 
 pub use kit::{Messages, Players, config_with, player};

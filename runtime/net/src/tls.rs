@@ -5,8 +5,8 @@
 //! without session resumption: connections are long, and new ones must not accept an expired
 //! certificate or one of a replaced authority.
 //!
-//! Reading order: `certificate` reads one certificate, and `keyring` all files of a location;
-//! this module secures connections with them; `expiry` reports their end.
+//! Reading order: `certificate` reads one certificate, and `keyring` all files of a location; this
+//! module secures connections with them; `expiry` reports when they expire.
 
 mod certificate;
 mod expiry;
@@ -62,7 +62,8 @@ impl Loaded {
 
 impl Identity {
     /// Reads the certificate and the key of the location `at`, and the authority's certificate.
-    /// They may have expired: a node then starts, says why it is not ready, and waits for others.
+    /// They may have expired: a node then starts, says why it is not ready, and waits for renewed
+    /// ones.
     pub fn load(files: &Tls, at: Loc) -> Result<Self, ConfigError> {
         Ok(Self { at, files: files.clone(), loaded: Mutex::new(Loaded::read(files, at)?) })
     }
@@ -87,7 +88,7 @@ impl Identity {
         reports.update(self.at, keyring, readiness, now);
     }
 
-    /// The ends of its certificate and of the authority's, with their labels in metrics.
+    /// The expiry times of its certificate and of the authority's, with their labels in metrics.
     pub fn expiries(&self) -> [(&'static str, u64); 2] {
         let expiry =
             |dependency: Dependency<'_>| (dependency.label, dependency.certificate.end().0);
@@ -99,7 +100,8 @@ impl Identity {
         self.loaded.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The ends of new connections, which trust no authority that has expired.
+    /// The connector and the acceptor for new connections, which trust no authority that has
+    /// expired.
     fn endpoints(&self, now: Time) -> Result<Endpoints, HandshakeError> {
         let mut loaded = self.lock();
         let trusted = loaded.keyring.trusted(now).count();

@@ -17,8 +17,8 @@ use evc_runtime::{Effects, Fault, Process};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::signing::values::Claim;
-use crate::signing::{SignatureError, Signers};
+use crate::signing::values::ValueSignature;
+use crate::signing::{SignatureError, Verifier};
 
 /// How long it may take to copy a process.
 const COPY_TIME_MAX: Duration = Duration::from_micros(10);
@@ -64,11 +64,11 @@ pub(crate) struct ConnectionState {
 impl ConnectionState {
     /// The signatures that the node still has to verify for a message, perhaps none. The node
     /// ignores the message if it has refused an earlier message of the connection.
-    pub fn unverified(self: &Arc<Self>, claims: Vec<Claim>) -> Unverified {
-        if !claims.is_empty() {
+    pub fn unverified(self: &Arc<Self>, signatures: Vec<ValueSignature>) -> Unverified {
+        if !signatures.is_empty() {
             self.waiting.fetch_add(1, Ordering::Relaxed);
         }
-        Unverified { claims, origin: Arc::clone(self) }
+        Unverified { signatures, origin: Arc::clone(self) }
     }
 
     /// Waits until the node has refused a message.
@@ -99,7 +99,7 @@ impl ConnectionState {
 
 /// The signatures of a message that remain to be verified.
 pub(crate) struct Unverified {
-    claims: Vec<Claim>,
+    signatures: Vec<ValueSignature>,
     origin: Arc<ConnectionState>,
 }
 
@@ -110,8 +110,8 @@ impl Unverified {
     }
 
     /// The signatures to verify.
-    pub fn claims(&self) -> &[Claim] {
-        &self.claims
+    pub fn signatures(&self) -> &[ValueSignature] {
+        &self.signatures
     }
 
     /// Lets a process handle the message. `None` if the node refuses the message, which then has no
@@ -119,24 +119,24 @@ impl Unverified {
     /// belong to waiting messages.
     pub fn step<'c, P: Process>(
         &'c self,
-        signers: &Signers,
-        ahead: impl Iterator<Item = &'c Claim>,
+        verifier: &Verifier,
+        ahead: impl Iterator<Item = &'c ValueSignature>,
         copier: &mut ProcessCopier,
         process: &mut P,
         msg: P::Msg,
         fx: &mut Effects<P::Msg>,
     ) -> Option<Result<(), Fault>> {
-        if signers.know(&self.claims) {
+        if verifier.are_cached(&self.signatures) {
             return Some(process.step(msg, fx));
         }
         let Some(mut next) = copier.copy(process) else {
-            return self.verify(signers, ahead).then(|| process.step(msg, fx));
+            return self.verify(verifier, ahead).then(|| process.step(msg, fx));
         };
         let stepped = next.step(msg, fx);
         if stepped.is_ok() && fx.sends().is_empty() && next == *process {
             return Some(Ok(()));
         }
-        if !self.verify(signers, ahead) {
+        if !self.verify(verifier, ahead) {
             fx.clear();
             return None;
         }
@@ -147,9 +147,13 @@ impl Unverified {
     }
 
     /// Verifies the signatures. If one is invalid, tells the connection.
-    fn verify<'c>(&'c self, signers: &Signers, ahead: impl Iterator<Item = &'c Claim>) -> bool {
-        signers.verify_ahead(self.claims.iter().chain(ahead));
-        let Err(error) = signers.verify_here(&self.claims) else { return true };
+    fn verify<'c>(
+        &'c self,
+        verifier: &Verifier,
+        ahead: impl Iterator<Item = &'c ValueSignature>,
+    ) -> bool {
+        verifier.verify_ahead(self.signatures.iter().chain(ahead));
+        let Err(error) = verifier.verify_here(&self.signatures) else { return true };
         // There is no earlier refusal: after a refusal, no message of this connection is handled.
         self.origin.refused.get_or_init(|| error);
         self.origin.refusal.notify_one();
@@ -159,7 +163,7 @@ impl Unverified {
 
 impl Drop for Unverified {
     fn drop(&mut self) {
-        let is_waited_for = !self.claims.is_empty();
+        let is_waited_for = !self.signatures.is_empty();
         if is_waited_for && self.origin.waiting.fetch_sub(1, Ordering::Release) == 1 {
             self.origin.done.notify_waiters();
         }

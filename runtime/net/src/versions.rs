@@ -1,7 +1,7 @@
 //! The versions of a specification with which a node works.
 //!
-//! A node works with every version whose messages fit its own, with two exceptions. If the node was
-//! told its predecessor, it accepts only that predecessor, its own version and its successor. And
+//! A node works with every version whose messages fit its own, with two exceptions. If `--from`
+//! names its predecessor, it accepts only that predecessor, its own version and its successor. And
 //! once it has agreed to a [switch](crate::switch), it refuses older versions. Clients are never
 //! refused for their version.
 
@@ -16,7 +16,7 @@ use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
 /// The description that one side of a connection gives of its specification.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Introduction {
+pub(crate) struct VersionInfo {
     pub stage: Stage,
     /// The digests of its version and of the one before it, or [`UNKNOWN`].
     pub version: u128,
@@ -31,9 +31,9 @@ pub(crate) enum Purpose {
     Agree,
     /// It shall accept them again, unless it has switched.
     Withdraw,
-    /// It shall refuse them for good, before it receives the messages of this connection.
+    /// It shall refuse them permanently, before it receives the messages of this connection.
     Switch,
-    /// It shall only say what it has seen of the node that connects.
+    /// It shall only challenge the node that connects.
     Inquiry,
     /// It shall give the connection to its application.
     Bulk,
@@ -58,10 +58,10 @@ pub(crate) struct Versions {
     pub table: Arc<Table>,
     /// The messages of its predecessor, if one is named.
     pub old: Option<Arc<Table>>,
-    /// The directory of a node. The versions of the nodes in it count.
+    /// The directory, if this is a node. Only the versions of the nodes in it are checked.
     pub directory: Option<Directory>,
-    /// Whether it was told its predecessor.
-    is_told: bool,
+    /// Whether `--from` names its predecessor.
+    has_named_predecessor: bool,
     /// Whether it only asks for the messages of its peers, and sends none.
     is_probe: bool,
     agreement: Mutex<Agreement>,
@@ -71,11 +71,11 @@ pub(crate) struct Versions {
 }
 
 /// The versions that a node knows when it starts.
-pub(crate) struct Knowledge {
+pub(crate) struct VersionSettings {
     pub table: Table,
     /// The messages of the version after `--from`.
     pub old: Option<Table>,
-    pub is_told: bool,
+    pub has_named_predecessor: bool,
     pub directory: Option<Directory>,
     pub agreement: Agreement,
     pub notes: Option<Notes<Disk>>,
@@ -83,18 +83,34 @@ pub(crate) struct Knowledge {
 
 impl Versions {
     /// The versions of a node.
-    pub fn new(knowledge: Knowledge) -> Self {
-        let Knowledge { table, old, is_told, directory, agreement, notes } = knowledge;
+    pub fn new(settings: VersionSettings) -> Self {
+        let VersionSettings { table, old, has_named_predecessor, directory, agreement, notes } =
+            settings;
         let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
         let agreement = Mutex::new(agreement);
         let notes = Arc::new(notes.into());
-        Self { table: Arc::new(table), old, directory, is_told, is_probe: false, agreement, notes }
+        Self {
+            table: Arc::new(table),
+            old,
+            directory,
+            has_named_predecessor,
+            is_probe: false,
+            agreement,
+            notes,
+        }
     }
 
     /// The versions of a client, which may know the messages of the version before.
     pub fn of_client(table: Table, old: Option<Table>) -> Self {
         let agreement = Agreement::default();
-        Self::new(Knowledge { table, old, is_told: false, directory: None, agreement, notes: None })
+        Self::new(VersionSettings {
+            table,
+            old,
+            has_named_predecessor: false,
+            directory: None,
+            agreement,
+            notes: None,
+        })
     }
 
     /// The versions of a client that asks nodes to agree on a version.
@@ -109,7 +125,8 @@ impl Versions {
         Self { is_probe: true, ..Self::of_client(table, None) }
     }
 
-    /// The table with which it answers that of a peer. A probe fits every peer.
+    /// The table that it sends in reply to a peer's table. A probe echoes the peer's, so that every
+    /// peer accepts it.
     pub fn answer_to<'t>(&'t self, theirs: &'t Table) -> &'t Table {
         if self.is_probe { theirs } else { &self.table }
     }
@@ -123,20 +140,20 @@ impl Versions {
         self.agreement.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Its description of itself.
-    pub fn introduction(&self) -> Introduction {
+    /// Its version info for a handshake.
+    pub fn version_info(&self) -> VersionInfo {
         let Agreement { stage, version, predecessor, .. } = *self.agreement();
-        Introduction { stage, version, predecessor }
+        VersionInfo { stage, version, predecessor }
     }
 
     /// Checks that it may exchange messages with a peer now.
-    pub fn admit(&self, loc: Loc, peer: Introduction) -> Result<(), String> {
+    pub fn admit(&self, loc: Loc, peer: VersionInfo) -> Result<(), String> {
         let own = self.agreement();
         if peer.version == own.version || [own.version, peer.version].contains(&ANY) {
             return Ok(());
         }
         let is_successor = peer.predecessor == own.version;
-        let is_neighbour = is_successor || [own.predecessor, UNKNOWN].contains(&peer.version);
+        let is_adjacent = is_successor || [own.predecessor, UNKNOWN].contains(&peer.version);
         let why = match () {
             () if !self.is_node(loc) => return Ok(()),
             () if own.refused().contains(&peer.version) => {
@@ -146,7 +163,7 @@ impl Versions {
                 "runs another version of the specification than the one that the nodes have agreed \
                  on; a newer one has to name that with `--from`"
             }
-            () if self.is_told && !is_neighbour => {
+            () if self.has_named_predecessor && !is_adjacent => {
                 "runs a third version of the specification: all nodes need the version after \
                  `--from` before one gets the next"
             }
@@ -161,7 +178,7 @@ impl Versions {
         &self,
         purpose: Purpose,
         from: Loc,
-        peer: Introduction,
+        peer: VersionInfo,
     ) -> Result<(), String> {
         let wanted = match purpose {
             Purpose::Messages | Purpose::Inquiry | Purpose::Bulk | Purpose::Outputs => {

@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 
 use super::{Cluster, Prepared};
 use crate::bulk::{Dialer, Incoming};
-use crate::companion::{Companion, Outlet};
+use crate::companion::{Companion, Outbound};
 use crate::inbox::inbox;
 
 /// How many bulk connections may wait for the application.
@@ -54,7 +54,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// If the cluster has no [open node](super::ClusterBuilder::open_node).
     pub fn runs(&self, peers: Vec<Loc>) -> impl Future<Output = BTreeMap<Loc, u64>> + use<P, S> {
         let prepared = self.only_node();
-        let own = (prepared.node.watch.at, prepared.node.message_id.run);
+        let own = (prepared.node.reporter.at, prepared.node.message_id.run);
         let guard = prepared.listener.policy.restart_guard.clone();
         async move { guard.runs(&peers).await.into_iter().chain([own]).collect() }
     }
@@ -76,9 +76,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let (sender, incoming) = mpsc::channel(INCOMING_MAX);
         prepared.listener.bulk = Some(sender);
         let dialer = Dialer::of(&prepared.node.routes);
-        let node = prepared.node.watch.at;
+        let node = prepared.node.reporter.at;
         let next = (at, self.first);
-        let outlet = Outlet::Inbox { node, inbox: prepared.listener.inbox.local(), next };
-        Application { companion: prepared.attach(at, outlet, inbox()), dialer, incoming }
+        let outbound = Outbound::Inbox { node, inbox: prepared.listener.inbox.local(), next };
+        let (inbox_sender, inbox) = inbox();
+        let companion = prepared.attach(at, outbound, inbox_sender, inbox);
+        Application { companion, dialer, incoming }
     }
 }

@@ -41,7 +41,7 @@ pub(super) async fn follow(
     }
 }
 
-/// Takes over the locations of a configuration that has changed.
+/// Applies the locations of a configuration that has changed.
 fn read_again(file: &str, directory: &Directory, check: Check) {
     let config = Config::read(Path::new(file)).map_err(RunError::from);
     let config = config.and_then(|config| check(&config).map(|()| config));

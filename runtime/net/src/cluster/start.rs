@@ -11,9 +11,9 @@ use tokio::time::Instant;
 use crate::actions::after;
 use crate::directory::Directory;
 use crate::handshake::MessageId;
-use crate::journal::credentials::Credentials;
-use crate::journal::past::{Contacts, Timer};
+use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
+use crate::journal::snapshot::{MessageCounts, Timer};
 use crate::journal::{self, DataError, Journal, Reopened};
 use crate::lineage::Lineage;
 use crate::timers::{Delayed, Queues};
@@ -26,22 +26,22 @@ pub(crate) struct Start<P: Process> {
     /// How many events there have been.
     pub events: u64,
     pub queues: Queues<P::Msg>,
-    pub contacts: Contacts,
+    pub counts: MessageCounts,
     /// Its initial messages that it has not handled.
     pub first: Vec<P::Msg>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
     /// The states and messages that clients in this program have to restore.
-    pub forgotten: Forgotten<P::Msg>,
+    pub recovery: ClientRecovery<P::Msg>,
     /// The versions in its folder, and the writer of its agreements.
     pub lineage: Option<(Lineage, Notes<Disk>)>,
     /// The data by which it and its peers recognise old copies, if it has a data folder.
-    pub credentials: Option<Credentials>,
+    pub restart_notes: Option<RestartNotes>,
 }
 
 /// The data that clients in this program have to restore: their last states, and the messages since
 /// then.
-pub(crate) struct Forgotten<M> {
+pub(crate) struct ClientRecovery<M> {
     /// Whether the node has run before.
     pub has_run: bool,
     /// How many messages the node had sent to each location before it started.
@@ -61,16 +61,16 @@ impl<P: Process> Start<P> {
             message_id,
             events: 0,
             queues: Queues::new(),
-            contacts: Contacts::default(),
+            counts: MessageCounts::default(),
             first,
             journal: None,
-            forgotten: Forgotten { has_run: false, sent, states, messages },
+            recovery: ClientRecovery { has_run: false, sent, states, messages },
             lineage: None,
-            credentials: None,
+            restart_notes: None,
         }
     }
 
-    /// Goes on where the node ended, if it has run before.
+    /// Recovers the node from its data folder, or creates the folder.
     ///
     /// # Errors
     /// If its folder cannot be used.
@@ -81,34 +81,34 @@ impl<P: Process> Start<P> {
         directory: &Directory,
         is_founder: bool,
     ) -> Result<Self, DataError> {
-        let Reopened { journal, past, run, is_new, lineage, notes, credentials } =
+        let Reopened { journal, snapshot, run, is_new, lineage, notes, restart_notes } =
             journal::open(folder, restorer, directory, is_founder)?;
         let now = Instant::now();
-        let timers = past.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
+        let timers = snapshot.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time in which the node did not run does not count.
-            let due = after(now, due.saturating_sub(past.age));
+            let due = after(now, due.saturating_sub(snapshot.age));
             Reverse(Delayed { due, number, to, msg, sent })
         });
-        let sent = past.contacts.sent.clone();
-        let own = past.own;
+        let sent = snapshot.counts.sent.clone();
+        let own = snapshot.own;
         let delayed = timers.collect();
-        let delays = past.delays;
+        let delays = snapshot.delays;
         Ok(Self {
-            process: Some(past.process),
-            message_id: MessageId { run, number: past.received },
-            events: past.events,
+            process: Some(snapshot.process),
+            message_id: MessageId { run, number: snapshot.received },
+            events: snapshot.events,
             queues: Queues { own, delayed, delays, ..Queues::new() },
-            first: first.into_iter().skip(past.contacts.initial).collect(),
-            contacts: past.contacts,
+            first: first.into_iter().skip(snapshot.counts.initial).collect(),
+            counts: snapshot.counts,
             journal: Some(journal),
-            forgotten: Forgotten {
+            recovery: ClientRecovery {
                 has_run: !is_new,
                 sent,
-                states: past.clients,
-                messages: past.outputs,
+                states: snapshot.clients,
+                messages: snapshot.outputs,
             },
             lineage: Some((lineage, notes)),
-            credentials: Some(credentials),
+            restart_notes: Some(restart_notes),
         })
     }
 }

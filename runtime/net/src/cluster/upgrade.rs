@@ -9,7 +9,7 @@ use crate::directory::Directory;
 use crate::journal::{DataError, Predecessor};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::signing::PublicKeys;
-use crate::versions::{Knowledge, Versions};
+use crate::versions::{VersionSettings, Versions};
 
 /// A node that starts.
 pub(super) struct Node<'n> {
@@ -51,15 +51,23 @@ impl Node<'_> {
 
         let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
         fingerprints.for_each(|fingerprint| keys.scopes.accept(fingerprint));
-        // Until this node meets the others, it assumes that they run the older evc that it ran.
+        // Until its first handshake with each peer, the node assumes that the peer runs the older
+        // evc that it ran itself.
         if older_evc.is_some() {
             config
                 .internal()
                 .filter(|loc| *loc != at)
-                .for_each(|loc| keys.scopes.meet(loc, older_evc));
+                .for_each(|loc| keys.scopes.set_peer(loc, older_evc));
         }
-        let is_told = named.is_some();
+        let has_named_predecessor = named.is_some();
         let directory = Some(directory.clone());
-        Ok(Versions::new(Knowledge { table, old, is_told, directory, agreement, notes }))
+        Ok(Versions::new(VersionSettings {
+            table,
+            old,
+            has_named_predecessor,
+            directory,
+            agreement,
+            notes,
+        }))
     }
 }

@@ -2,7 +2,7 @@
 
 use evc_runtime::Loc;
 
-use super::{Directory, DirectoryError, MET_MAX};
+use super::{Directory, DirectoryError, LEARNED_MAX};
 use crate::config::Config;
 
 fn config(more: &str) -> Config {
@@ -15,11 +15,11 @@ fn the_configuration_overrides_the_program_which_overrides_a_hello() {
     let directory = Directory::open(&config(""), 1);
     let [a, c] = ["a", "c"].map(Loc::new);
     directory.add("a", "added:1").unwrap();
-    assert!(directory.meet(a, "met:1") && directory.meet(c, "met:3"));
+    assert!(directory.learn(a, "met:1") && directory.learn(c, "met:3"));
     assert_eq!(directory.address(a).unwrap(), "127.0.0.1:1");
     assert_eq!(directory.address(c).unwrap(), "met:3");
     directory.add("c", "added:3").unwrap();
-    directory.meet(c, "met:4");
+    directory.learn(c, "met:4");
     assert_eq!(directory.address(c).unwrap(), "added:3");
 }
 
@@ -33,7 +33,7 @@ fn a_retired_location_never_comes_back() {
     restarted.restore(&directory.note().unwrap()).unwrap();
     for directory in [directory, restarted] {
         directory.change(&config(""));
-        directory.meet(b, "met:2");
+        directory.learn(b, "met:2");
         assert_eq!(directory.add("b", "added:2"), Err(DirectoryError::Retired(b)));
         assert_eq!(directory.address(b), None);
         assert_eq!(directory.address(Loc::new("c")).unwrap(), "added:3");
@@ -52,7 +52,7 @@ fn malformed_names_and_addresses_are_refused() {
 #[test]
 fn hellos_add_a_limited_number_of_locations() {
     let directory = Directory::open(&config(""), 1);
-    let meet = |number: usize| directory.meet(Loc::new(&format!("met {number}")), "host:1");
-    assert!((0..MET_MAX).all(meet));
-    assert!(!meet(MET_MAX) && meet(0));
+    let meet = |number: usize| directory.learn(Loc::new(&format!("met {number}")), "host:1");
+    assert!((0..LEARNED_MAX).all(meet));
+    assert!(!meet(LEARNED_MAX) && meet(0));
 }

@@ -53,7 +53,7 @@ impl<S: Schema> Server<S> {
             at,
             parser: Parser::new(Arc::clone(&schema), config, type_parameters),
             state: Mutex::new(state),
-            news: watch::Sender::new(()),
+            changes: watch::Sender::new(()),
             counters,
         };
         Ok(Self { socket, schema, receiver, shared: Arc::new(shared) })
@@ -76,7 +76,7 @@ impl<S: Schema> Server<S> {
             () = accept(socket, &shared, &mut sessions) => {}
         }
         shared.lock().has_stopped = true;
-        shared.news.send_replace(());
+        shared.changes.send_replace(());
         let flushed = async {
             while let Some(ended) = sessions.join_next().await {
                 report_panic(ended);
@@ -94,7 +94,7 @@ impl<S: Schema> Server<S> {
 /// Adds a message to the backlog.
 fn store<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
     if shared.lock().backlog.push(message.text()) {
-        shared.news.send_replace(());
+        shared.changes.send_replace(());
     } else {
         let limit = BACKLOG_BYTES_MAX >> 20;
         let problem = format_args!(

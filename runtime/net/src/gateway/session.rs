@@ -40,7 +40,7 @@ pub(super) struct Shared<S: Schema> {
     pub parser: Parser<S>,
     pub state: Mutex<State<S>>,
     /// The signal that tells sessions that the state has changed.
-    pub news: watch::Sender<()>,
+    pub changes: watch::Sender<()>,
     /// The counters of its location, which also limit the lines of the log.
     pub counters: Arc<Counters>,
 }
@@ -127,9 +127,9 @@ impl<S: Schema> Session<S> {
     }
 
     async fn serve(&mut self) -> io::Result<()> {
-        let mut news = self.shared.news.subscribe();
+        let mut changes = self.shared.changes.subscribe();
         loop {
-            if let Some(reason) = self.take_news() {
+            if let Some(reason) = self.take_backlog() {
                 self.reply(&Reply::Closed { reason });
                 return Ok(());
             }
@@ -148,14 +148,14 @@ impl<S: Schema> Session<S> {
                 count = self.writer.write(unwritten), if !unwritten.is_empty() => {
                     self.advance(count?)?;
                 }
-                changed = news.changed() => changed.expect("the session keeps the sender alive"),
+                changed = changes.changed() => changed.expect("the session keeps the sender alive"),
             }
         }
     }
 
     /// Takes messages from the backlog if the output is empty. Returns the reason for which the
     /// session has to end, if there is one.
-    fn take_news(&mut self) -> Option<&'static str> {
+    fn take_backlog(&mut self) -> Option<&'static str> {
         let mut state = self.shared.lock();
         if self.subscription.is_some_and(|number| number != state.subscriptions) {
             return Some("another connection has subscribed");
@@ -170,7 +170,7 @@ impl<S: Schema> Session<S> {
         (state.has_stopped && self.output.is_empty()).then_some("the nodes have stopped")
     }
 
-    /// Notes that a number of bytes are written.
+    /// Advances the output by a number of written bytes.
     fn advance(&mut self, count: usize) -> io::Result<()> {
         if count == 0 {
             return Err(io::ErrorKind::WriteZero.into());
@@ -224,7 +224,7 @@ impl<S: Schema> Session<S> {
         state.subscriptions += 1;
         let earlier = self.subscription.replace(state.subscriptions);
         drop(state);
-        self.shared.news.send_replace(());
+        self.shared.changes.send_replace(());
         if earlier.is_none() {
             info!("{}: {} has subscribed at the gateway", self.shared.at, self.peer);
         }

@@ -5,7 +5,7 @@
 //!
 //! ```text
 //! offset  bytes  what
-//!      0     17  the last start of the node that it has met
+//!      0     17  the last start of the node that it has seen
 //!     17      8  number of the next message
 //! ```
 //!

@@ -1,9 +1,9 @@
-//! The numbers by which nodes with an open directory keep other clusters out.
+//! The cluster number, by which nodes with an open directory refuse the nodes of other clusters.
 //!
-//! The founders of a cluster first know only a number that a later cluster with the same names
-//! would have, too. It is good for their inquiries, in which they record each other's runs. All
-//! other connections need the number of the cluster, so founders that disagree on it never exchange
-//! a message.
+//! The founders of a cluster first know only a provisional number, which a later cluster with the
+//! same names would have, too. It is valid only for their inquiries, in which they record each
+//! other's runs. All other connections need the number of the cluster, so founders that disagree on
+//! it never exchange a message.
 
 use std::io;
 
@@ -22,7 +22,8 @@ pub(super) async fn own(directory: &Directory, purpose: Purpose) -> Result<u64, 
     }
 }
 
-/// Checks the number in the hello of a peer. A node that waits to be added has 0, which fits all.
+/// Checks the number in the hello of a peer. A node that waits to be added sends 0, which every
+/// cluster accepts.
 pub(super) async fn check(
     directory: &Directory,
     from: Loc,

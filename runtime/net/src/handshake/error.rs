@@ -1,4 +1,4 @@
-//! Why a handshake fails, in words for both sides.
+//! The errors of handshakes, each with a text for this side and one for the peer.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::connection::GONE;
 /// How long a handshake may take.
 pub const HANDSHAKE_TIME_MAX: Duration = Duration::from_secs(5);
 
-/// The words by which a node recognises that a peer refuses it as retired.
+/// The text by which a node recognises that a peer refuses it as retired.
 pub(crate) const RETIRED: &str = "is retired for good, and can come back only under a new name";
 
 /// Why a handshake failed. Names and reasons from the peer are escaped.
@@ -120,7 +120,7 @@ impl From<std::io::Error> for HandshakeError {
     fn from(error: std::io::Error) -> Self {
         #[cfg(feature = "tls")]
         if let Some(reason) = super::tls_error::reason(&error) {
-            return Self::Tls(shown(&reason));
+            return Self::Tls(escaped(&reason));
         }
         if error.kind() == std::io::ErrorKind::UnexpectedEof {
             return Self::Cut(std::io::Error::new(error.kind(), GONE));
@@ -137,7 +137,7 @@ impl HandshakeError {
     }
 
     /// The reason, if the error says that this side has lost its data folder, has an old copy, or
-    /// is retired. A refusal has only a text, which all released versions word alike.
+    /// is retired. A refusal has only a text, which is the same in all released versions.
     pub(crate) fn lost_state(&self) -> Option<String> {
         match self {
             Self::StaleFolder(_) => Some(self.to_string()),
@@ -212,15 +212,14 @@ impl HandshakeError {
 }
 
 /// Escapes all characters in a peer's text that could confuse a terminal or a log.
-pub(super) fn shown(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     // Besides control characters, these change the direction of a line or are invisible.
     let hidden = |c: char| {
         matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}')
             || matches!(c, '\u{2060}'..='\u{206f}' | '\u{feff}')
     };
-    let escape = |c: char| match c.is_control() || hidden(c) {
-        true => c.escape_default().to_string(),
-        false => c.into(),
+    let escape = |c: char| {
+        if c.is_control() || hidden(c) { c.escape_default().to_string() } else { c.into() }
     };
     text.chars().map(escape).collect()
 }

@@ -10,11 +10,11 @@ use evc_store::Note;
 use tokio::sync::{Notify, SetOnce};
 
 use super::error::HandshakeError;
-use crate::notebook::Notebook;
+use crate::note_writer::NoteWriter;
 use crate::starts::{StartId, Witnessed};
 
 /// The bit that is set in the number of a run if the node keeps its state on disk.
-const LASTING: u64 = 1 << 53;
+const DURABLE: u64 = 1 << 53;
 
 /// Identifies one of the messages from one location to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,11 +34,11 @@ impl MessageId {
         Self { run: chance >> 11, number: 0 }
     }
 
-    /// The first message of a node that keeps its state on disk. Peers recognise such a node by the
-    /// number of its run.
+    /// The first message of a new run of a node that keeps its state on disk. Peers recognise such
+    /// a node by the number of its run.
     pub fn restart_guard() -> Self {
         let Self { run, number } = Self::begin();
-        Self { run: run | LASTING, number }
+        Self { run: run | DURABLE, number }
     }
 }
 
@@ -82,7 +82,7 @@ struct Known {
 }
 
 impl Known {
-    /// The part of the knowledge that concerns a run.
+    /// The last start and the next message, if they belong to this run.
     fn of_run(known: Option<Self>, run: u64) -> Witnessed {
         match known.filter(|known| known.next.run == run) {
             Some(Self { next, start }) => Witnessed { start, next: next.number },
@@ -91,11 +91,11 @@ impl Known {
     }
 }
 
-/// Detects nodes that have forgotten their state. For each location that it has seen, it stores the
-/// run, the last start and the number of the next message.
+/// Detects nodes that have lost their state. For each location that it has seen, it stores the run,
+/// the last start and the number of the next message.
 #[derive(Clone, Debug, Default)]
 pub struct RestartGuard {
-    /// The locations that the guard watches; it ignores others.
+    /// The locations that the guard tracks; it ignores others.
     known: Arc<Mutex<BTreeMap<Loc, Option<Known>>>>,
     /// Whether nodes without a data folder may restart.
     may_restart: bool,
@@ -103,9 +103,9 @@ pub struct RestartGuard {
     peers: Arc<tokio::sync::Mutex<Peers>>,
     /// The signal that a start was recorded there.
     recorded: Arc<Notify>,
-    notebook: Option<Notebook>,
+    note_writer: Option<NoteWriter>,
     /// The signal that peers have confirmed the node's own folder, if it has one.
-    admission: Option<Arc<SetOnce<()>>>,
+    admitted: Option<Arc<SetOnce<()>>>,
 }
 
 impl RestartGuard {
@@ -115,19 +115,19 @@ impl RestartGuard {
         Self { known, may_restart, ..Self::default() }
     }
 
-    /// The same guard for a node with a data folder. `met` has the next message of each peer from
-    /// which the node has received one.
-    pub(crate) fn lasting(
+    /// The same guard for a node with a data folder. `next_received` has the next message of each
+    /// peer from which the node has received one.
+    pub(crate) fn durable(
         self,
-        met: &BTreeMap<Loc, MessageId>,
+        next_received: &BTreeMap<Loc, MessageId>,
         peers: Peers,
-        notebook: Notebook,
-        admission: Arc<SetOnce<()>>,
+        note_writer: NoteWriter,
+        admitted: Arc<SetOnce<()>>,
     ) -> Self {
         let mut all = self.lock();
         all.extend(peers.0.keys().map(|loc| (*loc, None)));
         for (loc, known) in all.iter_mut() {
-            let next = met.get(loc).copied();
+            let next = next_received.get(loc).copied();
             *known = match peers.0.get(loc) {
                 Some(&(run, start)) => {
                     let next = next.filter(|next| next.run == run);
@@ -141,7 +141,7 @@ impl RestartGuard {
         }
         drop(all);
         let peers = Arc::new(peers.into());
-        Self { peers, notebook: Some(notebook), admission: Some(admission), ..self }
+        Self { peers, note_writer: Some(note_writer), admitted: Some(admitted), ..self }
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Loc, Option<Known>>> {
@@ -153,22 +153,23 @@ impl RestartGuard {
         *self.lock().get(&loc)?
     }
 
-    /// Watches one more location.
-    pub(super) fn watch(&self, loc: Loc) {
+    /// Tracks one more location.
+    pub(super) fn track(&self, loc: Loc) {
         self.lock().entry(loc).or_default();
     }
 
-    /// Waits until the node accepts messages. Before that, its knowledge may be that of a wrong
-    /// folder, by which it would refuse healthy peers.
-    pub(super) async fn admission(&self) {
-        if let Some(admission) = &self.admission {
-            admission.wait().await;
+    /// Waits until the node accepts messages. Before that, its folder may be stale, and the guard
+    /// would refuse healthy peers.
+    pub(super) async fn admitted(&self) {
+        if let Some(admitted) = &self.admitted {
+            admitted.wait().await;
         }
     }
 
-    /// Notes the next message of a location, unless another run of it has connected since. Returns
-    /// `false` if another start of it has connected since: then the messages must be dropped.
-    pub(crate) fn note(&self, loc: Loc, start: Option<StartId>, next: MessageId) -> bool {
+    /// Records the next message of a location, unless another run of it has connected since.
+    /// Returns `false` if another start of it has connected since: then the messages must be
+    /// dropped.
+    pub(crate) fn advance(&self, loc: Loc, start: Option<StartId>, next: MessageId) -> bool {
         let mut all = self.lock();
         let Some(known) = all.get_mut(&loc) else { return true };
         let Some(known) = known.as_mut().filter(|known| known.next.run == next.run) else {
@@ -191,11 +192,12 @@ impl RestartGuard {
         Known::of_run(self.of(loc), run)
     }
 
-    /// Checks that a location has the run that it had, if it has to.
+    /// Checks that a location still has the same run. Only a node without a data folder may change
+    /// it, and only if the configuration allows restarts.
     pub(super) fn check_run(&self, loc: Loc, run: u64) -> Result<(), HandshakeError> {
         match self.of(loc).map(|known| known.next.run) {
             Some(before) if before == run => Ok(()),
-            Some(before) if before & LASTING != 0 => Err(HandshakeError::FolderLost(loc)),
+            Some(before) if before & DURABLE != 0 => Err(HandshakeError::FolderLost(loc)),
             Some(_) if !self.may_restart => Err(HandshakeError::Restarted(loc)),
             Some(_) | None => Ok(()),
         }
@@ -209,7 +211,7 @@ impl RestartGuard {
         let Some(known) = all.get_mut(&loc) else { return Ok(()) };
         match *known {
             Some(before) if before.next.run != next.run => {}
-            Some(before) if next.run & LASTING != 0 && before.next.number > next.number => {
+            Some(before) if next.run & DURABLE != 0 && before.next.number > next.number => {
                 return Err(HandshakeError::StaleFolder(loc));
             }
             Some(_) => return Ok(()),
@@ -242,8 +244,8 @@ impl RestartGuard {
         }
         let mut after = peers.clone();
         after.0.insert(loc, (run, start));
-        if let Some(notebook) = self.notebook.as_ref().filter(|_| after != *peers) {
-            let written = notebook.write(Note::Peers, after.bytes()).await;
+        if let Some(note_writer) = self.note_writer.as_ref().filter(|_| after != *peers) {
+            let written = note_writer.write(Note::Peers, after.bytes()).await;
             written.map_err(|error| HandshakeError::Cut(std::io::Error::other(error)))?;
         }
         *peers = after;
@@ -258,7 +260,7 @@ impl RestartGuard {
 
     /// Waits until the node is admitted and has recorded some peers, and returns their runs.
     pub(crate) async fn runs(&self, locs: &[Loc]) -> BTreeMap<Loc, u64> {
-        self.admission().await;
+        self.admitted().await;
         loop {
             let peers = self.peers.lock().await;
             let run = |loc: &Loc| peers.0.get(loc).map(|(run, _)| (*loc, *run));

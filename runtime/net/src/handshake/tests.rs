@@ -92,7 +92,7 @@ fn a_location_with_a_data_folder_has_one_run_everywhere() {
     let admits = |run| restart_guard.admit(p, MessageId { run, number: 5 }).is_ok();
     assert_eq!([1, 2, kept, kept, 2, kept ^ 1].map(admits), [true, true, true, true, false, false]);
     // An old copy of its folder has sent fewer messages than were received from it.
-    assert!(restart_guard.note(p, None, MessageId { run: kept, number: 6 }));
+    assert!(restart_guard.advance(p, None, MessageId { run: kept, number: 6 }));
     let old = restart_guard.admit(p, MessageId { run: kept, number: 5 });
     assert!(matches!(old, Err(HandshakeError::StaleFolder(_))));
     assert!(restart_guard.admit(p, MessageId { run: kept, number: 6 }).is_ok());

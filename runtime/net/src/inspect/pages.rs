@@ -17,7 +17,7 @@ use hyper::{Request, StatusCode};
 
 use super::{InspectError, Inspector, select};
 use crate::background::Background;
-use crate::http::{self, Page, said, typed};
+use crate::http::{self, Page, text_page, with_content_type};
 
 /// Serves the pages on a thread of their own, until the result is dropped.
 ///
@@ -32,7 +32,10 @@ pub(crate) fn serve<P: Process>(
 
 async fn answer<P: Process>(request: Request<Incoming>, inspector: Inspector<P>) -> Page {
     if !is_for_loopback(&request) {
-        return said(StatusCode::FORBIDDEN, "the header `Host` has to name a loopback address\n");
+        return text_page(
+            StatusCode::FORBIDDEN,
+            "the header `Host` has to name a loopback address\n",
+        );
     }
     let path = request.uri().path().trim_end_matches('/');
     let json = match path.splitn(4, '/').collect::<Vec<_>>()[..] {
@@ -45,8 +48,8 @@ async fn answer<P: Process>(request: Request<Incoming>, inspector: Inspector<P>)
         _ => Err("the pages are /state, /state/NODE and /state/NODE/PART".to_owned()),
     };
     match json {
-        Ok(json) => typed(said(StatusCode::OK, json + "\n"), "application/json"),
-        Err(problem) => said(StatusCode::NOT_FOUND, problem + "\n"),
+        Ok(json) => with_content_type(text_page(StatusCode::OK, json + "\n"), "application/json"),
+        Err(problem) => text_page(StatusCode::NOT_FOUND, problem + "\n"),
     }
 }
 

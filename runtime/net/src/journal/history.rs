@@ -1,4 +1,4 @@
-//! Reads the data folder of a node for people: what it contains, and what the node has done.
+//! Reads the data folder of a node without changing it, for `evc log`: its contents and its events.
 
 use std::path::Path;
 
@@ -11,9 +11,9 @@ use crate::config::{Config, file_name};
 use crate::journal::entry::{self, Entry};
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
-use crate::journal::past::{self, Past, Stored};
 use crate::journal::replay::Replay;
 use crate::journal::restore::{Predecessor, Restorer};
+use crate::journal::snapshot::{self, Snapshot, Stored};
 use crate::journal::takeover::Report;
 
 pub use crate::journal::replay::Happened;
@@ -49,7 +49,7 @@ pub fn contents(folder: &Path) -> Result<Contents, DataError> {
     };
     let last = kept.logs.last().ok_or_else(|| unreadable(&"it contains no log"))?;
     let head = Head::read(&last.head).map_err(|error| unreadable(&error))?;
-    let state = kept.state.as_ref().map(|state| match past::events(state) {
+    let state = kept.state.as_ref().map(|state| match snapshot::events(state) {
         Ok(events) => Ok((events, state.len())),
         Err(error) => Err(unreadable(&error)),
     });
@@ -65,7 +65,7 @@ pub fn contents(folder: &Path) -> Result<Contents, DataError> {
     })
 }
 
-/// A node as it would start.
+/// The description of a node, with which its folder is read.
 pub struct Node<'n, P, S> {
     /// Its location.
     pub at: Loc,
@@ -79,7 +79,7 @@ pub struct Node<'n, P, S> {
     pub predecessor: Option<&'n Predecessor>,
 }
 
-/// Does what a node does when it starts, without changing its folder: repeats the events since its
+/// Recovers a node as at its start, without changing its folder: replays the events since its
 /// stored state, and shows each with the age of the node in milliseconds. Returns the takeover, if
 /// there would be one.
 ///
@@ -88,13 +88,13 @@ pub struct Node<'n, P, S> {
 pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     node: Node<'_, P, S>,
-    see: &mut dyn FnMut(u64, Happened),
+    on_event: &mut dyn FnMut(u64, Happened),
 ) -> Result<Option<Report>, DataError> {
     let Node { at, config, schema, process, predecessor } = node;
     let path = folder.join(file_name(at));
     let kept = read(&Disk::reader(&path))?;
     let restorer = Restorer { at, config, schema, process, predecessor };
-    Ok(restorer.restore(&path.display().to_string(), &kept, Some(see))?.takeover)
+    Ok(restorer.restore(&path.display().to_string(), &kept, Some(on_event))?.takeover)
 }
 
 /// The process with which a node would start, without changing its folder.
@@ -109,7 +109,7 @@ pub fn process<P: Process, S: Schema<Msg = P::Msg>>(
     let path = folder.join(file_name(at));
     let kept = read(&Disk::reader(&path))?;
     let restorer = Restorer { at, config, schema, process, predecessor };
-    Ok(restorer.restore(&path.display().to_string(), &kept, None)?.past.process)
+    Ok(restorer.restore(&path.display().to_string(), &kept, None)?.snapshot.process)
 }
 
 /// The process after all events in the folder of a program with Rust types. The schema and the
@@ -138,8 +138,8 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
                        specification and the configuration that its node had";
         return Err(DataError::unreadable(&name, problem));
     }
-    let past = match &kept.state {
-        None => Past::none(process),
+    let snapshot = match &kept.state {
+        None => Snapshot::initial(process),
         Some(state) => {
             let stored = Stored::read(state).map_err(unreadable)?;
             let mut input = Reader::trusting(stored.process);
@@ -151,11 +151,12 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
         }
     };
     let run = kept.run.expect("a folder with a log has a run");
-    let mut replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see: None };
+    let mut replay =
+        Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event: None };
     for batch in kept.logs.iter().flat_map(|log| &log.batches) {
         replay.batch(batch, None).map_err(|problem| DataError::unreadable(&name, problem))?;
     }
-    Ok(replay.past.process)
+    Ok(replay.snapshot.process)
 }
 
 /// An event as a log has it.
@@ -173,7 +174,7 @@ pub enum Logged {
     Due,
 }
 
-/// Shows the events since the stored state of a node without repeating them, each with the age of
+/// Shows the events since the stored state of a node without replaying them, each with the age of
 /// the node in milliseconds. Returns whether the log has the lengths of all messages.
 ///
 /// # Errors
@@ -182,13 +183,13 @@ pub fn list<S: Schema>(
     folder: &Path,
     at: Loc,
     schema: &S,
-    see: &mut dyn FnMut(u64, Logged),
+    on_event: &mut dyn FnMut(u64, Logged),
 ) -> Result<bool, DataError> {
     let path = folder.join(file_name(at));
     let name = path.display().to_string();
     let unreadable = |error| DataError::unreadable(&name, error);
     let kept = read(&Disk::reader(&path))?;
-    let mut age = kept.state.as_deref().map_or(Ok(0), past::age).map_err(unreadable)?;
+    let mut age = kept.state.as_deref().map_or(Ok(0), snapshot::age).map_err(unreadable)?;
     let mut has_lengths = true;
     let table = Table::of(schema);
     for log in kept.logs.iter().filter(|log| !log.batches.is_empty()) {
@@ -206,7 +207,7 @@ pub fn list<S: Schema>(
                 });
                 let (pause, entry) = taken.map_err(unreadable)?;
                 age = age.saturating_add(pause);
-                see(age, Logged::of(entry));
+                on_event(age, Logged::of(entry));
             }
         }
     }

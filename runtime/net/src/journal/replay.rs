@@ -1,8 +1,8 @@
-//! Repeats the events of a log: the process comes to the same state, and the node has the same
+//! Replays the events of a log: the process reaches the same state, and the node has the same
 //! messages to itself and the same timers.
 //!
-//! Messages to other locations do not leave again, because they may have arrived. Those to external
-//! locations are kept for clients in the same program that have forgotten them.
+//! Messages to other locations are not sent again, because they may have arrived. Those to external
+//! locations are kept for clients in the same program, whose saved states do not include them.
 
 use evc_runtime::trace::SendRecord;
 use evc_runtime::trace::live::{Origin, Sent};
@@ -11,10 +11,10 @@ use evc_runtime::{Effects, Fault, Loc, Process, Record, Schema, Send};
 
 use crate::handshake::MessageId;
 use crate::journal::entry::{self, Entry};
-use crate::journal::past::{Past, Timer};
+use crate::journal::snapshot::{Snapshot, Timer};
 use crate::renumbering::Renumbering;
 
-/// Something that a node has done.
+/// An event of a node, as a replay reports it.
 #[derive(Clone, Debug)]
 pub enum Happened {
     /// It has handled a message or taken an action.
@@ -24,9 +24,9 @@ pub enum Happened {
 }
 
 /// A callback for each event, with the age of the node in milliseconds.
-pub(crate) type Viewer<'s> = &'s mut (dyn FnMut(u64, Happened) + 's);
+pub(crate) type EventCallback<'s> = &'s mut (dyn FnMut(u64, Happened) + 's);
 
-/// A node whose events are repeated.
+/// A node whose events are replayed.
 pub(crate) struct Replay<'a, 's, P: Process, S> {
     pub at: Loc,
     /// The number of its run.
@@ -34,57 +34,57 @@ pub(crate) struct Replay<'a, 's, P: Process, S> {
     pub schema: &'a S,
     pub signs: bool,
     /// Its `outputs` have an entry for each external location.
-    pub past: Past<P, P::Msg>,
+    pub snapshot: Snapshot<P, P::Msg>,
     pub fx: Effects<P::Msg>,
-    pub see: Option<Viewer<'s>>,
+    pub on_event: Option<EventCallback<'s>>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
-    /// Repeats the events of a batch. `numbers` translates the batch's message numbers to this
+    /// Replays the events of a batch. `numbers` translates the batch's message numbers to this
     /// version's, if they differ.
     pub fn batch(&mut self, batch: &[u8], numbers: Option<&Renumbering>) -> Result<(), String> {
         let mut input = Reader::trusting(batch);
         while input.remaining() > 0 {
             let (pause, entry) =
                 entry::take(self.schema, numbers, &mut input).map_err(|error| {
-                    format!("event {} cannot be decoded: {error}", self.past.events)
+                    format!("event {} cannot be decoded: {error}", self.snapshot.events)
                 })?;
-            self.past.age = self.past.age.saturating_add(pause);
+            self.snapshot.age = self.snapshot.age.saturating_add(pause);
             self.event(entry)?;
         }
         Ok(())
     }
 
     fn event(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
-        let origin = self.see.is_some().then(|| self.origin(&entry)).transpose()?;
-        let past = &mut self.past;
-        let absent = format!("event {} receives a message that was never sent", past.events);
+        let origin = self.on_event.is_some().then(|| self.origin(&entry)).transpose()?;
+        let snapshot = &mut self.snapshot;
+        let absent = format!("event {} receives a message that was never sent", snapshot.events);
         let msg = match entry {
             Entry::Initial(msg) => {
-                past.contacts.initial += 1;
+                snapshot.counts.initial += 1;
                 msg
             }
             Entry::Received(from, message_id, msg) => {
-                past.contacts.meet(from, message_id);
+                snapshot.counts.record_received(from, message_id);
                 msg
             }
             Entry::Own => {
-                past.received += 1;
-                past.own.pop_front().ok_or(absent)?
+                snapshot.received += 1;
+                snapshot.own.pop_front().ok_or(absent)?
             }
             Entry::Action(msg) => msg,
             Entry::Due(number) => {
-                let timer = past.timers.remove(&number).ok_or(absent)?;
-                if let Some(see) = &mut self.see {
-                    see(past.age, Happened::Departed(timer.sent));
+                let timer = snapshot.timers.remove(&number).ok_or(absent)?;
+                if let Some(on_event) = &mut self.on_event {
+                    on_event(snapshot.age, Happened::Departed(timer.sent));
                 }
                 self.send(timer.to, timer.msg);
                 return Ok(());
             }
         };
         let seen = origin.map(|origin| (origin, msg.clone()));
-        let halted = past.process.halted();
-        let done = if halted { Ok(()) } else { past.process.step(msg, &mut self.fx) };
+        let halted = snapshot.process.halted();
+        let done = if halted { Ok(()) } else { snapshot.process.step(msg, &mut self.fx) };
         // After a fault, the state is as before.
         if done.is_err() {
             self.fx.clear();
@@ -92,19 +92,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         if let Some((origin, msg)) = seen {
             self.show(origin, &msg, halted, done.err());
         }
-        let past = &mut self.past;
-        let event = past.events;
-        past.events += 1;
+        let snapshot = &mut self.snapshot;
+        let event = snapshot.events;
+        snapshot.events += 1;
         let mut fx = std::mem::take(&mut self.fx);
         for (send, Send { delay_ms, to, msg }) in fx.drain().enumerate() {
             if delay_ms == 0 {
                 self.send(to, msg);
                 continue;
             }
-            let past = &mut self.past;
-            past.delays += 1;
-            let due = past.age.saturating_add(delay_ms);
-            past.timers.insert(past.delays, Timer { due, to, msg, sent: Sent { event, send } });
+            let snapshot = &mut self.snapshot;
+            snapshot.delays += 1;
+            let due = snapshot.age.saturating_add(delay_ms);
+            snapshot
+                .timers
+                .insert(snapshot.delays, Timer { due, to, msg, sent: Sent { event, send } });
         }
         self.fx = fx;
         Ok(())
@@ -113,7 +115,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
     fn origin(&self, entry: &Entry<P::Msg>) -> Result<Origin, String> {
         Ok(match entry {
             Entry::Initial(_) | Entry::Due(_) => Origin::Start,
-            Entry::Received(from, _, _) if self.past.outputs.contains_key(from) => {
+            Entry::Received(from, _, _) if self.snapshot.outputs.contains_key(from) => {
                 Origin::Client(*from)
             }
             Entry::Received(from, MessageId { run, number }, _) => {
@@ -121,41 +123,41 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             }
             Entry::Own => {
                 let run = self.run;
-                let number = self.past.received;
+                let number = self.snapshot.received;
                 Origin::Node { from: self.at, run, number }
             }
             Entry::Action(msg) => {
                 let mut fx = Effects::new();
                 let offered = self
-                    .past
+                    .snapshot
                     .process
                     .offer(&mut fx)
                     .ok()
                     .and_then(|()| fx.sends().iter().position(|offer| offer.msg == *msg));
                 let absent =
-                    || format!("event {} is an action that is not offered", self.past.events);
+                    || format!("event {} is an action that is not offered", self.snapshot.events);
                 Origin::Action(offered.ok_or_else(absent)?)
             }
         })
     }
 
-    /// Shows an event.
+    /// Passes an event to the callback.
     fn show(&mut self, origin: Origin, msg: &P::Msg, halted: bool, fault: Option<Fault>) {
         let at = self.at;
         let schema = self.schema;
-        let age = self.past.age;
+        let age = self.snapshot.age;
         let sends = self.fx.sends().iter().map(|Send { delay_ms, to, msg }| SendRecord {
             to: *to,
             delay_ms: *delay_ms,
             header: schema.header(msg).clone(),
             value: schema.body(msg),
             signed: schema.authentic(msg),
-            external: self.past.outputs.contains_key(to),
+            external: self.snapshot.outputs.contains_key(to),
             unknown: false,
         });
         let record = Record {
             step: 0,
-            event: self.past.events,
+            event: self.snapshot.events,
             time_ms: age,
             message: 0,
             loc: at,
@@ -170,8 +172,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             liar: None,
             offer_fault: None,
         };
-        if let Some(see) = &mut self.see {
-            see(age, Happened::Event(record, origin));
+        if let Some(on_event) = &mut self.on_event {
+            on_event(age, Happened::Event(record, origin));
         }
     }
 
@@ -179,11 +181,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         let is_forged = self.schema.authentic(&msg) && !self.signs;
         let msg = if is_forged { self.schema.mark(msg, false) } else { msg };
         if to == self.at {
-            self.past.own.push_back(msg);
+            self.snapshot.own.push_back(msg);
             return;
         }
-        *self.past.contacts.sent.entry(to).or_default() += 1;
-        if let Some(outputs) = self.past.outputs.get_mut(&to) {
+        *self.snapshot.counts.sent.entry(to).or_default() += 1;
+        if let Some(outputs) = self.snapshot.outputs.get_mut(&to) {
             outputs.push_back(msg);
         }
     }

@@ -1,6 +1,6 @@
 //! Restores a node from what its folder contains, without changing the folder.
 //!
-//! Only the version that has handled events may repeat them. If the node runs another version, its
+//! Only the version that has handled events may replay them. If the node runs another version, its
 //! [`Predecessor`] restores the folder, and the node takes over the state that results. The same
 //! holds for its own version with other parameters.
 
@@ -15,9 +15,9 @@ use crate::config::{Config, Parameter, Place, words};
 use crate::generated::Generated;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
-use crate::journal::past::Past;
-use crate::journal::replay::{Replay, Viewer};
-use crate::journal::takeover::{Author, Heir, Report};
+use crate::journal::replay::{EventCallback, Replay};
+use crate::journal::snapshot::Snapshot;
+use crate::journal::takeover::{Report, StateOrigin, Successor};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::renumbering::Renumbering;
 
@@ -61,13 +61,13 @@ impl Predecessor {
     }
 
     /// Declares that this is the version that the nodes run themselves. A node that was killed can
-    /// then start with other parameters: it first repeats its events with the old ones.
+    /// then start with other parameters: it first replays its events with the old ones.
     #[must_use]
     pub fn own(self) -> Self {
         Self { old: None, own: self.own.or(self.old), ..self }
     }
 
-    /// Declares that this is the version of an earlier release of the program. It repeats the
+    /// Declares that this is the version of an earlier release of the program. It replays the
     /// events of a node that was killed while it ran that version. Unlike a version after `--from`,
     /// it does not limit the versions of peers, and a program can have any number of them.
     #[must_use]
@@ -109,8 +109,8 @@ impl Predecessor {
         Some(installed.map(|old| (old.version(), old.table())))
     }
 
-    /// The version for the node `now`. `events` is the head of the events in its folder that it
-    /// cannot repeat itself.
+    /// The version that has to read the folder of the node with the head `now`. `events` is the
+    /// head of a log that the node cannot replay itself, if there is one.
     fn version_for(
         &self,
         events: Option<&Head>,
@@ -166,8 +166,9 @@ impl Version {
     }
 }
 
-/// A configuration with stored parameters, in which each name without a meaning is a location that
-/// has been removed since. It has no address: nothing is sent while events are repeated.
+/// A configuration with stored parameters, in which each unknown name is taken for a location that
+/// has been removed since. Such a location has no address: nothing is sent while events are
+/// replayed.
 fn with_former_locations(mut config: Config) -> Config {
     let parameters = config.parameters.clone();
     for word in parameters.iter().flat_map(|parameter| words(&parameter.text)) {
@@ -216,7 +217,7 @@ struct Old<P, S> {
     signs: bool,
 }
 
-/// An installed version, without its types.
+/// An installed version, with its types erased.
 trait Installed {
     fn version(&self) -> u128;
     fn table(&self) -> Table;
@@ -224,11 +225,11 @@ trait Installed {
     /// The description of its node, if there is one.
     fn head(&self) -> Option<Head>;
     /// Restores a folder whose events it has handled.
-    fn repeat(&self, folder: &str, kept: &Kept, see: Option<Viewer<'_>>) -> Repetition;
+    fn repeat(&self, folder: &str, kept: &Kept, on_event: Option<EventCallback<'_>>) -> Replayed;
 }
 
-/// The head of an old node, its state after its events, and how many it has repeated.
-type Repetition = Result<(Head, Vec<u8>, u64), DataError>;
+/// The head of an old node, its state after its events, and how many it has replayed.
+type Replayed = Result<(Head, Vec<u8>, u64), DataError>;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
     fn version(&self) -> u128 {
@@ -249,7 +250,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         Some(Head::of(self.at, parameters, self.signs, &self.schema, self.process.as_ref()?))
     }
 
-    fn repeat(&self, folder: &str, kept: &Kept, see: Option<Viewer<'_>>) -> Repetition {
+    fn repeat(&self, folder: &str, kept: &Kept, on_event: Option<EventCallback<'_>>) -> Replayed {
         let Self { schema, process, at, config, signs } = self;
         let refused =
             |reason| DataError::Refused { folder: folder.to_owned(), reasons: vec![reason] };
@@ -260,9 +261,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         let unstorable = |why| refused(format!("in the old version, {why}"));
         process.storage().shape.map_err(unstorable)?;
         let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
-        let Restored { past, head, comprised, .. } =
-            restorer.restore_as(*signs, folder, kept, see)?;
-        Ok((head, past.save(schema), past.events - comprised))
+        let Restored { snapshot, head, snapshot_events, .. } =
+            restorer.restore_as(*signs, folder, kept, on_event)?;
+        Ok((head, snapshot.save(schema), snapshot.events - snapshot_events))
     }
 }
 
@@ -277,12 +278,12 @@ pub(crate) struct Restorer<'a, P, S> {
 
 /// A node as restored from its folder.
 pub(crate) struct Restored<P: Process> {
-    pub past: Past<P, P::Msg>,
+    pub snapshot: Snapshot<P, P::Msg>,
     /// The head of its next log.
     pub head: Head,
     pub lineage: Lineage,
-    /// How many events the stored state comprises.
-    pub comprised: u64,
+    /// How many events the snapshot covers.
+    pub snapshot_events: u64,
     /// The takeover, if there was one. Then the folder needs a new state.
     pub takeover: Option<Report>,
 }
@@ -304,16 +305,20 @@ impl Folder<'_> {
 
     /// The node that has written the state. In an older format, the head does not describe that
     /// node, so it is looked up among `known` by the digest of its specification's texts.
-    fn author(
+    fn origin(
         &self,
         now: &Head,
         known: Option<&Head>,
         has_twins: bool,
-    ) -> Result<Author, DataError> {
+    ) -> Result<StateOrigin, DataError> {
         let first = self.heads.first().expect("a state is followed by a log");
         if first.described().is_some() && now.described().is_some() {
             let is_same_version = first.is_version_of(now);
-            return Ok(Author { head: first.clone(), is_same_version, knows_parameters: true });
+            return Ok(StateOrigin {
+                head: first.clone(),
+                is_same_version,
+                knows_parameters: true,
+            });
         }
         // Versions with the older format reused a state of the same shape without rewriting it.
         let last = self.heads.iter().rfind(|head| head.described().is_none()).unwrap_or(first);
@@ -326,7 +331,7 @@ impl Folder<'_> {
         if let Some(head) = found.filter(|_| now.described().is_some()) {
             let knows_parameters = first.has_parameters_of(head) && last.has_parameters_of(head);
             let is_same_version = head.is_version_of(now);
-            return Ok(Author { head: head.clone(), is_same_version, knows_parameters });
+            return Ok(StateOrigin { head: head.clone(), is_same_version, knows_parameters });
         }
         let only = |these: &Head, those: &Head, sign| {
             let lines = these.shape.iter().filter(|line| !those.shape.contains(line));
@@ -341,13 +346,17 @@ impl Folder<'_> {
             }
             _ => {
                 let knows_parameters = first.has_parameters_of(now);
-                return Ok(Author { head: now.clone(), is_same_version: false, knows_parameters });
+                return Ok(StateOrigin {
+                    head: now.clone(),
+                    is_same_version: false,
+                    knows_parameters,
+                });
             }
         };
         Err(DataError::Shape { folder: self.name.to_owned(), difference })
     }
 
-    /// The history of the starting node, which `head` describes. Also records the history in
+    /// The earlier versions of the starting node, which `head` describes. Also records them in
     /// `head`.
     fn lineage(&self, head: &mut Head, named: Option<u128>) -> Result<Lineage, DataError> {
         let version = head.version();
@@ -393,15 +402,16 @@ impl Folder<'_> {
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
-    /// Restores the last state, and repeats what has happened since. `see` is shown each event.
+    /// Restores the last snapshot, and replays the events since then. `on_event` is called for each
+    /// event.
     pub fn restore(
         self,
         name: &str,
         kept: &Kept,
-        see: Option<Viewer<'_>>,
+        on_event: Option<EventCallback<'_>>,
     ) -> Result<Restored<P>, DataError> {
         let signs = signs(self.config, self.at);
-        self.restore_as(signs, name, kept, see)
+        self.restore_as(signs, name, kept, on_event)
     }
 
     /// Does the same for a node that signs its messages or not, whatever the configuration says.
@@ -410,7 +420,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         signs: bool,
         name: &str,
         kept: &Kept,
-        see: Option<Viewer<'_>>,
+        on_event: Option<EventCallback<'_>>,
     ) -> Result<Restored<P>, DataError> {
         let Self { at, config, schema, process, predecessor } = self;
         let heads = Head::read_all(&kept.logs);
@@ -431,15 +441,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             }
             _ => None,
         };
-        // The folder says enough about a state; only events need the old code.
+        // A snapshot describes itself, so only the replay of events needs the old code.
         let old = old.filter(|old| old.is_ok() || other.is_some()).transpose()?;
         let lineage = folder.lineage(&mut head, old.as_ref().map(|old| old.version()))?;
         let codecs = old.as_ref().map(|old| old.codecs()).unwrap_or_default();
-        let heir = Heir { folder: name, head: &head, schema, drop: &config.drop, codecs: &codecs };
-        let report = |author: &Author, repeated, report| {
-            let is_named = old.as_ref().is_some_and(|old| old.version() == author.head.version());
+        let successor =
+            Successor { folder: name, head: &head, schema, drop: &config.drop, codecs: &codecs };
+        let report = |origin: &StateOrigin, repeated, report| {
+            let is_named = old.as_ref().is_some_and(|old| old.version() == origin.head.version());
             let from = match predecessor {
-                _ if author.is_same_version => "this version with other settings".to_owned(),
+                _ if origin.is_same_version => "this version with other settings".to_owned(),
                 Some(named) if is_named => format!("`{}`", named.name),
                 _ => "another version".to_owned(),
             };
@@ -447,12 +458,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         };
 
         if let Some(old) = old.as_ref().filter(|_| other.is_some()) {
-            let (stored, state, repeated) = old.repeat(name, kept, see)?;
+            let (stored, state, repeated) = old.repeat(name, kept, on_event)?;
             let is_same_version = stored.is_version_of(&head);
-            let author = Author { head: stored, is_same_version, knows_parameters: true };
-            let (past, done) = heir.inherit(&author, &state, process)?;
-            let takeover = Some(report(&author, repeated, done.unwrap_or_default()));
-            return Ok(Restored { comprised: past.events, past, head, lineage, takeover });
+            let origin = StateOrigin { head: stored, is_same_version, knows_parameters: true };
+            let (snapshot, done) = successor.load_state(&origin, &state, process)?;
+            let takeover = Some(report(&origin, repeated, done.unwrap_or_default()));
+            return Ok(Restored {
+                snapshot_events: snapshot.events,
+                snapshot,
+                head,
+                lineage,
+                takeover,
+            });
         }
         if let Some(conflict) = events.and_then(|stored| stored.type_conflict(&head)) {
             let reasons = vec![conflict.to_string()];
@@ -462,35 +479,35 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             return Err(DataError::Changed { folder: name.to_owned(), what });
         }
         let mut takeover = None;
-        let past = match &kept.state {
-            None => Past::none(process),
+        let snapshot = match &kept.state {
+            None => Snapshot::initial(process),
             Some(state) => {
                 let layout =
                     process.storage().description.and_then(|described| described.layout().ok());
                 let has_twins = layout.is_some_and(|layout| layout.has_twins());
                 let known = old.as_ref().and_then(|old| old.head());
-                let author = folder.author(&head, known.as_ref(), has_twins)?;
-                let (past, done) = heir.inherit(&author, state, process)?;
-                takeover = done.map(|done| report(&author, 0, done));
-                past
+                let origin = folder.origin(&head, known.as_ref(), has_twins)?;
+                let (snapshot, done) = successor.load_state(&origin, state, process)?;
+                takeover = done.map(|done| report(&origin, 0, done));
+                snapshot
             }
         };
-        let comprised = past.events;
+        let snapshot_events = snapshot.events;
         let run = kept.run.unwrap_or_default();
-        let replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see };
-        let past = repeat(&folder, config, replay)?;
-        Ok(Restored { past, head, lineage, comprised, takeover })
+        let replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
+        let snapshot = repeat(&folder, config, replay)?;
+        Ok(Restored { snapshot, head, lineage, snapshot_events, takeover })
     }
 }
 
-/// Repeats the events of a folder, which this version has handled.
+/// Replays the events of a folder, which this version has handled.
 fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Folder<'_>,
     config: &Config,
     mut replay: Replay<'_, '_, P, S>,
-) -> Result<Past<P, P::Msg>, DataError> {
+) -> Result<Snapshot<P, P::Msg>, DataError> {
     for loc in config.external() {
-        replay.past.outputs.entry(loc).or_default();
+        replay.snapshot.outputs.entry(loc).or_default();
     }
     let table = Table::of(replay.schema);
     for (head, batches) in folder.events() {
@@ -502,5 +519,5 @@ fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
             repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;
         }
     }
-    Ok(replay.past)
+    Ok(replay.snapshot)
 }

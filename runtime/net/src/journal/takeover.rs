@@ -1,4 +1,4 @@
-//! Gives a stored state to a process. The [rules for upgrades](evc_runtime::upgrade) apply if the
+//! Loads a stored state into a process. The [rules for upgrades](evc_runtime::upgrade) apply if the
 //! state was written by another version or with other parameters; otherwise it is used as it is.
 
 use std::collections::BTreeSet;
@@ -12,14 +12,14 @@ use evc_runtime::{Header, Process, Schema, SchemaError};
 
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
-use crate::journal::past::{Past, Stored};
+use crate::journal::snapshot::{Snapshot, Stored};
 
 /// The report of a takeover.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     /// The writer of the state: the name of a version, or a description of it.
     pub from: String,
-    /// How many events the old version has repeated.
+    /// How many events the old version has replayed.
     pub repeated: u64,
     /// The changes of the parts of the state.
     pub changes: Vec<Change>,
@@ -48,7 +48,7 @@ impl fmt::Display for Report {
             1 => f.write_str("1 event repeated; ")?,
             events => write!(f, "{events} events repeated; ")?,
         }
-        // The conditions have held.
+        // The takeover has succeeded, so the conditions of its changes are no longer reported.
         let done = self.changes.iter().filter_map(|change| match change {
             Change::Gone(part) => Some(Change::Dropped(part.clone())),
             Change::Narrowed { .. } => None,
@@ -62,7 +62,7 @@ impl fmt::Display for Report {
 }
 
 /// A node that gets a stored state.
-pub(super) struct Heir<'h, S> {
+pub(super) struct Successor<'h, S> {
     pub folder: &'h str,
     /// The description of the node.
     pub head: &'h Head,
@@ -74,35 +74,35 @@ pub(super) struct Heir<'h, S> {
 }
 
 /// The node that has written a state.
-pub(super) struct Author {
+pub(super) struct StateOrigin {
     pub head: Head,
-    /// Whether its version is that of the heir.
+    /// Whether its version is that of the successor.
     pub is_same_version: bool,
     /// Whether it is known to have had the parameters that `head` lists.
     pub knows_parameters: bool,
 }
 
-/// A past, with the report of a takeover if one was needed.
-pub(super) type Inherited<P> = (Past<P, <P as Process>::Msg>, Option<Report>);
+/// A snapshot, with the report of a takeover if one was needed.
+pub(super) type Loaded<P> = (Snapshot<P, <P as Process>::Msg>, Option<Report>);
 
-impl<S: Schema> Heir<'_, S> {
-    /// Gives a state to a process that was just installed.
-    pub fn inherit<P: Process<Msg = S::Msg>>(
+impl<S: Schema> Successor<'_, S> {
+    /// Loads a state into a process that was just installed.
+    pub fn load_state<P: Process<Msg = S::Msg>>(
         &self,
-        author: &Author,
+        origin: &StateOrigin,
         state: &[u8],
         mut process: P,
-    ) -> Result<Inherited<P>, DataError> {
+    ) -> Result<Loaded<P>, DataError> {
         let unreadable = |error| DataError::unreadable(self.folder, error);
         let mut stored = Stored::read(state).map_err(unreadable)?;
-        if !author.is_same_version {
+        if !origin.is_same_version {
             // One `evc upgraded` message is enough, and only a version that declares it gets one.
             stored.own.retain(|msg| msg.header != Header::upgraded());
         }
-        let mut reasons = self.unfit_messages(author, &stored);
+        let mut reasons = self.mismatched_messages(origin, &stored);
         let mut report = None;
-        if self.needs_rules(author) {
-            match self.take_over(author, stored.process, &mut process) {
+        if self.needs_rules(origin) {
+            match self.take_over(origin, stored.process, &mut process) {
                 Ok(done) => report = Some(done),
                 Err(refusals) => drop(reasons.splice(..0, refusals)),
             }
@@ -113,21 +113,21 @@ impl<S: Schema> Heir<'_, S> {
         if !reasons.is_empty() {
             return Err(DataError::Refused { folder: self.folder.to_owned(), reasons });
         }
-        let mut past = stored.with(process, |msg| self.message(author, &msg).ok());
+        let mut snapshot = stored.with(process, |msg| self.message(origin, &msg).ok());
         if let Some(report) = &mut report
-            && !author.is_same_version
+            && !origin.is_same_version
             && let Ok(msg) = self.schema.message(&Header::upgraded(), &evc_runtime::Value::Unit)
         {
-            past.own.push_front(msg);
+            snapshot.own.push_front(msg);
             report.missed.clear();
         }
-        Ok((past, report))
+        Ok((snapshot, report))
     }
 
     /// Whether the bytes of the state could mean something else here. Without descriptions there
     /// are no rules, and the caller has compared the shapes.
-    fn needs_rules(&self, author: &Author) -> bool {
-        let (Some(old), Some(new)) = (author.head.described(), self.head.described()) else {
+    fn needs_rules(&self, origin: &StateOrigin) -> bool {
+        let (Some(old), Some(new)) = (origin.head.described(), self.head.described()) else {
             return false;
         };
         let parts = |lines: &[String]| {
@@ -137,21 +137,21 @@ impl<S: Schema> Heir<'_, S> {
             lines.iter().filter(is_part).cloned().collect::<Vec<_>>()
         };
         let names = &new.table.type_names;
-        !(author.is_same_version
-            && author.knows_parameters
-            && author.head.has_parameters_of(self.head)
-            && old.translated(&author.head.shape, names) == self.head.shape
+        !(origin.is_same_version
+            && origin.knows_parameters
+            && origin.head.has_parameters_of(self.head)
+            && old.translated(&origin.head.shape, names) == self.head.shape
             && parts(&old.translated(&old.description, names)) == parts(&new.description))
     }
 
     fn take_over(
         &self,
-        author: &Author,
+        origin: &StateOrigin,
         state: &[u8],
         process: &mut impl Process,
     ) -> Result<Report, Vec<String>> {
-        let details = author.head.described().expect("there are rules");
-        let new = process.storage().description.expect("there are rules");
+        let details = origin.head.described().expect("`needs_rules` has found both descriptions");
+        let new = process.storage().description.expect("`needs_rules` has found both descriptions");
         let codecs = self.codecs.iter().chain(&new.codecs).cloned().collect();
         let mut old = Description { lines: Vec::new(), codecs };
         old.lines = details.translated(&details.description, &old.type_names());
@@ -160,8 +160,8 @@ impl<S: Schema> Heir<'_, S> {
         let plan = Plan::new(&old, &new, self.drop);
         let takeover = Takeover {
             plan: &plan,
-            initial: author.knows_parameters.then_some(&details.initial[..]),
-            is_unchanged: &|name| author.knows_parameters && author.head.agrees_on(self.head, name),
+            initial: origin.knows_parameters.then_some(&details.initial[..]),
+            is_unchanged: &|name| origin.knows_parameters && origin.head.agrees_on(self.head, name),
         };
         match takeover.apply(state, process) {
             Ok(()) => {
@@ -173,46 +173,46 @@ impl<S: Schema> Heir<'_, S> {
     }
 
     /// Converts a stored message to a message of this version, or says why it does not fit.
-    fn message(&self, author: &Author, msg: &Msg) -> Result<S::Msg, Unfit> {
+    fn message(&self, origin: &StateOrigin, msg: &Msg) -> Result<S::Msg, Mismatch> {
         if msg.header == Header::boot() {
             return Ok(self.schema.boot());
         }
         // The message is stored as a value, so the bytes of Rust types do not matter.
         let declared =
             |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.evml().to_owned());
-        let old = declared(&author.head);
+        let old = declared(&origin.head);
         let new = declared(self.head);
-        let crossed = match (&author.head.details, &self.head.details) {
+        let crossed = match (&origin.head.details, &self.head.details) {
             (Some(from), Some(to)) if old.is_some() && new.is_some() && old != new => {
-                let crossing = from.table.crossing(&msg.header, &to.table).ok_or(Unfit::Body)?;
-                Some(crossing.value(&msg.body).ok_or(Unfit::Value)?)
+                let crossing = from.table.crossing(&msg.header, &to.table).ok_or(Mismatch::Body)?;
+                Some(crossing.value(&msg.body).ok_or(Mismatch::Value)?)
             }
             _ => None,
         };
         match self.schema.message(&msg.header, crossed.as_ref().unwrap_or(&msg.body)) {
             Ok(read) => Ok(self.schema.mark(read, msg.authentic)),
-            Err(SchemaError::UnknownHeader(_)) => Err(Unfit::Gone),
-            Err(SchemaError::BodyType { .. }) => Err(Unfit::Body),
+            Err(SchemaError::UnknownHeader(_)) => Err(Mismatch::Gone),
+            Err(SchemaError::BodyType { .. }) => Err(Mismatch::Body),
         }
     }
 
     /// Why waiting messages cannot be taken over. An output that this version lacks is not given
     /// to its clients.
-    fn unfit_messages(&self, author: &Author, stored: &Stored<'_>) -> Vec<String> {
+    fn mismatched_messages(&self, origin: &StateOrigin, stored: &Stored<'_>) -> Vec<String> {
         let timers = stored.timers.values().map(|timer| ("a pending timer carries", &timer.msg));
         let own = stored.own.iter().map(|msg| ("the node has sent itself", msg));
         let outputs = stored.outputs.values().flatten().map(|msg| (OUTPUT, msg));
         let reasons = timers.chain(own).chain(outputs).filter_map(|(what, msg)| {
-            let table = author.head.details.as_ref().map(|details| &details.table);
+            let table = origin.head.details.as_ref().map(|details| &details.table);
             let declaration = table.and_then(|table| table.find(&msg.header));
             let name = declaration.map_or_else(|| msg.header.to_string(), ToString::to_string);
-            let why = match self.message(author, msg).err()? {
-                Unfit::Gone if what == OUTPUT => return None,
-                Unfit::Gone => "does not have. Keep the message for one more version",
-                Unfit::Value => {
+            let why = match self.message(origin, msg).err()? {
+                Mismatch::Gone if what == OUTPUT => return None,
+                Mismatch::Gone => "does not have. Keep the message for one more version",
+                Mismatch::Value => {
                     "has without a constructor or field of the value. Keep it for one more version"
                 }
-                Unfit::Body => "has with another body. Declare a second message beside it",
+                Mismatch::Body => "has with another body. Declare a second message beside it",
             };
             Some(format!("{what} `{name}`, which this version {why}"))
         });
@@ -224,7 +224,7 @@ impl<S: Schema> Heir<'_, S> {
 const OUTPUT: &str = "a client in the program may still need";
 
 /// Why a stored message does not fit a version.
-enum Unfit {
+enum Mismatch {
     Gone,
     Body,
     /// The body has shrunk, and cannot express the value.

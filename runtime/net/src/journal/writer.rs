@@ -22,18 +22,18 @@ use tracing::warn;
 /// the previous write, which has often just begun.
 const WRITES_MAX: usize = 2;
 
-/// Something to write.
+/// A job for the threads of the log.
 enum Job {
     /// Entries, of which the last has this number.
     Entries(Vec<u8>, u64),
-    /// Another log. The state of that number will replace everything before it.
+    /// The start of a new log. The snapshot of that number will replace all earlier logs.
     Log(u64),
     /// No state could be written, so the node has to end.
     Failed(StoreError),
 }
 
 /// Writes a state, which replaces everything before a log.
-type Keep = Box<dyn FnOnce(&[u8]) -> Result<(), StoreError> + Send>;
+type WriteState = Box<dyn FnOnce(&[u8]) -> Result<(), StoreError> + Send>;
 
 struct Shared {
     at: Loc,
@@ -42,10 +42,10 @@ struct Shared {
     work: Condvar,
     /// Notifies the thread of a state that its log has begun, or that the log has ended.
     begun: Condvar,
-    /// The number of entries that would survive a crash.
+    /// The number of entries that are durable.
     synced: AtomicU64,
     /// Notifies the node that `synced` has changed, that a state is written, or of the end.
-    news: Notify,
+    changed: Notify,
 }
 
 #[derive(Default)]
@@ -58,7 +58,7 @@ struct Waiting {
     /// The number of the state that is expected.
     number: u64,
     /// The writer of the state that is expected, when its log has begun.
-    keep: Option<Keep>,
+    keep: Option<WriteState>,
     /// The length of the last state.
     state_bytes: usize,
     /// Whether the node has ended.
@@ -93,7 +93,7 @@ impl<F> Log<F> {
     }
 }
 
-/// The log with what its threads need to wait for each other.
+/// The log, with the condition variable on which its threads wait for each other.
 struct SharedLog<F> {
     log: Mutex<Log<F>>,
     /// Notifies a thread that no batch is being written, or that the log has ended.
@@ -138,7 +138,7 @@ impl Shared {
             work: Condvar::new(),
             begun: Condvar::new(),
             synced: AtomicU64::new(0),
-            news: Notify::new(),
+            changed: Notify::new(),
         }
     }
 
@@ -147,13 +147,13 @@ impl Shared {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The next thing to write, if there is one and the log has not ended.
+    /// The next job, if there is one and the log has not ended.
     fn take(&self) -> Option<Job> {
         let mut waiting = self.lock();
         if waiting.has_ended { None } else { waiting.jobs.pop_front() }
     }
 
-    /// Waits for something to write; `false` if the log has ended.
+    /// Waits for a job; `false` if the log has ended.
     fn wait(&self) -> bool {
         let mut waiting = self.lock();
         while waiting.jobs.is_empty() && !waiting.closed && !waiting.has_ended {
@@ -205,7 +205,7 @@ impl Shared {
         }
     }
 
-    /// Notes that a batch is written, and tells the node what would survive a crash now.
+    /// Records that a batch is written, and tells the node which entries are durable now.
     fn written<F: Files>(
         &self,
         shared_log: &SharedLog<F>,
@@ -229,9 +229,9 @@ impl Shared {
             shared_log.idle.notify_one();
         }
         if let Some(last) = last {
-            // Another thread may have noted more in the meantime.
+            // Another thread may have stored a greater number in the meantime.
             self.synced.fetch_max(last, Ordering::Release);
-            self.news.notify_one();
+            self.changed.notify_one();
         }
         self.warn(&notices);
         Ok(())
@@ -247,7 +247,7 @@ impl Shared {
         let at = self.at;
         let log = store.begin(head)?;
         let states = store.states();
-        let keep: Keep = Box::new(move |state| keep(at, states, log, state));
+        let keep: WriteState = Box::new(move |state| keep(at, states, log, state));
         let mut waiting = self.lock();
         // A state with another number covers other events, so it must not use this log.
         if waiting.number == expected {
@@ -276,7 +276,7 @@ impl Shared {
         shared_log.idle.notify_all();
     }
 
-    /// Notes that a thread of the log has ended.
+    /// Records that a thread of the log has ended.
     fn leave(&self) {
         let mut waiting = self.lock();
         waiting.threads -= 1;
@@ -287,7 +287,7 @@ impl Shared {
         }
         drop(waiting);
         self.begun.notify_one();
-        self.news.notify_one();
+        self.changed.notify_one();
     }
 
     /// Computes a state, and writes it when its log has begun.
@@ -300,30 +300,30 @@ impl Shared {
         }));
         let mut waiting = self.lock();
         waiting.state = Progress::Written;
-        match written.unwrap_or_else(|_| Err(bug(self.at))) {
+        match written.unwrap_or_else(|_| Err(panic_error(self.at))) {
             Ok(length) => waiting.state_bytes = length.unwrap_or(waiting.state_bytes),
             Err(error) => {
                 drop(waiting);
                 self.push(Job::Failed(error));
             }
         }
-        self.news.notify_one();
+        self.changed.notify_one();
     }
 
     /// The writer of the state, as soon as its log has begun; nothing if the log has ended.
-    fn keep(&self) -> Option<Keep> {
+    fn keep(&self) -> Option<WriteState> {
         let waits = |waiting: &mut Waiting| waiting.keep.is_none() && !waiting.has_ended;
         let waiting = self.begun.wait_while(self.lock(), waits);
         waiting.unwrap_or_else(PoisonError::into_inner).keep.take()
     }
 
-    /// Keeps the log, because no state comes.
+    /// Cancels the snapshot, and keeps the log.
     fn give_up(&self) {
         let mut waiting = self.lock();
         (waiting.state, waiting.keep) = (Progress::Written, None);
         waiting.number += 1;
         drop(waiting);
-        self.news.notify_one();
+        self.changed.notify_one();
     }
 
     /// Ends the threads of the log when everything is written.
@@ -365,7 +365,7 @@ fn keep<F: Files>(
 }
 
 /// The error of a thread that has panicked.
-fn bug(at: Loc) -> StoreError {
+fn panic_error(at: Loc) -> StoreError {
     let source = std::io::Error::other("a bug in this program ended its log");
     StoreError::System { action: "write the state of", path: at.to_string(), source }
 }
@@ -390,7 +390,7 @@ impl Writer {
             thread::Builder::new().name(format!("log of {at}")).spawn(move || {
                 let (head, log) = &*shared_log;
                 let written = catch_unwind(AssertUnwindSafe(|| worker.write(head, log)));
-                if let Err(error) = written.unwrap_or_else(|_| Err(bug(at))) {
+                if let Err(error) = written.unwrap_or_else(|_| Err(panic_error(at))) {
                     worker.fail(log, error);
                 }
                 // It keeps the folder locked.
@@ -425,15 +425,15 @@ impl Writer {
         (waiting.state, waiting.state_bytes)
     }
 
-    /// The number of entries that would survive a crash.
+    /// The number of entries that are durable.
     pub fn synced(&self) -> u64 {
         self.0.synced.load(Ordering::Acquire)
     }
 
-    /// Waits until more entries would survive a crash, or the thread has ended.
-    pub fn news(&self) -> impl Future<Output = ()> + Send + use<> {
+    /// Waits until more entries are durable, or the thread has ended.
+    pub fn changed(&self) -> impl Future<Output = ()> + Send + use<> {
         let shared = Arc::clone(&self.0);
-        async move { shared.news.notified().await }
+        async move { shared.changed.notified().await }
     }
 
     /// Whether nothing more is written, which happens by itself only after an error.
@@ -441,7 +441,7 @@ impl Writer {
         self.0.lock().has_ended
     }
 
-    /// Writes what waits, and ends the threads.
+    /// Writes the remaining jobs, and ends the threads.
     ///
     /// # Errors
     /// If not everything could be written.
@@ -455,7 +455,7 @@ impl Writer {
                     return waiting.failure.take().map_or(Ok(()), Err);
                 }
             }
-            self.news().await;
+            self.changed().await;
         }
     }
 }
@@ -466,7 +466,7 @@ impl Drop for Writer {
     }
 }
 
-/// A state that is expected. If it does not come, the log is kept.
+/// A snapshot that has been started. If it is dropped before [`Saving::finish`], the log is kept.
 pub(crate) struct Saving {
     shared: Arc<Shared>,
     has_come: bool,

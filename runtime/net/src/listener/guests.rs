@@ -17,8 +17,8 @@ use tokio::time::{sleep, timeout};
 use super::{Shared, report_panic};
 use crate::connection::Connection;
 use crate::frame::{self, FrameError};
-use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Met, TAKEN};
-use crate::link::{BACK_OFF, Link, PEER_TIMEOUT, Route, Speaker, dial};
+use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Negotiated, TAKEN};
+use crate::link::{BACK_OFF, Link, LinkContext, PEER_TIMEOUT, Route, dial};
 use crate::observe::{DialError, Rejection};
 use crate::queue::Queue;
 use crate::versions::Purpose;
@@ -28,7 +28,7 @@ use crate::versions::Purpose;
 pub const GUEST_CONNECTIONS_MAX: usize = 512;
 
 /// A token that a guest drops when it has tried to reach a node for the first time.
-pub(crate) type Trying = mpsc::Sender<Infallible>;
+pub(crate) type FirstAttempt = mpsc::Sender<Infallible>;
 
 /// A queue that ends with its writer, even if the task of the writer is aborted.
 struct Closing(Arc<Queue>);
@@ -45,24 +45,24 @@ impl<S: Schema> Shared<S> {
         &self,
         stream: BufReader<Connection>,
         hello: Hello,
-        met: &Met,
+        negotiated: &Negotiated,
         is_local: bool,
     ) -> Result<(), Rejection> {
         let full = |_| Rejection::TooManyConnections(GUEST_CONNECTIONS_MAX);
-        let _place = self.guest_places.try_acquire().map_err(full)?;
-        match met.purpose {
+        let _place = self.guest_permits.try_acquire().map_err(full)?;
+        match negotiated.purpose {
             Purpose::Outputs => {
                 let written = self.write_outputs(stream, hello.from).await;
                 written.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
             }
-            _ => self.take_frames(stream, hello, met, is_local).await,
+            _ => self.take_frames(stream, hello, negotiated, is_local).await,
         }
     }
 
     /// Writes the outputs for a guest, until it leaves or connects again.
     async fn write_outputs(&self, mut stream: BufReader<Connection>, guest: Loc) -> io::Result<()> {
         let Closing(queue) = &Closing(Arc::default());
-        self.arrivals.add(guest, Link::over(queue));
+        self.guest_links.add(guest, Link::over(queue));
         let mut frames = vec![TAKEN];
         let mut count = 0;
         loop {
@@ -71,7 +71,7 @@ impl<S: Schema> Shared<S> {
                 stream.flush().await
             };
             timeout(PEER_TIMEOUT, written).await??;
-            self.watch.counters.sent(count);
+            self.reporter.counters.sent(count);
             tokio::select! {
                 biased;
                 // A guest sends nothing here.
@@ -87,54 +87,60 @@ impl<S: Schema> Shared<S> {
     }
 
     /// Receives the outputs of all nodes, as a guest. Never completes.
-    pub(super) async fn visit_all(self: &Arc<Self>, trying: Trying) {
-        let mut visits = JoinSet::new();
+    pub(super) async fn receive_all_outputs(self: &Arc<Self>, first_attempt: FirstAttempt) {
+        let mut subscriptions = JoinSet::new();
         for peer in self.directory.peers().into_iter().filter(|peer| !peer.external) {
             let Some(address) = self.directory.follow(peer.loc) else { continue };
-            let keys = Arc::clone(&self.signers.keys);
+            let keys = Arc::clone(&self.verifier.keys);
             let route = Route {
                 hello: Hello { to: peer.loc, ..self.policy.hello(MessageId::begin()) },
-                speaker: Speaker { versions: Arc::clone(&self.versions), keys, signer: None },
+                link_context: LinkContext {
+                    versions: Arc::clone(&self.versions),
+                    keys,
+                    signer: None,
+                },
                 address,
                 security: self.security.clone(),
                 local_dialer: None,
                 at_once: true,
                 stays_connected: true,
-                standing: None,
+                admission: None,
             };
-            visits.spawn(Arc::clone(self).visit(route, trying.clone()));
+            subscriptions.spawn(Arc::clone(self).receive_outputs(route, first_attempt.clone()));
         }
-        drop(trying);
-        while let Some(ended) = visits.join_next().await {
+        drop(first_attempt);
+        while let Some(ended) = subscriptions.join_next().await {
             report_panic(ended);
         }
         std::future::pending().await
     }
 
     /// Receives the outputs of one node, and connects again whenever the connection ends.
-    async fn visit(self: Arc<Self>, route: Route, trying: Trying) {
+    async fn receive_outputs(self: Arc<Self>, route: Route, first_attempt: FirstAttempt) {
         let node = route.hello.to;
-        let mut trying = Some(trying);
+        let mut first_attempt = Some(first_attempt);
         let mut failing = None;
         let mut pause = BACK_OFF.0;
         loop {
             let address = route.address.now();
             let subscribed = subscribe(&route).await;
-            drop(trying.take());
+            drop(first_attempt.take());
             match subscribed {
-                Ok((stream, met)) => {
-                    self.watch.reached(node, &address, failing.take().is_some());
+                Ok((stream, negotiated)) => {
+                    self.reporter.reached(node, &address, failing.take().is_some());
                     pause = BACK_OFF.0;
-                    let hello = Hello { from: node, to: self.watch.at, ..route.hello };
-                    if let Err(rejection) = self.take_frames(stream, hello, &met, false).await {
+                    let hello = Hello { from: node, to: self.reporter.at, ..route.hello };
+                    if let Err(rejection) =
+                        self.take_frames(stream, hello, &negotiated, false).await
+                    {
                         let error = DialError::Cut(io::Error::other(rejection));
                         failing = Some(error.cause());
-                        self.watch.unreached(node, &address, &error, true);
+                        self.reporter.unreached(node, &address, &error, true);
                     }
                 }
                 Err(error) => {
-                    let is_news = failing.replace(error.cause()) != failing;
-                    self.watch.unreached(node, &address, &error, is_news);
+                    let has_changed = failing.replace(error.cause()) != failing;
+                    self.reporter.unreached(node, &address, &error, has_changed);
                 }
             }
             sleep(pause).await;
@@ -144,8 +150,8 @@ impl<S: Schema> Shared<S> {
 }
 
 /// Connects to a node, and waits until the node sends the guest's outputs there.
-async fn subscribe(route: &Route) -> Result<(BufReader<Connection>, Met), DialError> {
-    let (connection, met) = dial(route, Purpose::Outputs).await?;
+async fn subscribe(route: &Route) -> Result<(BufReader<Connection>, Negotiated), DialError> {
+    let (connection, negotiated) = dial(route, Purpose::Outputs).await?;
     let mut stream = BufReader::new(connection);
     let confirmed = async {
         match timeout(HANDSHAKE_TIME_MAX, stream.read_u8()).await?? {
@@ -154,5 +160,5 @@ async fn subscribe(route: &Route) -> Result<(BufReader<Connection>, Met), DialEr
         }
     };
     confirmed.await.map_err(DialError::Cut)?;
-    Ok((stream, met))
+    Ok((stream, negotiated))
 }

@@ -19,7 +19,7 @@ use tokio::time::sleep;
 
 /// How long a connection must be idle to count as drained. Even under load, data that has arrived
 /// is read before this time expires: tokio polls sockets before it checks timers.
-const SILENCE: Duration = Duration::from_millis(10);
+const DRAIN_TIME: Duration = Duration::from_millis(10);
 
 /// The connections of each location that have not been told to close, the oldest first.
 pub(crate) struct ConnectionOrder {
@@ -32,13 +32,13 @@ struct Entry {
     run: u64,
     is_used: Arc<AtomicBool>,
     close: watch::Sender<bool>,
-    /// A channel without messages, which closes when the [`Lease`] is dropped.
+    /// A channel without messages, which closes when the [`ConnectionGuard`] is dropped.
     closed: oneshot::Receiver<Infallible>,
 }
 
-/// The period in which messages of one connection are accepted.
-pub(crate) struct Lease {
-    /// Whether the connection has brought a message.
+/// The guard of one connection. The peer's next connection waits until it is dropped.
+pub(crate) struct ConnectionGuard {
+    /// Whether the connection has delivered a message.
     is_used: Arc<AtomicBool>,
     close: watch::Receiver<bool>,
     _closed: oneshot::Sender<Infallible>,
@@ -51,7 +51,7 @@ impl ConnectionOrder {
     }
 
     /// Waits until the previous connection with the same `from` and `run` has closed.
-    pub async fn wait(&self, from: Loc, run: u64) -> Lease {
+    pub async fn wait(&self, from: Loc, run: u64) -> ConnectionGuard {
         let (tell, close) = watch::channel(false);
         let (end, closed) = oneshot::channel();
         let is_used = Arc::<AtomicBool>::default();
@@ -61,7 +61,7 @@ impl ConnectionOrder {
             // An error is the expected signal: the other end is dropped.
             drop(old.closed.await);
         }
-        Lease { is_used, close, _closed: end }
+        ConnectionGuard { is_used, close, _closed: end }
     }
 
     /// Adds a connection, and returns the one of the same run that it replaces.
@@ -84,17 +84,17 @@ impl ConnectionOrder {
     }
 }
 
-impl Lease {
-    /// Notes that the connection has brought a message.
+impl ConnectionGuard {
+    /// Records that the connection has delivered a message.
     pub fn mark_used(&self) {
         self.is_used.store(true, Ordering::Relaxed);
     }
 
-    /// Completes `SILENCE` after the connection is told to close. The listener races this against
-    /// the next read, so it may be cancelled and called again.
+    /// Completes `DRAIN_TIME` after the connection is told to close. The listener races this
+    /// against the next read, so it may be cancelled and called again.
     pub async fn expired(&mut self) {
         let told = self.close.wait_for(|is_told| *is_told).await.is_ok();
         assert!(told, "an entry signals its lease before it is dropped");
-        sleep(SILENCE).await;
+        sleep(DRAIN_TIME).await;
     }
 }

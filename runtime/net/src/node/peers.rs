@@ -5,42 +5,42 @@ use std::sync::PoisonError;
 use evc_runtime::{Loc, Process, Schema};
 
 use super::Node;
-use crate::destination::{Destination, Shortcut};
+use crate::destination::{Destination, LocalChannel};
 use crate::link::Link;
 use crate::observe::Loss;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
-    /// Opens a link to each new location, and closes those to retired ones. `shortcut` gives the
-    /// path to a location within the program, if there is one.
-    pub fn connect(&mut self, shortcut: impl Fn(Loc) -> Option<Shortcut<P::Msg>>) {
+    /// Opens a link to each new location, and closes those to retired ones. `local_channel` gives
+    /// the channel to a location within the program, if there is one.
+    pub fn connect(&mut self, local_channel: impl Fn(Loc) -> Option<LocalChannel<P::Msg>>) {
         self.changes.mark_unchanged();
         let mut queues = self.link_queues.lock().unwrap_or_else(PoisonError::into_inner);
         for loc in self.destinations.remove(|loc| self.routes.directory.is_retired(loc)) {
             queues.retain(|(to, _)| *to != loc);
-            self.standing.forget(loc);
+            self.admission.forget(loc);
         }
         for (peer, route) in self.routes.all() {
             if self.destinations.get(peer.loc).is_none() {
-                let (link, work) = Link::new(route, self.watch.clone(), self.stopping.clone());
+                let (link, work) = Link::new(route, self.reporter.clone(), self.stopping.clone());
                 self.links.spawn(work);
                 queues.push((peer.loc, link.waiting()));
-                let shortcut = shortcut(peer.loc);
+                let local_channel = local_channel(peer.loc);
                 let external = peer.external;
-                self.destinations.insert(peer.loc, Destination { link, shortcut, external });
+                self.destinations.insert(peer.loc, Destination { link, local_channel, external });
             }
         }
     }
 
-    /// Takes over the changes of the directory, and the links to guests that have connected.
+    /// Applies the changes of the directory, and takes the links to guests that have connected.
     #[cold]
     pub(super) fn follow_directory(&mut self) {
         if self.changes.has_changed().expect("the routes keep the directory") {
             self.connect(|_| None);
         }
-        if self.arrivals.has_links() {
-            for (guest, link) in self.arrivals.take() {
+        if self.guest_links.has_links() {
+            for (guest, link) in self.guest_links.take() {
                 self.destinations
-                    .insert(guest, Destination { link, shortcut: None, external: true });
+                    .insert(guest, Destination { link, local_channel: None, external: true });
             }
         }
     }
@@ -59,10 +59,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         self.destinations.is_external(loc) || self.routes.directory.is_guest(loc)
     }
 
-    /// Notes that a message is lost because its destination has no link. A data folder has counted
-    /// the message, so a later link begins after it.
+    /// Skips the number of a message that is lost because its destination has no link. A data
+    /// folder has counted the message, so a later link begins after it.
     pub(super) fn skip_unplaced(&mut self, to: Loc) {
-        if self.routes.standing.folder().is_some() {
+        if self.routes.admission.folder().is_some() {
             *self.routes.numbers.entry(to).or_default() += 1;
         }
     }

@@ -1,12 +1,12 @@
-//! Posts the messages of a node to their destinations.
+//! Passes the messages of a node to their destinations.
 
 use evc_runtime::trace::live::Sent;
 use evc_runtime::{Effects, Header, Loc, Process, Schema};
 
 use super::{Blocked, Node, TURNS_WHEN_FULL};
-use crate::destination::{Destination, Shortcut};
+use crate::destination::{Destination, LocalChannel};
 use crate::frame;
-use crate::inbox::{Delivery, Refusal};
+use crate::inbox::{Delivery, PushError};
 use crate::observe::Loss;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
@@ -17,21 +17,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         msg: P::Msg,
         sent: Sent,
     ) -> Result<(), Box<Blocked<P::Msg>>> {
-        self.watch.counters.sending(|| self.schema.header(&msg));
+        self.reporter.counters.sending(|| self.schema.header(&msg));
         let authentic = self.schema.authentic(&msg);
         let msg = if authentic && self.signer.is_none() {
-            self.watch.unsigned(to);
+            self.reporter.unsigned(to);
             self.schema.mark(msg, false)
         } else {
             msg
         };
-        if to == self.watch.at {
-            self.watch.counters.sent(1);
+        if to == self.reporter.at {
+            self.reporter.counters.sent(1);
             self.queues.own.push_back(msg);
             return Ok(());
         }
         let destination = match self.destinations.get_mut(to) {
-            Some(destination) if !(destination.external && self.arrivals.has_links()) => {
+            Some(destination) if !(destination.external && self.guest_links.has_links()) => {
                 destination
             }
             _ => {
@@ -45,54 +45,59 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
         };
         if destination.external {
-            self.watch.flush_trace();
+            self.reporter.flush_trace();
             let header = self.schema.header(&msg);
-            if self.watch.observer.wants_outputs() {
-                self.watch.observer.output(self.watch.at, to, header, &self.schema.body(&msg));
+            if self.reporter.observer.wants_outputs() {
+                self.reporter.observer.output(
+                    self.reporter.at,
+                    to,
+                    header,
+                    &self.schema.body(&msg),
+                );
             }
             self.last = self.until.as_ref() == Some(header);
         }
         let signer = self.signer.as_deref();
-        let signed = self.signers.as_ref().map_or(Ok(()), |signers| {
-            signers.prove(&*self.schema, &msg, || signer.ok_or(signers.nobody()))
+        let signed = self.verifier.as_ref().map_or(Ok(()), |verifier| {
+            verifier.sign_values(&*self.schema, &msg, || signer.ok_or(verifier.missing_key()))
         });
-        // Only logs and traces need the number of a message, and nodes with either use no shortcuts
-        // to other nodes.
-        let from = (self.watch.at, self.message_id);
+        // Only logs and traces need the number of a message, and nodes with either use no local
+        // channels to other nodes.
+        let from = (self.reporter.at, self.message_id);
         // The header of a message that is lost because of its content.
         let mut refused = None;
-        let posted = match (signed, &mut destination.shortcut) {
+        let posted = match (signed, &mut destination.local_channel) {
             (Err(error), _) => {
                 refused = Some(self.schema.header(&msg).clone());
                 Err(Loss::Signature(error))
             }
-            (Ok(()), Some(Shortcut::Client(client))) => {
+            (Ok(()), Some(LocalChannel::Client(client))) => {
                 let delivery = Delivery { from: Some(from), msg, unverified: None };
                 let is_delivered = client.push(delivery);
-                is_delivered.then(|| self.watch.counters.sent(1)).ok_or(Loss::Stopped)
+                is_delivered.then(|| self.reporter.counters.sent(1)).ok_or(Loss::Stopped)
             }
-            (Ok(()), shortcut) => {
+            (Ok(()), local_channel) => {
                 let encode = |out: &mut Vec<u8>| self.schema.encode(&msg, out);
                 let written = match signer.filter(|_| authentic) {
                     Some(signer) => {
-                        frame::write(&mut self.frame, |out| signer.seal(to, out, encode))
+                        frame::write(&mut self.frame, |out| signer.sign_message(to, out, encode))
                     }
                     None => frame::write(&mut self.frame, encode),
                 };
-                match (written, shortcut) {
+                match (written, local_channel) {
                     (Err(error), _) => {
                         refused = Some(self.schema.header(&msg).clone());
                         Err(Loss::TooLong(error))
                     }
                     // The frame only gives the message's length, so that the limits of links apply.
-                    (Ok(()), Some(Shortcut::Node(node))) => {
+                    (Ok(()), Some(LocalChannel::Node(node))) => {
                         match node.push(from, msg, self.frame.len()) {
                             Ok(()) => {
-                                self.watch.counters.sent(1);
+                                self.reporter.counters.sent(1);
                                 Ok(())
                             }
-                            Err(Refusal::Closed) => Err(Loss::Stopped),
-                            Err(Refusal::Full(msg)) => {
+                            Err(PushError::Closed) => Err(Loss::Stopped),
+                            Err(PushError::Full(msg)) => {
                                 return Err(Blocked { to, sent, msg: Some(msg) }.into());
                             }
                         }
@@ -113,22 +118,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Makes one signature for all new values in the messages that the process sends, if there are
     /// several.
     pub(super) fn sign_together(&self, fx: &Effects<P::Msg>) {
-        let (Some(signers), Some(signer)) = (&self.signers, &self.signer) else { return };
+        let (Some(verifier), Some(signer)) = (&self.verifier, &self.signer) else { return };
         if fx.sends().len() > 1 {
             // A node never signs a message to itself.
-            let others = fx.sends().iter().filter(|send| send.to != self.watch.at);
-            signers.prove_together(signer, &*self.schema, others.map(|send| &send.msg));
+            let others = fx.sends().iter().filter(|send| send.to != self.reporter.at);
+            verifier.sign_together(signer, &*self.schema, others.map(|send| &send.msg));
         }
     }
 
     /// Sends a message whose queue was full, after other tasks have run.
     pub(super) async fn retry(&mut self, Blocked { to, sent, msg }: Blocked<P::Msg>) {
-        let from = (self.watch.at, self.message_id);
+        let from = (self.reporter.at, self.message_id);
         let destination = self.destinations.get_mut(to).expect("a queue has a destination");
         let posted = match (destination, msg) {
-            (Destination { shortcut: Some(Shortcut::Node(node)), .. }, Some(msg)) => {
+            (Destination { local_channel: Some(LocalChannel::Node(node)), .. }, Some(msg)) => {
                 let handed = node.send(from, msg, self.frame.len(), TURNS_WHEN_FULL).await;
-                handed.map(|()| self.watch.counters.sent(1))
+                handed.map(|()| self.reporter.counters.sent(1))
             }
             (Destination { link, .. }, _) => link.send(&self.frame).await,
         };
@@ -148,12 +153,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     pub(super) fn lost(&self, to: Loc, header: Option<&Header>, loss: Loss, sent: Sent) {
         let loss = &self.reported(to, loss);
-        self.watch.lost_named(to, header, loss);
+        self.reporter.lost_named(to, header, loss);
         if let Some(destination) = self.destinations.get(to) {
             destination.link.skip();
         }
-        if let Some(recorder) = &self.watch.recorder {
-            recorder.lost(self.watch.at, sent, &loss.to_string());
+        if let Some(recorder) = &self.reporter.recorder {
+            recorder.lost(self.reporter.at, sent, &loss.to_string());
         }
     }
 }

@@ -35,7 +35,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             event: 0,
             time_ms: recorder.time_ms(),
             message: 0,
-            loc: self.watch.at,
+            loc: self.reporter.at,
             cause: None,
             header: self.schema.header(msg).clone(),
             value: self.schema.body(msg),
@@ -60,7 +60,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             external: self.is_external(send.to),
             unknown: destination.is_none()
                 && !self.is_external(send.to)
-                && send.to != self.watch.at,
+                && send.to != self.reporter.at,
         }
     }
 
@@ -68,7 +68,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     fn origin(&self, cause: Cause) -> Origin {
         let from = match cause {
             Cause::Message(from) => from,
-            Cause::Action(place) => return Origin::Action(place),
+            Cause::Action(index) => return Origin::Action(index),
         };
         match from {
             None => Origin::Start,

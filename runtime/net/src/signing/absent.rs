@@ -3,9 +3,9 @@
 use evc_runtime::signed::{HASH_BYTES, SALT_BYTES, SIGNATURE_BYTES};
 
 /// A private key; no value exists.
-pub(super) enum Secret {}
+pub(super) enum PrivateKey {}
 
-impl Secret {
+impl PrivateKey {
     pub fn read(_text: &str) -> Result<Self, String> {
         Err("this program was built without signatures".to_owned())
     }
@@ -28,9 +28,9 @@ impl Secret {
 }
 
 /// A public key; no value exists.
-pub(super) enum Checker {}
+pub(super) enum PreparedKey {}
 
-impl Checker {
+impl PreparedKey {
     pub fn new(_bytes: &[u8; 32]) -> Option<Self> {
         None
     }
@@ -41,13 +41,13 @@ impl Checker {
 }
 
 /// A message with a signature by the owner of a key.
-pub(super) struct Statement<'s> {
-    pub key: &'s Checker,
+pub(super) struct SignedMessage<'s> {
+    pub key: &'s PreparedKey,
     pub message: Vec<u8>,
     pub signature: &'s [u8; SIGNATURE_BYTES],
 }
 
 /// Whether the keys accept all signatures.
-pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
-    statements.iter().all(|Statement { key, message, signature }| key.accepts(message, signature))
+pub(super) fn verify_batch(batch: &[SignedMessage<'_>]) -> bool {
+    batch.iter().all(|SignedMessage { key, message, signature }| key.accepts(message, signature))
 }

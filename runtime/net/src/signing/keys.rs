@@ -1,4 +1,4 @@
-//! Keys of Ed25519.
+//! Ed25519 keys, and batch verification.
 
 #[cfg(test)]
 mod tests;
@@ -14,9 +14,9 @@ use evc_runtime::signed::{HASH_BYTES, SALT_BYTES, SIGNATURE_BYTES};
 use sha2::{Digest, Sha256, Sha512};
 
 /// A private key.
-pub(super) struct Secret(SigningKey);
+pub(super) struct PrivateKey(SigningKey);
 
-impl Secret {
+impl PrivateKey {
     /// Parses a PKCS#8 key in PEM format.
     pub fn read(text: &str) -> Result<Self, String> {
         let key = SigningKey::from_pkcs8_pem(text);
@@ -53,14 +53,14 @@ impl Secret {
 /// where `k` is a hash of `R`, `A` and the message. This is the equation of RFC 8032. Without the
 /// factor 8, checking a signature alone could give another result than checking [several
 /// together](all_hold).
-pub(super) struct Checker {
+pub(super) struct PreparedKey {
     bytes: [u8; 32],
     /// The point of the key and 2^128 times that point, both negated.
     low: EdwardsPoint,
     high: EdwardsPoint,
 }
 
-impl Checker {
+impl PreparedKey {
     /// `None` if the bytes are not a key, or a weak key for which anyone can sign.
     pub fn new(bytes: &[u8; 32]) -> Option<Self> {
         let key = VerifyingKey::from_bytes(bytes).ok().filter(|key| !key.is_weak())?;
@@ -104,8 +104,8 @@ struct Terms {
 }
 
 /// A message with a signature by the owner of a key.
-pub(super) struct Statement<'s> {
-    pub key: &'s Checker,
+pub(super) struct SignedMessage<'s> {
+    pub key: &'s PreparedKey,
     pub message: Vec<u8>,
     pub signature: &'s [u8; SIGNATURE_BYTES],
 }
@@ -116,11 +116,11 @@ pub(super) struct Statement<'s> {
 /// It adds up the equations, each multiplied by a different number. If an equation does not hold,
 /// the sum does not either, except for one in 2^128 choices of the numbers. The numbers are derived
 /// from everything that is checked, so an attacker cannot choose signatures to fit them.
-pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
-    if let [Statement { key, message, signature }] = statements {
+pub(super) fn verify_batch(batch: &[SignedMessage<'_>]) -> bool {
+    if let [SignedMessage { key, message, signature }] = batch {
         return key.accepts(message, signature);
     }
-    let terms = statements.iter().map(|Statement { key, message, signature }| {
+    let terms = batch.iter().map(|SignedMessage { key, message, signature }| {
         let Terms { point, scalar, hash } = key.terms(message, signature)?;
         Some((point.decompress()?, scalar, hash, key.low))
     });

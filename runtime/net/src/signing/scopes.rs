@@ -44,8 +44,8 @@ impl Scopes {
         }
     }
 
-    /// Notes whether a peer runs an older evc. If it does, `older` is its fingerprint.
-    pub fn meet(&self, peer: Loc, older: Option<u128>) {
+    /// Records whether a peer runs an older evc. If it does, `older` is its fingerprint.
+    pub fn set_peer(&self, peer: Loc, older: Option<u128>) {
         match older {
             Some(fingerprint) => self.known().older.insert(peer, fingerprint),
             None => self.known().older.remove(&peer),

@@ -1,4 +1,4 @@
-//! Hash trees, with which one signature covers several values.
+//! Merkle trees, with which one signature covers several values.
 //!
 //! A leaf is the SHA-256 of a byte 0, a salt and the digest of a value. An inner node is the
 //! SHA-256 of a byte 1 and its two children, the smaller one first. A node without a sibling moves
@@ -30,7 +30,7 @@ pub(super) fn root(value: &Digest, place: &Place) -> Hash {
 }
 
 /// The root of a tree with these values, each with its salt, and their places in the same order.
-pub(super) fn grow(values: &[([u8; SALT_BYTES], &Digest)]) -> (Hash, Vec<Place>) {
+pub(super) fn build(values: &[([u8; SALT_BYTES], &Digest)]) -> (Hash, Vec<Place>) {
     let place = |(salt, _): &([u8; SALT_BYTES], _)| Place { salt: *salt, beside: Vec::new() };
     let mut places: Vec<Place> = values.iter().map(place).collect();
     let mut level: Vec<Hash> = values.iter().map(|(salt, value)| leaf(salt, value)).collect();

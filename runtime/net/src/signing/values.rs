@@ -35,8 +35,8 @@ use evc_runtime::{Loc, Schema, Signed, Value};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use super::keys::{Statement, all_hold};
-use super::{SignatureError, Signer, Signers, tree};
+use super::keys::{SignedMessage, verify_batch};
+use super::{SignatureError, Signer, Verifier, tree};
 use crate::handshake::push_name;
 
 /// The subject of a signature.
@@ -49,10 +49,11 @@ enum Subject {
 }
 
 /// How many valid signatures a node remembers at least. It remembers at most twice as many.
-const REMEMBERED: usize = 1 << 13;
+const CACHE_MIN: usize = 1 << 13;
 
-/// How many signatures are verified together: more take longer, because of the processor's memory.
-const TOGETHER: usize = 16;
+/// The greatest batch of signatures. A larger batch takes longer for each, because of the
+/// processor's memory.
+const BATCH_MAX: usize = 16;
 
 /// The fewest signatures that are verified before they are needed.
 const AHEAD_MIN: usize = 4;
@@ -66,23 +67,23 @@ pub(crate) fn is_few(signatures: usize) -> bool {
     signatures < SHARE_MIN
 }
 
-/// The claim that a location has signed something.
+/// A signature with its alleged signer and its subject. It may be invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Claim {
+pub(crate) struct ValueSignature {
     signature: [u8; SIGNATURE_BYTES],
     signer: Loc,
     subject: Subject,
 }
 
-impl Hash for Claim {
+impl Hash for ValueSignature {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Different claims have different signatures, unless the claims are false.
+        // Valid signatures differ if their signers or subjects do.
         self.signature.hash(state);
     }
 }
 
-impl Claim {
-    /// The claim of a signed value with that digest; `None` if it has no signature.
+impl ValueSignature {
+    /// The signature of a signed value with that digest, if it has one.
     fn of(value: &Signed<()>, content: &Digest) -> Option<Self> {
         let Proof { signature, place } = value.proof()?;
         let subject = match place {
@@ -93,56 +94,56 @@ impl Claim {
     }
 }
 
-#[expect(clippy::disallowed_types, reason = "nobody asks for their order")]
-type Claims = std::collections::HashSet<Claim>;
+#[expect(clippy::disallowed_types, reason = "the set is never iterated")]
+type SignatureSet = std::collections::HashSet<ValueSignature>;
 
 /// The signatures of values that were most recently found valid.
 #[derive(Default)]
-struct Remembered {
-    recent: Claims,
-    older: Claims,
+struct SignatureCache {
+    recent: SignatureSet,
+    older: SignatureSet,
 }
 
-impl Remembered {
-    fn insert(&mut self, claim: Claim) {
-        if self.recent.len() >= REMEMBERED {
+impl SignatureCache {
+    fn insert(&mut self, value_signature: ValueSignature) {
+        if self.recent.len() >= CACHE_MIN {
             self.older = std::mem::take(&mut self.recent);
         }
-        self.recent.insert(claim);
+        self.recent.insert(value_signature);
     }
 
-    /// Whether the signature is remembered. A claim that is used again stays in the cache for
+    /// Whether the signature is remembered. A signature that is used again stays in the cache for
     /// longer.
-    fn contains(&mut self, claim: &Claim) -> bool {
-        if self.recent.contains(claim) {
+    fn contains(&mut self, value_signature: &ValueSignature) -> bool {
+        if self.recent.contains(value_signature) {
             return true;
         }
-        let claim = self.older.take(claim);
-        claim.map(|claim| self.insert(claim)).is_some()
+        let value_signature = self.older.take(value_signature);
+        value_signature.map(|value_signature| self.insert(value_signature)).is_some()
     }
 }
 
 /// The verification of signed values at one location.
-pub(super) struct Values {
-    remembered: Mutex<Remembered>,
+pub(super) struct ValueVerification {
+    cache: Mutex<SignatureCache>,
     /// One permit for each processor.
     threads: Arc<Semaphore>,
     threads_max: usize,
 }
 
-impl Values {
+impl ValueVerification {
     pub fn new() -> Self {
         let threads_max = available_parallelism().map_or(1, usize::from);
         let threads = Arc::new(Semaphore::new(threads_max));
-        Self { remembered: Mutex::default(), threads, threads_max }
+        Self { cache: Mutex::default(), threads, threads_max }
     }
 
-    fn is_valid(&self, claim: &Claim) -> bool {
-        self.remembered.lock().unwrap_or_else(PoisonError::into_inner).contains(claim)
+    fn is_valid(&self, value_signature: &ValueSignature) -> bool {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner).contains(value_signature)
     }
 
-    fn remember(&self, claim: Claim) {
-        self.remembered.lock().unwrap_or_else(PoisonError::into_inner).insert(claim);
+    fn remember(&self, value_signature: ValueSignature) {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner).insert(value_signature);
     }
 }
 
@@ -161,31 +162,31 @@ fn signed(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
 }
 
 impl Signer {
-    fn claim(&self, scope: u128, subject: Subject) -> Claim {
-        let signature = self.secret.sign(&signed(scope, self.at, subject));
-        Claim { signature, signer: self.at, subject }
+    fn value_signature(&self, scope: u128, subject: Subject) -> ValueSignature {
+        let signature = self.private_key.sign(&signed(scope, self.at, subject));
+        ValueSignature { signature, signer: self.at, subject }
     }
 
     /// Signs a value of this location.
-    fn prove(&self, scope: u128, value: &Signed<()>, content: &Digest) -> Claim {
-        let claim = self.claim(scope, Subject::Value(*content.bytes()));
-        value.prove(claim.signature);
-        claim
+    fn sign_value(&self, scope: u128, value: &Signed<()>, content: &Digest) -> ValueSignature {
+        let value_signature = self.value_signature(scope, Subject::Value(*content.bytes()));
+        value.prove(value_signature.signature);
+        value_signature
     }
 
     /// Signs the values of this location that are in a value.
-    pub fn prove_own(&self, scope: u128, body: &Value) {
+    pub fn sign_own_values(&self, scope: u128, body: &Value) {
         each_signed(body, &mut |value, content| {
             if *value.signer() == self.at {
-                self.prove(scope, value, content);
+                self.sign_value(scope, value, content);
             }
         });
     }
 }
 
-impl Signers {
+impl Verifier {
     /// Why a location without a private key cannot sign.
-    pub fn nobody(&self) -> SignatureError {
+    pub fn missing_key(&self) -> SignatureError {
         SignatureError::UnknownSigner(self.at)
     }
 
@@ -194,7 +195,7 @@ impl Signers {
     ///
     /// # Errors
     /// If a value has no valid signature.
-    pub fn prove<'s, S: Schema, E: From<SignatureError>>(
+    pub fn sign_values<'s, S: Schema, E: From<SignatureError>>(
         &self,
         schema: &S,
         msg: &S::Msg,
@@ -206,19 +207,23 @@ impl Signers {
                 return;
             }
             let author = *value.signer();
-            let claim = Claim::of(value, content);
-            if claim.as_ref().is_some_and(|claim| self.keys.values.is_valid(claim)) {
+            let value_signature = ValueSignature::of(value, content);
+            if value_signature
+                .as_ref()
+                .is_some_and(|value_signature| self.keys.values.is_valid(value_signature))
+            {
                 return;
             }
-            let claim = match claim {
-                _ if author == self.at => {
-                    signer().map(|signer| signer.prove(self.keys.scopes.current(), value, content))
+            let value_signature = match value_signature {
+                _ if author == self.at => signer()
+                    .map(|signer| signer.sign_value(self.keys.scopes.current(), value, content)),
+                Some(value_signature) => {
+                    self.check(&value_signature).map(|()| value_signature).map_err(E::from)
                 }
-                Some(claim) => self.check(&claim).map(|()| claim).map_err(E::from),
                 None => Err(SignatureError::Unproven(author).into()),
             };
-            match claim {
-                Ok(claim) => self.keys.values.remember(claim),
+            match value_signature {
+                Ok(value_signature) => self.keys.values.remember(value_signature),
                 Err(error) => result = Err(error),
             }
         });
@@ -227,7 +232,7 @@ impl Signers {
 
     /// Makes one signature for all new values in the messages that this location is going to send,
     /// if there are several such values.
-    pub fn prove_together<'m, S: Schema>(
+    pub fn sign_together<'m, S: Schema>(
         &self,
         signer: &Signer,
         schema: &S,
@@ -246,62 +251,65 @@ impl Signers {
             return;
         }
         let values: Vec<_> =
-            new.keys().map(|content| (signer.secret.salt(content.bytes()), content)).collect();
-        let (root, places) = tree::grow(&values);
-        let claim = signer.claim(self.keys.scopes.current(), Subject::Tree(root));
+            new.keys().map(|content| (signer.private_key.salt(content.bytes()), content)).collect();
+        let (root, places) = tree::build(&values);
+        let value_signature =
+            signer.value_signature(self.keys.scopes.current(), Subject::Tree(root));
         for (same, place) in new.values().zip(places) {
-            let proof = Proof { signature: claim.signature, place: Some(Arc::new(place)) };
+            let proof =
+                Proof { signature: value_signature.signature, place: Some(Arc::new(place)) };
             same.iter().for_each(|value| value.prove(proof.clone()));
         }
-        self.keys.values.remember(claim);
+        self.keys.values.remember(value_signature);
     }
 
     /// The signatures in a received message that have to be verified.
     ///
     /// # Errors
     /// If a value has no signature, or its signer has no key.
-    pub fn claims<S: Schema>(
+    pub fn signatures<S: Schema>(
         &self,
         schema: &S,
         msg: &S::Msg,
-    ) -> Result<Vec<Claim>, SignatureError> {
-        let mut claims = Vec::new();
+    ) -> Result<Vec<ValueSignature>, SignatureError> {
+        let mut signatures = Vec::new();
         let mut missing = None;
         schema.each_signed(msg, &mut |value, content| {
             let signer = *value.signer();
-            match Claim::of(value, content) {
+            match ValueSignature::of(value, content) {
                 _ if !self.keys.known.contains_key(&signer) => {
                     missing.get_or_insert(SignatureError::UnknownSigner(signer));
                 }
                 None => {
                     missing.get_or_insert(SignatureError::Unproven(signer));
                 }
-                Some(claim) if self.keys.values.is_valid(&claim) => {}
-                Some(claim) => claims.push(claim),
+                Some(value_signature) if self.keys.values.is_valid(&value_signature) => {}
+                Some(value_signature) => signatures.push(value_signature),
             }
         });
-        missing.map_or(Ok(claims), Err)
+        missing.map_or(Ok(signatures), Err)
     }
 
-    /// The signature that a location claims to have made, if it was for that scope.
-    fn statement<'s>(
+    /// The key and the bytes against which a signature is verified for that scope.
+    fn signed_message<'s>(
         &'s self,
         scope: u128,
-        claim: &'s Claim,
-    ) -> Result<Statement<'s>, SignatureError> {
-        let Claim { signature, signer, subject } = claim;
+        value_signature: &'s ValueSignature,
+    ) -> Result<SignedMessage<'s>, SignatureError> {
+        let ValueSignature { signature, signer, subject } = value_signature;
         let key = self.keys.known.get(signer).ok_or(SignatureError::UnknownSigner(*signer))?;
-        Ok(Statement { key, message: signed(scope, *signer, *subject), signature })
+        Ok(SignedMessage { key, message: signed(scope, *signer, *subject), signature })
     }
 
-    fn check(&self, claim: &Claim) -> Result<(), SignatureError> {
+    fn check(&self, value_signature: &ValueSignature) -> Result<(), SignatureError> {
         for scope in self.keys.scopes.accepted() {
-            let Statement { key, message, signature } = self.statement(scope, claim)?;
+            let SignedMessage { key, message, signature } =
+                self.signed_message(scope, value_signature)?;
             if key.accepts(&message, signature) {
                 return Ok(());
             }
         }
-        Err(SignatureError::Forged(claim.signer))
+        Err(SignatureError::Forged(value_signature.signer))
     }
 
     /// Verifies signatures, which the caller has numbered in ascending order. A few signatures are
@@ -311,21 +319,21 @@ impl Signers {
     /// The first invalid signature, with its number.
     pub async fn verify(
         self: &Arc<Self>,
-        claims: Vec<(usize, Claim)>,
+        signatures: Vec<(usize, ValueSignature)>,
     ) -> Result<(), (usize, SignatureError)> {
-        if is_few(claims.len()) {
-            return self.verify_all(claims);
+        if is_few(signatures.len()) {
+            return self.verify_all(signatures);
         }
-        let share = claims.len().div_ceil(self.keys.values.threads_max).max(SHARE_MIN);
+        let share = signatures.len().div_ceil(self.keys.values.threads_max).max(SHARE_MIN);
         let mut shares = JoinSet::new();
-        let mut claims = claims.into_iter().peekable();
-        while claims.peek().is_some() {
-            let signers = Arc::clone(self);
-            let share = claims.by_ref().take(share).collect();
+        let mut signatures = signatures.into_iter().peekable();
+        while signatures.peek().is_some() {
+            let verifier = Arc::clone(self);
+            let share = signatures.by_ref().take(share).collect();
             let permit = Arc::clone(&self.keys.values.threads).acquire_owned().await;
             shares.spawn_blocking(move || {
                 let _permit = permit;
-                signers.verify_all(share)
+                verifier.verify_all(share)
             });
         }
         let mut first = None;
@@ -336,27 +344,32 @@ impl Signers {
         first.map_or(Ok(()), Err)
     }
 
-    fn verify_all(&self, claims: Vec<(usize, Claim)>) -> Result<(), (usize, SignatureError)> {
-        if self.hold_together(claims.iter().map(|(_, claim)| claim)) {
+    fn verify_all(
+        &self,
+        signatures: Vec<(usize, ValueSignature)>,
+    ) -> Result<(), (usize, SignatureError)> {
+        if self.is_valid_batch(signatures.iter().map(|(_, value_signature)| value_signature)) {
             return Ok(());
         }
-        let verify = |(number, claim)| self.verify_one(&claim).map_err(|error| (number, error));
-        claims.into_iter().try_for_each(verify)
+        let verify = |(number, value_signature)| {
+            self.verify_one(&value_signature).map_err(|error| (number, error))
+        };
+        signatures.into_iter().try_for_each(verify)
     }
 
     /// Whether all these signatures were found valid before.
-    pub fn know(&self, claims: &[Claim]) -> bool {
-        claims.iter().all(|claim| self.keys.values.is_valid(claim))
+    pub fn are_cached(&self, signatures: &[ValueSignature]) -> bool {
+        signatures.iter().all(|value_signature| self.keys.values.is_valid(value_signature))
     }
 
     /// Verifies signatures before they are needed, if there are enough that verifying them together
     /// is faster than one by one.
-    pub fn verify_ahead<'c>(&self, claims: impl Iterator<Item = &'c Claim>) {
-        let claims: Vec<&Claim> = claims.take(TOGETHER).collect();
-        if claims.len() >= AHEAD_MIN && !self.hold_together(claims.iter().copied()) {
+    pub fn verify_ahead<'c>(&self, signatures: impl Iterator<Item = &'c ValueSignature>) {
+        let signatures: Vec<&ValueSignature> = signatures.take(BATCH_MAX).collect();
+        if signatures.len() >= AHEAD_MIN && !self.is_valid_batch(signatures.iter().copied()) {
             // The valid ones are remembered. The others are refused when they are needed.
-            for claim in claims {
-                let _ = self.verify_one(claim);
+            for value_signature in signatures {
+                let _ = self.verify_one(value_signature);
             }
         }
     }
@@ -365,32 +378,36 @@ impl Signers {
     ///
     /// # Errors
     /// The first invalid one.
-    pub fn verify_here(&self, claims: &[Claim]) -> Result<(), SignatureError> {
-        let claims = claims.iter().copied().enumerate().collect();
-        self.verify_all(claims).map_err(|(_, error)| error)
+    pub fn verify_here(&self, signatures: &[ValueSignature]) -> Result<(), SignatureError> {
+        let signatures = signatures.iter().copied().enumerate().collect();
+        self.verify_all(signatures).map_err(|(_, error)| error)
     }
 
     /// Whether several signatures are valid for the current scope; they are then remembered.
-    fn hold_together<'c>(&self, claims: impl Iterator<Item = &'c Claim>) -> bool {
+    fn is_valid_batch<'c>(&self, signatures: impl Iterator<Item = &'c ValueSignature>) -> bool {
         // Several values of a message can have the same signature.
-        let new = claims.filter(|claim| !self.keys.values.is_valid(claim));
-        let new: Vec<&Claim> = new.collect::<BTreeSet<_>>().into_iter().collect();
+        let new = signatures.filter(|value_signature| !self.keys.values.is_valid(value_signature));
+        let new: Vec<&ValueSignature> = new.collect::<BTreeSet<_>>().into_iter().collect();
         let scope = self.keys.scopes.current();
-        new.chunks(TOGETHER).all(|claims| {
-            let statements = claims.iter().map(|claim| self.statement(scope, claim));
-            let hold = statements.collect::<Result<Vec<_>, _>>().is_ok_and(|all| all_hold(&all));
+        new.chunks(BATCH_MAX).all(|signatures| {
+            let batch = signatures
+                .iter()
+                .map(|value_signature| self.signed_message(scope, value_signature));
+            let hold = batch.collect::<Result<Vec<_>, _>>().is_ok_and(|all| verify_batch(&all));
             if hold {
-                claims.iter().for_each(|claim| self.keys.values.remember(**claim));
+                signatures
+                    .iter()
+                    .for_each(|value_signature| self.keys.values.remember(**value_signature));
             }
             hold
         })
     }
 
-    fn verify_one(&self, claim: &Claim) -> Result<(), SignatureError> {
+    fn verify_one(&self, value_signature: &ValueSignature) -> Result<(), SignatureError> {
         // It may be the same as one before it.
-        if !self.keys.values.is_valid(claim) {
-            self.check(claim)?;
-            self.keys.values.remember(*claim);
+        if !self.keys.values.is_valid(value_signature) {
+            self.check(value_signature)?;
+            self.keys.values.remember(*value_signature);
         }
         Ok(())
     }
@@ -402,20 +419,20 @@ mod tests {
 
     #[test]
     fn memory_is_bounded_and_keeps_what_is_used() {
-        let claim = |number: u64| {
+        let value_signature = |number: u64| {
             let subject = Subject::Value(*Digest::of(&(number as i64)).bytes());
-            Claim { signature: [0; SIGNATURE_BYTES], signer: Loc::new("a"), subject }
+            ValueSignature { signature: [0; SIGNATURE_BYTES], signer: Loc::new("a"), subject }
         };
-        let mut remembered = Remembered::default();
-        let used = claim(0);
-        remembered.insert(used);
-        for number in 1..4 * REMEMBERED as u64 {
-            remembered.insert(claim(number));
+        let mut cache = SignatureCache::default();
+        let used = value_signature(0);
+        cache.insert(used);
+        for number in 1..4 * CACHE_MIN as u64 {
+            cache.insert(value_signature(number));
             if number % 1000 == 0 {
-                assert!(remembered.contains(&used), "{number}");
+                assert!(cache.contains(&used), "{number}");
             }
         }
-        assert!(!remembered.contains(&claim(1)));
-        assert!(remembered.recent.len() + remembered.older.len() <= 2 * REMEMBERED);
+        assert!(!cache.contains(&value_signature(1)));
+        assert!(cache.recent.len() + cache.older.len() <= 2 * CACHE_MIN);
     }
 }

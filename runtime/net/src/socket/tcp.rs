@@ -29,7 +29,7 @@ const KEEPALIVE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// How long an address is tried alone, if the host has several.
-const HEAD_START: Duration = Duration::from_millis(250);
+const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
 /// How many connections the system keeps until the node accepts them.
 const BACKLOG: u32 = 1024;
@@ -66,8 +66,8 @@ pub fn prepare(stream: &TcpStream) -> io::Result<()> {
     let socket = SockRef::from(stream);
     let (begin, again) = KEEPALIVE;
     let count = (PEER_TIMEOUT - begin).as_secs() / again.as_secs();
-    let questions = TcpKeepalive::new().with_time(begin).with_interval(again);
-    socket.set_tcp_keepalive(&questions.with_retries(count as u32))?;
+    let keepalive = TcpKeepalive::new().with_time(begin).with_interval(again);
+    socket.set_tcp_keepalive(&keepalive.with_retries(count as u32))?;
     // Other systems have fixed limits for unacknowledged data.
     #[cfg(any(target_os = "linux", target_os = "android"))]
     socket.set_tcp_user_timeout(Some(PEER_TIMEOUT))?;
@@ -101,7 +101,7 @@ where
                 Some(Err(error)) => return Err(io::Error::other(error)),
                 None => return Err(all(failures)),
             },
-            () = sleep(HEAD_START), if addresses.len() > 0 => {}
+            () = sleep(ATTEMPT_DELAY), if addresses.len() > 0 => {}
         }
     }
 }
@@ -113,8 +113,8 @@ fn all(mut failures: Vec<(SocketAddr, io::Error)>) -> io::Error {
         1 => failures.remove(0).1,
         _ => {
             let kind = failures.last().map_or(io::ErrorKind::Other, |(_, error)| error.kind());
-            let told = failures.iter().map(|(address, error)| format!("{address}: {error}"));
-            io::Error::new(kind, told.collect::<Vec<_>>().join("; "))
+            let lines = failures.iter().map(|(address, error)| format!("{address}: {error}"));
+            io::Error::new(kind, lines.collect::<Vec<_>>().join("; "))
         }
     }
 }

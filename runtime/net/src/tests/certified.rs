@@ -207,13 +207,13 @@ async fn nobody_speaks_for_another_location() {
     };
     let route = |hello, address| crate::link::Route {
         hello,
-        speaker: super::kit::speaker(evc_runtime::Schema::fingerprint(&Messages::new())),
+        link_context: super::kit::link_context(evc_runtime::Schema::fingerprint(&Messages::new())),
         address: crate::directory::Address::fixed(address),
         security: from.clone(),
         local_dialer: None,
         at_once: false,
         stays_connected: false,
-        standing: None,
+        admission: None,
     };
     let address = super::kit::address(&config, "a");
     let dialled = crate::link::dial(&route(hello("b", "a"), &address), Purpose::Messages).await;

@@ -141,11 +141,11 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
         journal::open(&folder.0, restorer, &Directory::of(&config), false).unwrap().journal;
     let long = msg("long", 100_000);
     let note = |journal: &mut Journal<_>| {
-        journal.note(&schema, &Entry::Initial(&long));
+        journal.record(&schema, &Entry::Initial(&long));
         journal.flush();
     };
     note(&mut journal);
-    within(journal.news()).await;
+    within(journal.changed()).await;
     let (write, written) = std::sync::mpsc::channel();
     journal.save(None, move |_| written.recv().unwrap());
     let mut notes = 0;
@@ -157,10 +157,10 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     assert!(notes * 100_000 > BYTES_MAX - 200_000);
     write.send(vec![1, 2, 3]).unwrap();
     while journal.is_saving() || journal.is_full() {
-        within(journal.news()).await;
+        within(journal.changed()).await;
     }
     // Now another state can replace that log.
-    assert!(journal.is_long());
+    assert!(journal.needs_snapshot());
     drop(within(journal.close()).await.unwrap());
     let contents = evc_store::read(&evc_store::Disk::reader(&folder.0.join("a"))).unwrap();
     let batches = contents.logs.iter().flat_map(|log| &log.batches);

@@ -133,10 +133,10 @@ async fn a_client_says_what_is_wrong() {
     let start = format!("cannot listen for the client `client` at {}", address(&config, "client"));
     assert!(error.to_string().starts_with(&start), "{error}");
 
-    let patience = Duration::from_millis(100);
-    let error = first.send(Loc::new("a"), &msg("start", 1), patience).await.err().unwrap();
+    let time_limit = Duration::from_millis(100);
+    let error = first.send(Loc::new("a"), &msg("start", 1), time_limit).await.err().unwrap();
     assert!(error.to_string().starts_with("cannot reach `a` at "), "{error}");
-    let error = first.send(Loc::new("c"), &msg("start", 1), patience).await.err().unwrap();
+    let error = first.send(Loc::new("c"), &msg("start", 1), time_limit).await.err().unwrap();
     assert_eq!(error.to_string(), "test.toml: no location is named `c`");
 }
 

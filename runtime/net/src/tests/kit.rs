@@ -16,8 +16,8 @@ use evc_runtime::{
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
-use crate::link::Speaker;
-use crate::observe::Watch;
+use crate::link::LinkContext;
+use crate::observe::Reporter;
 use crate::signing::PublicKeys;
 use crate::versions::Versions;
 use crate::{
@@ -349,10 +349,10 @@ impl Observer for Eyes {
 }
 
 /// The reports of a node that does not run, and the observer's view of them.
-pub fn watch(at: Loc) -> (Watch, mpsc::UnboundedReceiver<Seen>) {
+pub fn reporter(at: Loc) -> (Reporter, mpsc::UnboundedReceiver<Seen>) {
     let (sender, seen) = mpsc::unbounded_channel();
     let observer = Arc::new(Eyes(sender, false));
-    (Watch { at, counters: Arc::default(), observer, recorder: None }, seen)
+    (Reporter { at, counters: Arc::default(), observer, recorder: None }, seen)
 }
 
 /// Nodes that run in parallel to the test.
@@ -475,8 +475,8 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 }
 
 /// What a link says about messages of this fingerprint, without keys.
-pub fn speaker(fingerprint: u128) -> Speaker {
+pub fn link_context(fingerprint: u128) -> LinkContext {
     let versions = Versions::of_client(Table::unlisted(fingerprint), None);
     let keys = PublicKeys::of(&config(), fingerprint).unwrap();
-    Speaker { versions: Arc::new(versions), keys, signer: None }
+    LinkContext { versions: Arc::new(versions), keys, signer: None }
 }

@@ -124,7 +124,7 @@ async fn a_signature_counts_at_one_place_and_from_one_sender() {
     for (from, signer, to) in &cases {
         let mut stream = introduce(&config, from).await;
         let encode = |out: &mut Vec<u8>| Messages::new().encode(&msg("oath", 7), out);
-        let bytes = frame::frame(|out| signer.seal(Loc::new(to), out, encode)).unwrap();
+        let bytes = frame::frame(|out| signer.sign_message(Loc::new(to), out, encode)).unwrap();
         stream.write_all(&bytes).await.unwrap();
     }
     has_refused(nodes, &config, cases.len() as u64).await;

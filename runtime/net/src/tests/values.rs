@@ -17,7 +17,7 @@ use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
 use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::signing::scopes::EVERY_VERSION;
-use crate::signing::{PublicKeys, Signer, Signers};
+use crate::signing::{PublicKeys, Signer, Verifier};
 use crate::unverified::{ConnectionState, ProcessCopier};
 use crate::{
     Client, ClientError, Cluster, Config, Counters, DataError, Options, RunError, Silent, Stopper,
@@ -262,17 +262,17 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let print = Messages::new().fingerprint();
     let own = Signer::of(&config, a, print).unwrap().unwrap();
     let signed = |scope, value: Value| {
-        own.prove_own(scope, &value);
+        own.sign_own_values(scope, &value);
         let Value::Signed(signed) = value else { panic!("it is signed") };
         signed.proof().expect("it was signed now")
     };
     let by = |at: &str, n| Signed::new(Loc::new(at), n);
     let value = |n| Value::Signed(Signed::new(a, Value::Int(n)));
     let named = Value::Signed(Signed::new(a, Value::Tok(Tok::new("7"))));
-    let signers = Signers::new(a, PublicKeys::of(&config, print).unwrap());
+    let verifier = Verifier::new(a, PublicKeys::of(&config, print).unwrap());
     let together = [7, 8].map(|n| by("a", n));
     let messages = together.clone().map(Msg::Pass);
-    signers.prove_together(&own, &Messages::new(), messages.iter());
+    verifier.sign_together(&own, &Messages::new(), messages.iter());
     let [seven, eight] = together.map(|value| value.proof());
     let forged = [
         ("random", by("a", 7), Some([7; 64].into())),
@@ -352,22 +352,22 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
     let config = keys.known(&config(""), &["a"]);
     let [a, b] = ["a", "b"].map(Loc::new);
     let print = Messages::new().fingerprint();
-    let signers = Signers::new(b, PublicKeys::of(&config, print).unwrap());
+    let verifier = Verifier::new(b, PublicKeys::of(&config, print).unwrap());
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     for (pause, is_valid) in [(0, true), (0, false), (9, true), (9, false)] {
         let value = Signed::new(a, 7);
         value.prove([7; 64]);
         if is_valid {
-            signer.prove_own(EVERY_VERSION, &value.to_value());
+            signer.sign_own_values(EVERY_VERSION, &value.to_value());
         }
         let mut copier = ProcessCopier { pause };
         let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
         let msg = Msg::Pass(value);
-        let claims = signers.claims(&Messages::new(), &msg).unwrap();
-        let unverified = Arc::new(ConnectionState::default()).unverified(claims);
+        let signatures = verifier.signatures(&Messages::new(), &msg).unwrap();
+        let unverified = Arc::new(ConnectionState::default()).unverified(signatures);
         let ahead = std::iter::empty();
-        let done = unverified.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let done = unverified.step(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done, is_valid.then_some(Ok(())));
         assert_eq!((relay.kept.len(), fx.sends().len()), (is_valid.into(), is_valid.into()));
         assert_eq!(unverified.is_refused(), !is_valid);
@@ -383,29 +383,29 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     // How many messages wait, and which of them has a false signature.
     for (waiting, forged) in [(2, 9), (7, 9), (7, 3), (7, 0)] {
-        let signers = Signers::new(b, PublicKeys::of(&config, print).unwrap());
+        let verifier = Verifier::new(b, PublicKeys::of(&config, print).unwrap());
         let messages: Vec<_> = (0..=waiting).map(|n| Signed::new(a, n)).collect();
         for value in &messages {
-            signer.prove_own(EVERY_VERSION, &value.to_value());
+            signer.sign_own_values(EVERY_VERSION, &value.to_value());
         }
         if let Some(value) = messages.get(forged) {
             value.prove([7; 64]);
         }
-        let claims = |value: &Signed<i64>| {
-            signers.claims(&Messages::new(), &Msg::Pass(value.clone())).unwrap()
+        let signatures = |value: &Signed<i64>| {
+            verifier.signatures(&Messages::new(), &Msg::Pass(value.clone())).unwrap()
         };
-        let all: Vec<_> = messages.iter().map(claims).collect();
+        let all: Vec<_> = messages.iter().map(signatures).collect();
         let mut copier = ProcessCopier::default();
         let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
         let unverified = Arc::new(ConnectionState::default()).unverified(all[0].clone());
         let ahead = all[1..].iter().flatten();
         let msg = Msg::Pass(messages[0].clone());
-        let done = unverified.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let done = unverified.step(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done.is_some(), forged != 0);
-        for (place, claims) in all.iter().enumerate() {
+        for (place, signatures) in all.iter().enumerate() {
             let is_verified = place == 0 || waiting > 2;
-            assert_eq!(signers.know(claims), is_verified && place != forged, "{place}");
+            assert_eq!(verifier.are_cached(signatures), is_verified && place != forged, "{place}");
         }
     }
 }

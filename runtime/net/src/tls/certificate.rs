@@ -1,4 +1,4 @@
-//! Certificates in PEM files, with the fields that rustls does not tell (RFC 5280, section 4.1).
+//! Certificates in PEM files, with the fields that rustls does not expose (RFC 5280, section 4.1).
 
 use std::fmt;
 use std::path::Path;
@@ -15,8 +15,8 @@ use crate::config::ConfigError;
 /// The seconds in a day.
 pub const DAY: u64 = 24 * 60 * 60;
 
-/// How long before its end a certificate is due for renewal, in seconds. A certificate with a short
-/// life is due in its last third.
+/// How long before its expiry a certificate is due for renewal, in seconds. A certificate with a
+/// short life is due in its last third.
 const RENEWAL_TIME_MAX: u64 = 30 * DAY;
 
 /// A time of the calendar, in seconds of Unix time.

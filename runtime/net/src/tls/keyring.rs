@@ -30,7 +30,7 @@ fn provider() -> Arc<CryptoProvider> {
 
 pub(super) fn server_name(loc: Loc) -> ServerName<'static> {
     let name = ServerName::try_from(dns_name(loc));
-    name.unwrap_or_else(|error| panic!("`{loc}` has no DNS name, though each has: {error}"))
+    name.unwrap_or_else(|error| panic!("the DNS name made for `{loc}` is invalid: {error}"))
 }
 
 /// Whether a certificate is for a location.
@@ -39,7 +39,7 @@ pub(super) fn is_for(certificate: Option<&CertificateDer<'_>>, loc: Loc) -> Resu
     verify_server_name(&ParsedCertificate::try_from(certificate)?, &server_name(loc))
 }
 
-/// The two ends of connections.
+/// The TLS settings for outgoing and for incoming connections.
 #[derive(Clone)]
 pub(super) struct Endpoints {
     pub connector: TlsConnector,
@@ -55,7 +55,7 @@ pub(super) struct Dependency<'c> {
 }
 
 impl Dependency<'_> {
-    /// When it ends, as a sentence.
+    /// Its expiry, as a sentence for the log.
     pub fn expiry(&self, now: Time) -> String {
         let verb = if self.is_expired(now) { "expired" } else { "expires" };
         format!("`{}` {verb} at {}", self.path.display(), self.certificate.end())
@@ -159,7 +159,7 @@ impl Keyring {
         })
     }
 
-    /// The ends of connections that trust the authorities of a time.
+    /// The endpoints that trust the authorities that are valid at `now`.
     pub fn endpoints(&self, now: Time) -> Result<Endpoints, ConfigError> {
         let roots = self.roots(now)?;
         let versions: &[&'static SupportedProtocolVersion] = &[&TLS13];

@@ -20,19 +20,19 @@ fn is_right(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES
 
 /// Whether a signature is accepted: alone, and together with many others.
 fn accepts(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
-    let checker = Checker::new(key.as_bytes()).expect("it is a key");
-    let alone = checker.accepts(message, signature);
+    let prepared = PreparedKey::new(key.as_bytes()).expect("it is a key");
+    let alone = prepared.accepts(message, signature);
     assert_eq!(alone, is_right(key, message, signature), "{signature:?}");
     let secret = SigningKey::from_bytes(&[8; 32]);
     let other = b"another text";
-    let right = Checker::new(secret.verifying_key().as_bytes()).expect("it is a key");
+    let right = PreparedKey::new(secret.verifying_key().as_bytes()).expect("it is a key");
     let valid = secret.sign(other).to_bytes();
     for place in 0..3 {
         let mut all: Vec<_> = (0..3)
-            .map(|_| Statement { key: &right, message: other.to_vec(), signature: &valid })
+            .map(|_| SignedMessage { key: &right, message: other.to_vec(), signature: &valid })
             .collect();
-        all.insert(place, Statement { key: &checker, message: message.to_vec(), signature });
-        assert_eq!(all_hold(&all), alone, "{signature:?}");
+        all.insert(place, SignedMessage { key: &prepared, message: message.to_vec(), signature });
+        assert_eq!(verify_batch(&all), alone, "{signature:?}");
     }
     alone
 }
@@ -51,14 +51,14 @@ fn only_signatures_of_the_message_are_accepted() {
             assert!(!accepts(&public, text, &other));
         }
     }
-    assert!(all_hold(&[]));
+    assert!(verify_batch(&[]));
 }
 
 /// Two wrong signatures whose errors add up to nothing.
 #[test]
 fn errors_do_not_cancel_out() {
     let key = SigningKey::from_bytes(&[7; 32]);
-    let checker = Checker::new(key.verifying_key().as_bytes()).expect("it is a key");
+    let prepared = PreparedKey::new(key.verifying_key().as_bytes()).expect("it is a key");
     let shifted = |by: Scalar| {
         let mut signature = key.sign(b"text").to_bytes();
         let (_, scalar): ([u8; 32], _) = halves(&signature);
@@ -67,8 +67,9 @@ fn errors_do_not_cancel_out() {
         signature
     };
     let signatures = [shifted(Scalar::ONE), shifted(-Scalar::ONE)];
-    let statement = |signature| Statement { key: &checker, message: b"text".to_vec(), signature };
-    assert!(!all_hold(&signatures.each_ref().map(statement)));
+    let statement =
+        |signature| SignedMessage { key: &prepared, message: b"text".to_vec(), signature };
+    assert!(!verify_batch(&signatures.each_ref().map(statement)));
 }
 
 /// Keys and signatures need not be multiples of the base point: the owner of a key can add a point
@@ -93,8 +94,8 @@ fn points_of_small_order_change_nothing() {
 #[test]
 fn keys_for_which_anyone_can_sign_are_refused() {
     for weak in EIGHT_TORSION {
-        assert!(Checker::new(weak.compress().as_bytes()).is_none());
+        assert!(PreparedKey::new(weak.compress().as_bytes()).is_none());
     }
     let key = SigningKey::from_bytes(&[7; 32]).verifying_key();
-    assert!(Checker::new(key.as_bytes()).is_some());
+    assert!(PreparedKey::new(key.as_bytes()).is_some());
 }

@@ -8,7 +8,7 @@ use socket2::SockRef;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 
-use super::{CONNECT_TIME_MAX, HEAD_START, PEER_TIMEOUT, bind, connect, first, prepare};
+use super::{ATTEMPT_DELAY, CONNECT_TIME_MAX, PEER_TIMEOUT, bind, connect, first, prepare};
 
 /// An address whose port determines how it answers: after this number of milliseconds, and with a
 /// refusal if the number is even.
@@ -29,7 +29,7 @@ async fn try_all(ports: &[u16]) -> (Result<u16, String>, u128) {
 #[tokio::test(start_paused = true)]
 async fn every_address_of_a_host_is_tried() {
     const DEAD: u16 = 59_999;
-    let head_start = HEAD_START.as_millis();
+    let head_start = ATTEMPT_DELAY.as_millis();
     // The first address does not answer, or refuses, or there are several of both kinds.
     assert_eq!(try_all(&[DEAD, 11]).await, (Ok(11), head_start + 11));
     assert_eq!(try_all(&[10, 11]).await, (Ok(11), 21));

@@ -1,4 +1,5 @@
-//! Frames for a peer whose version has other messages, or the same messages in another order.
+//! The translator of frames for a peer whose version has other messages, or the same messages in
+//! another order.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use crate::renumbering::{Renumbered, Renumbering};
 use crate::signing::{self, Signer};
 
 /// A translation of the frames of one link.
-pub(crate) struct Dialect<'d> {
+pub(crate) struct Translator<'d> {
     numbers: Renumbering,
     /// The fingerprint for which messages are signed.
     fingerprint: u128,
@@ -20,7 +21,7 @@ pub(crate) struct Dialect<'d> {
     signer: Option<&'d Signer>,
 }
 
-impl<'d> Dialect<'d> {
+impl<'d> Translator<'d> {
     /// The translation of the frames for `to` from one table to another; `None` if the tables are
     /// the same. `codecs` are those of this program.
     pub fn new(
@@ -56,9 +57,9 @@ impl<'d> Dialect<'d> {
                 frame::append_gap(&mut out, count);
                 continue;
             }
-            let sealed = signing::unsealed(payload);
+            let signed = signing::split_signed(payload);
             message.clear();
-            let original = sealed.map_or(payload, |(message, _)| message);
+            let original = signed.map_or(payload, |(message, _)| message);
             let length = |message: &[u8]| payload.len() - original.len() + message.len();
             let written = self.numbers.write(Reader::trusting(original), &mut message);
             match written.expect("this side has encoded it") {
@@ -68,8 +69,10 @@ impl<'d> Dialect<'d> {
                     lose(Loss::TooLong(FrameError::TooLong(length(&message))), &mut out);
                 }
                 Renumbered::Written => frame::append(&mut out, |out| match self.signer {
-                    Some(signer) if sealed.is_some() => {
-                        signer.seal_for(self.fingerprint, self.to, out, |out| out.extend(&message));
+                    Some(signer) if signed.is_some() => {
+                        signer.sign_message_for(self.fingerprint, self.to, out, |out| {
+                            out.extend(&message)
+                        });
                     }
                     _ => out.extend(&message),
                 }),

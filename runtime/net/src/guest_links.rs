@@ -1,4 +1,4 @@
-//! The links to guests that have connected, on their way from the listener to the node.
+//! The links to newly connected guests. The listener adds them, and the node takes them.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,12 +10,12 @@ use crate::link::Link;
 
 /// The newest link to each guest, until the node takes it.
 #[derive(Default)]
-pub(crate) struct Arrivals {
+pub(crate) struct GuestLinks {
     links: Mutex<BTreeMap<Loc, Link>>,
     has_links: AtomicBool,
 }
 
-impl Arrivals {
+impl GuestLinks {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Loc, Link>> {
         // No code under the lock can panic.
         self.links.lock().unwrap_or_else(PoisonError::into_inner)

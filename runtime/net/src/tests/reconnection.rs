@@ -7,8 +7,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::kit::{
-    Messages, Seen, address, client, config, config_with, exchange, msg, receive, send, speaker,
-    start, watch, within,
+    Messages, Seen, address, client, config, config_with, exchange, link_context, msg, receive,
+    reporter, send, start, within,
 };
 use crate::Stopper;
 use crate::client::{Listening, listen};
@@ -128,20 +128,20 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
     let from = Loc::new("a");
     let to = Loc::new("b");
     let stopper = Stopper::new();
-    let (watch, mut seen) = watch(from);
+    let (reporter, mut seen) = reporter(from);
     let hello =
         Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
-        speaker: speaker(1),
+        link_context: link_context(1),
         address,
         security: Security::Open,
         local_dialer: None,
         at_once: false,
         stays_connected: false,
-        standing: None,
+        admission: None,
     };
-    let (link, work) = Link::new(route, watch, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stopping());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
     let mut received = Vec::new();
@@ -175,7 +175,7 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     let from = Loc::new("a");
     let to = Loc::new("b");
     let stopper = Stopper::new();
-    let (watch, _) = watch(from);
+    let (reporter, _) = reporter(from);
     let hello =
         Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
     let (local_dialer, mut dialled) = LocalDialer::new();
@@ -184,15 +184,15 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     let security = Security::Open;
     let route = Route {
         hello,
-        speaker: speaker(1),
+        link_context: link_context(1),
         address,
         security,
         local_dialer: Some(local_dialer),
         at_once: false,
         stays_connected: false,
-        standing: None,
+        admission: None,
     };
-    let (link, work) = Link::new(route, watch, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stopping());
     let work = tokio::spawn(work);
     link.send(&numbered(7)).await.unwrap();
     drop(link);
@@ -215,20 +215,20 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
     let from = Loc::new("a");
     let to = Loc::new("b");
     let stopper = Stopper::new();
-    let (watch, mut seen) = watch(from);
+    let (reporter, mut seen) = reporter(from);
     let hello =
         Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
-        speaker: speaker(1),
+        link_context: link_context(1),
         address,
         security: Security::Open,
         local_dialer: None,
         at_once: false,
         stays_connected: false,
-        standing: None,
+        admission: None,
     };
-    let (link, work) = Link::new(route, watch, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stopping());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
     link.send(&numbered(0)).await.unwrap();
@@ -264,11 +264,11 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
     const MESSAGES: i64 = 3 * crate::INBOX_MAX as i64;
     let config = config();
     let stopper = Stopper::new();
-    let (watch, mut seen) = watch(Loc::new("client"));
+    let (reporter, mut seen) = reporter(Loc::new("client"));
     let schema = Arc::new(Messages::new());
     let keys = PublicKeys::of(&config, schema.fingerprint()).unwrap();
     let listening =
-        listen(&config, &schema, &keys, &Security::Open, watch, stopper.stopping()).await;
+        listen(&config, &schema, &keys, &Security::Open, reporter, stopper.stopping()).await;
     let Listening { listener, mut inbox, .. } = listening.unwrap();
     tokio::spawn(listener.run());
     let from = Loc::new("a");

@@ -8,14 +8,14 @@ use evc_runtime::Loc;
 use evc_runtime::wire::WireError;
 use evc_store::{Disk, Kept, Note, Notes, StoreError};
 
+use crate::admission::{DataFolder, Unconfirmed};
 use crate::handshake::{MessageId, Peers};
-use crate::notebook::Notebook;
-use crate::standing::{Doubt, OwnFolder};
+use crate::note_writer::NoteWriter;
 use crate::starts::Starts;
 
-/// The notes of a node that has started.
-pub(crate) struct Credentials {
-    pub folder: OwnFolder,
+/// The notes after the current start has been added.
+pub(crate) struct RestartNotes {
+    pub folder: DataFolder,
     pub peers: Peers,
 }
 
@@ -46,19 +46,22 @@ impl Stored {
         sent: &BTreeMap<Loc, u64>,
         mut notes: Notes<Disk>,
         is_founder: bool,
-    ) -> Result<Credentials, StoreError> {
+    ) -> Result<RestartNotes, StoreError> {
         let Self { mut starts, peers, origin, refusal } = self;
         starts.begin(MessageId::begin().run, sent.clone());
         notes.write(Note::Starts, &starts.bytes())?;
-        let doubt = match (origin, creation(path)) {
-            (None, created) if is_founder => Some((Doubt::New, created.unwrap_or_default())),
-            (Some(origin), Some(created)) if origin != created => Some((Doubt::Copy, created)),
+        let unconfirmed = match (origin, creation(path)) {
+            (None, created) if is_founder => Some((Unconfirmed::New, created.unwrap_or_default())),
+            (Some(origin), Some(created)) if origin != created => {
+                Some((Unconfirmed::Copy, created))
+            }
             (None, Some(created)) => notes.write(Note::Origin, &created).map(|()| None)?,
             (Some(_), Some(_)) | (_, None) => None,
         };
-        let notebook = Notebook::new(notes);
-        let folder = OwnFolder { path: path.to_owned(), notebook, starts, doubt, refusal };
-        Ok(Credentials { folder, peers })
+        let note_writer = NoteWriter::new(notes);
+        let folder =
+            DataFolder { path: path.to_owned(), note_writer, starts, unconfirmed, refusal };
+        Ok(RestartNotes { folder, peers })
     }
 }
 

@@ -7,7 +7,7 @@ use tokio::sync::{Notify, watch};
 
 /// The state of a link's connection.
 #[derive(Debug)]
-pub(crate) struct Contact {
+pub(crate) struct LinkStatus {
     state: watch::Sender<State>,
     /// The signal that a sender waits for a connection.
     wanted: Notify,
@@ -23,7 +23,7 @@ pub(super) enum State {
     Connected(Arc<Table>),
 }
 
-impl Contact {
+impl LinkStatus {
     pub(super) fn new() -> Self {
         Self { state: watch::Sender::new(State::Idle), wanted: Notify::new() }
     }

@@ -6,9 +6,9 @@ use evc_store::{Disk, Note, Notes, StoreError};
 
 /// A writer of the notes of one folder. Clones share it.
 #[derive(Clone, Debug)]
-pub(crate) struct Notebook(Arc<Mutex<Notes<Disk>>>);
+pub(crate) struct NoteWriter(Arc<Mutex<Notes<Disk>>>);
 
-impl Notebook {
+impl NoteWriter {
     pub fn new(notes: Notes<Disk>) -> Self {
         Self(Arc::new(Mutex::new(notes)))
     }

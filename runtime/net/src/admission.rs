@@ -1,7 +1,7 @@
-//! The standing of a node: whether its peers accept it.
+//! The admission of a node: whether its peers accept it.
 //!
 //! A node with a data folder is *admitted* after its `inquiry`, and handles nothing before. It is
-//! *excluded* when a peer shows that it has forgotten what it did, or is retired. Then it marks its
+//! *excluded* when a peer shows that the node has lost its state, or is retired. Then it marks its
 //! folder, and neither handles nor sends a message again, in this start or a later one.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,41 +16,41 @@ use tracing::{error, warn};
 use crate::config::Config;
 use crate::counters::Counters;
 use crate::handshake::RETIRED;
-use crate::notebook::Notebook;
-use crate::observe::{DialError, Watch};
+use crate::note_writer::NoteWriter;
+use crate::observe::{DialError, Reporter};
 use crate::readiness::Unready;
 use crate::starts::Starts;
 use crate::stop::Stopping;
 
 /// The data folder of a node.
-pub(crate) struct OwnFolder {
+pub(crate) struct DataFolder {
     pub path: PathBuf,
-    pub notebook: Notebook,
+    pub note_writer: NoteWriter,
     pub starts: Starts,
     /// Why all peers have to confirm the folder, and the new content of its note `origin`.
-    pub doubt: Option<(Doubt, Vec<u8>)>,
+    pub unconfirmed: Option<(Unconfirmed, Vec<u8>)>,
     /// The reason for which an earlier start was excluded.
     pub refusal: Option<String>,
 }
 
 /// A reason for which a node waits for all its peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Doubt {
+pub(crate) enum Unconfirmed {
     /// The folder is a copy, so it may be an old one.
     Copy,
     /// The folder of a founder is new, so it may replace a lost one.
     New,
 }
 
-/// The standing of one node.
-pub(crate) struct Standing {
+/// The admission state of one node.
+pub(crate) struct Admission {
     at: Loc,
     counters: Arc<Counters>,
-    folder: Option<OwnFolder>,
-    /// The number of peers whose word excludes the node.
+    folder: Option<DataFolder>,
+    /// The number of peers that must report a lost state before the node is excluded.
     witnesses_needed: usize,
     answers: Mutex<Answers>,
-    admission: Arc<SetOnce<()>>,
+    admitted: Arc<SetOnce<()>>,
     exclusion: SetOnce<()>,
 }
 
@@ -58,37 +58,38 @@ pub(crate) struct Standing {
 struct Answers {
     /// For each peer that has answered the last handshake, whether it has accepted the node.
     accepts: BTreeMap<Loc, bool>,
-    /// The peers that know what the node has forgotten.
+    /// The peers that have reported that the node has lost its state.
     witnesses: BTreeSet<Loc>,
     /// The reason for the node's exclusion, as soon as there are enough witnesses.
-    verdict: Option<String>,
+    exclusion_reason: Option<String>,
 }
 
-impl Standing {
-    /// The standing of a node that starts.
-    pub fn new(config: &Config, watch: &Watch, folder: Option<OwnFolder>) -> Self {
-        // Nodes that sign may lie. Fewer than a third of them must not exclude the others.
+impl Admission {
+    /// The admission state of a node that starts.
+    pub fn new(config: &Config, reporter: &Reporter, folder: Option<DataFolder>) -> Self {
+        // Nodes that sign may lie. Fewer than a third of them do, and their reports alone must not
+        // exclude an honest node.
         let signs =
             config.signers.iter().any(|signer| config.internal().any(|it| it == signer.loc));
         let liars_max = if signs { config.internal().count().saturating_sub(1) / 3 } else { 0 };
-        let standing = Self {
-            at: watch.at,
-            counters: Arc::clone(&watch.counters),
-            admission: Arc::new(SetOnce::new_with(folder.is_none().then_some(()))),
+        let admission = Self {
+            at: reporter.at,
+            counters: Arc::clone(&reporter.counters),
+            admitted: Arc::new(SetOnce::new_with(folder.is_none().then_some(()))),
             folder,
             witnesses_needed: liars_max + 1,
             answers: Mutex::default(),
             exclusion: SetOnce::new(),
         };
-        if let Some(folder) = &standing.folder {
-            standing.counters.readiness().set(Unready::Unconfirmed, true);
-            folder.refusal.iter().for_each(|reason| standing.exclude(reason));
+        if let Some(folder) = &admission.folder {
+            admission.counters.readiness().set(Unready::Unconfirmed, true);
+            folder.refusal.iter().for_each(|reason| admission.exclude(reason));
         }
-        standing
+        admission
     }
 
     /// The node's data folder, if it has one.
-    pub fn folder(&self) -> Option<&OwnFolder> {
+    pub fn folder(&self) -> Option<&DataFolder> {
         self.folder.as_ref()
     }
 
@@ -98,16 +99,16 @@ impl Standing {
     }
 
     /// The signal of the node's admission.
-    pub fn admission(&self) -> Arc<SetOnce<()>> {
-        Arc::clone(&self.admission)
+    pub fn admitted(&self) -> Arc<SetOnce<()>> {
+        Arc::clone(&self.admitted)
     }
 
     /// Waits for the node's admission; `false` if the node is excluded or stopped first.
-    pub async fn is_admitted(&self, stopping: &mut Stopping) -> bool {
+    pub async fn wait_until_admitted(&self, stopping: &mut Stopping) -> bool {
         tokio::select! {
             biased;
             () = self.exclusion() => false,
-            () = self.admission.wait() => true,
+            () = self.admitted.wait() => true,
             () = stopping.wait() => false,
         }
     }
@@ -122,14 +123,14 @@ impl Standing {
         self.exclusion.wait().await;
     }
 
-    /// Ends the inquiry.
+    /// Ends the inquiry: admits the node, unless its peers have excluded it.
     pub async fn admit(&self) {
-        // The time for the inquiry may have ended while the mark was being written.
-        if let Some(reason) = self.answers().verdict.as_deref() {
+        // The time for the inquiry may have ended while the note of the refusal was being written.
+        if let Some(reason) = self.answers().exclusion_reason.as_deref() {
             return self.exclude(reason);
         }
-        if let Some(OwnFolder { doubt: Some((_, origin)), notebook, .. }) = &self.folder
-            && let Err(error) = notebook.write(Note::Origin, origin.clone()).await
+        if let Some(DataFolder { unconfirmed: Some((_, origin)), note_writer, .. }) = &self.folder
+            && let Err(error) = note_writer.write(Note::Origin, origin.clone()).await
         {
             warn!(
                 "{}: cannot record that its folder is confirmed, so its next start waits for all \
@@ -138,11 +139,11 @@ impl Standing {
             );
         }
         self.counters.readiness().set(Unready::Unconfirmed, false);
-        self.admission.set(()).expect("a start has one inquiry");
+        self.admitted.set(()).expect("a start has one inquiry");
     }
 
     /// Records the result of a handshake with a peer.
-    pub async fn hear(&self, peer: Loc, result: Result<(), &DialError>) {
+    pub async fn record_handshake(&self, peer: Loc, result: Result<(), &DialError>) {
         let refusal = match result {
             Err(DialError::Handshake(error)) if !error.is_passing() => Some(error),
             Ok(()) | Err(_) => None,
@@ -150,21 +151,22 @@ impl Standing {
         let lost_state = refusal.and_then(|error| error.lost_state());
         let reason = {
             let mut answers = self.answers();
-            match result.is_ok() || refusal.is_some() {
-                true => answers.accepts.insert(peer, result.is_ok()),
-                false => answers.accepts.remove(&peer),
-            };
-            self.count(&answers);
+            if result.is_ok() || refusal.is_some() {
+                answers.accepts.insert(peer, result.is_ok());
+            } else {
+                answers.accepts.remove(&peer);
+            }
+            self.update_readiness(&answers);
             let Some(lost_state) = lost_state else { return };
             answers.witnesses.insert(peer);
             if answers.witnesses.len() < self.witnesses_needed {
                 return;
             }
-            answers.verdict.insert(format!("`{peer}` shows that {lost_state}")).clone()
+            answers.exclusion_reason.insert(format!("`{peer}` shows that {lost_state}")).clone()
         };
-        // The mark comes first, so a node that has reported its exclusion cannot forget it.
+        // The note is written first, so a node that has reported its exclusion cannot forget it.
         if let Some(folder) = self.folder.as_ref().filter(|_| !self.is_excluded())
-            && let Err(error) = folder.notebook.write(Note::Refusal, reason.clone().into()).await
+            && let Err(error) = folder.note_writer.write(Note::Refusal, reason.clone().into()).await
         {
             error!("{}: cannot mark its folder as refused: {error}", self.at);
         }
@@ -175,12 +177,12 @@ impl Standing {
     pub fn forget(&self, peer: Loc) {
         let mut answers = self.answers();
         answers.accepts.remove(&peer);
-        self.count(&answers);
+        self.update_readiness(&answers);
     }
 
-    /// Updates the readiness. One peer with a wrong configuration refuses all others, which have to
-    /// stay ready.
-    fn count(&self, answers: &Answers) {
+    /// Updates the readiness by a majority of the answers. One peer with a wrong configuration
+    /// refuses all other nodes, and these have to stay ready.
+    fn update_readiness(&self, answers: &Answers) {
         let accepting = answers.accepts.values().filter(|accepts| **accepts).count();
         self.counters.readiness().set(Unready::Refused, 2 * accepting < answers.accepts.len());
     }

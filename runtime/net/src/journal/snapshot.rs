@@ -1,4 +1,4 @@
-//! The state of a node, as it is stored on disk to replace the events before it.
+//! Snapshots: the state of a node as it is stored on disk, to replace the events before it.
 //!
 //! It consists of these parts, in the form of [`evc_runtime::wire`]:
 //!
@@ -36,27 +36,27 @@ pub(crate) struct Timer<M> {
     pub sent: Sent,
 }
 
-/// The state of a node's exchanges with others.
+/// The numbers of the messages that a node has sent and received.
 #[derive(Clone, Default)]
-pub(crate) struct Contacts {
+pub(crate) struct MessageCounts {
     /// How many initial messages it has handled.
     pub initial: usize,
     /// How many messages it has sent to each location.
     pub sent: BTreeMap<Loc, u64>,
     /// The run of each location from which it has received something, and the number of the next
     /// message.
-    pub met: BTreeMap<Loc, MessageId>,
+    pub next_received: BTreeMap<Loc, MessageId>,
 }
 
-impl Contacts {
-    /// Notes a message that was received.
-    pub fn meet(&mut self, from: Loc, MessageId { run, number }: MessageId) {
-        self.met.insert(from, MessageId { run, number: number.wrapping_add(1) });
+impl MessageCounts {
+    /// Records a received message.
+    pub fn record_received(&mut self, from: Loc, MessageId { run, number }: MessageId) {
+        self.next_received.insert(from, MessageId { run, number: number.wrapping_add(1) });
     }
 }
 
-/// Everything that a node needs to go on.
-pub(crate) struct Past<P, M> {
+/// The whole state of a node: its process, its local messages and timers, and its counts.
+pub(crate) struct Snapshot<P, M> {
     pub process: P,
     /// Messages to itself that it has not handled.
     pub own: VecDeque<M>,
@@ -69,7 +69,7 @@ pub(crate) struct Past<P, M> {
     pub events: u64,
     /// How many messages it has received from itself.
     pub received: u64,
-    pub contacts: Contacts,
+    pub counts: MessageCounts,
     /// The states of clients in its program.
     pub clients: BTreeMap<Loc, Vec<u8>>,
     /// The messages to each external location since those states.
@@ -78,11 +78,11 @@ pub(crate) struct Past<P, M> {
 
 /// A node's state in a form that any version can read: the bytes of the process, and messages as
 /// values.
-pub(crate) type Stored<'b> = Past<&'b [u8], Arc<Msg>>;
+pub(crate) type Stored<'b> = Snapshot<&'b [u8], Arc<Msg>>;
 
-impl<P, M> Past<P, M> {
-    /// A node that starts for the first time.
-    pub fn none(process: P) -> Self {
+impl<P, M> Snapshot<P, M> {
+    /// The state of a node that starts for the first time.
+    pub fn initial(process: P) -> Self {
         Self {
             process,
             own: VecDeque::new(),
@@ -91,20 +91,20 @@ impl<P, M> Past<P, M> {
             age: 0,
             events: 0,
             received: 0,
-            contacts: Contacts::default(),
+            counts: MessageCounts::default(),
             clients: BTreeMap::new(),
             outputs: BTreeMap::new(),
         }
     }
 
     /// The state with another process, and with the messages that `convert` gives.
-    pub fn with<Q, N>(self, process: Q, convert: impl Fn(M) -> Option<N>) -> Past<Q, N> {
+    pub fn with<Q, N>(self, process: Q, convert: impl Fn(M) -> Option<N>) -> Snapshot<Q, N> {
         let all = |messages: VecDeque<M>| messages.into_iter().filter_map(&convert).collect();
         let timers =
             self.timers.into_iter().filter_map(|(number, Timer { due, to, msg, sent })| {
                 Some((number, Timer { due, to, msg: convert(msg)?, sent }))
             });
-        Past {
+        Snapshot {
             process,
             own: all(self.own),
             timers: timers.collect(),
@@ -112,17 +112,17 @@ impl<P, M> Past<P, M> {
             age: self.age,
             events: self.events,
             received: self.received,
-            contacts: self.contacts,
+            counts: self.counts,
             clients: self.clients,
             outputs: self.outputs.into_iter().map(|(loc, messages)| (loc, all(messages))).collect(),
         }
     }
 }
 
-impl<P: Process> Past<P, P::Msg> {
+impl<P: Process> Snapshot<P, P::Msg> {
     /// The bytes of the state.
     pub fn save<S: Schema<Msg = P::Msg>>(&self, schema: &S) -> Vec<u8> {
-        let Contacts { initial, sent, met } = &self.contacts;
+        let MessageCounts { initial, sent, next_received } = &self.counts;
         let mut out = Vec::new();
         for number in [self.age, self.events, self.received, self.delays, *initial as u64] {
             wire::put_u64(number, &mut out);
@@ -132,8 +132,8 @@ impl<P: Process> Past<P, P::Msg> {
             wire::put_loc(*loc, &mut out);
             wire::put_u64(*number, &mut out);
         }
-        wire::put_len(met.len(), &mut out);
-        for (loc, MessageId { run, number }) in met {
+        wire::put_len(next_received.len(), &mut out);
+        for (loc, MessageId { run, number }) in next_received {
             wire::put_loc(*loc, &mut out);
             wire::put_u64(*run, &mut out);
             wire::put_u64(*number, &mut out);
@@ -173,22 +173,22 @@ impl<P: Process> Past<P, P::Msg> {
 impl<'b> Stored<'b> {
     /// Reads a state.
     pub fn read(bytes: &'b [u8]) -> Result<Self, WireError> {
-        let mut past = Self::none(&[]);
+        let mut snapshot = Self::initial(&[]);
         let mut input = Reader::trusting(bytes);
         let input = &mut input;
-        (past.age, past.events) = (input.take_u64()?, input.take_u64()?);
-        (past.received, past.delays) = (input.take_u64()?, input.take_u64()?);
-        past.contacts.initial = take_usize(input)?;
+        (snapshot.age, snapshot.events) = (input.take_u64()?, input.take_u64()?);
+        (snapshot.received, snapshot.delays) = (input.take_u64()?, input.take_u64()?);
+        snapshot.counts.initial = take_usize(input)?;
         for _ in 0..input.take_len()? {
-            past.contacts.sent.insert(input.take_loc()?, input.take_u64()?);
+            snapshot.counts.sent.insert(input.take_loc()?, input.take_u64()?);
         }
         for _ in 0..input.take_len()? {
             let loc = input.take_loc()?;
             let message_id = MessageId { run: input.take_u64()?, number: input.take_u64()? };
-            past.contacts.met.insert(loc, message_id);
+            snapshot.counts.next_received.insert(loc, message_id);
         }
         for _ in 0..input.take_len()? {
-            past.own.push_back(message(input)?);
+            snapshot.own.push_back(message(input)?);
         }
         for _ in 0..input.take_len()? {
             let number = input.take_u64()?;
@@ -196,20 +196,20 @@ impl<'b> Stored<'b> {
             let to = input.take_loc()?;
             let sent = Sent { event: input.take_u64()?, send: take_usize(input)? };
             let msg = message(input)?;
-            past.timers.insert(number, Timer { due, to, msg, sent });
+            snapshot.timers.insert(number, Timer { due, to, msg, sent });
         }
-        past.process = take_bytes(input)?;
+        snapshot.process = take_bytes(input)?;
         for _ in 0..input.take_len()? {
             let loc = input.take_loc()?;
-            past.clients.insert(loc, take_bytes(input)?.to_vec());
+            snapshot.clients.insert(loc, take_bytes(input)?.to_vec());
         }
         for _ in 0..if input.remaining() > 0 { input.take_len()? } else { 0 } {
             let loc = input.take_loc()?;
             let messages = (0..input.take_len()?).map(|_| message(input));
-            past.outputs.insert(loc, messages.collect::<Result<_, _>>()?);
+            snapshot.outputs.insert(loc, messages.collect::<Result<_, _>>()?);
         }
         match input.remaining() {
-            0 => Ok(past),
+            0 => Ok(snapshot),
             left => Err(WireError::TrailingBytes(left)),
         }
     }
