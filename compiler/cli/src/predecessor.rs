@@ -5,7 +5,6 @@ use std::path::Path;
 use evc_api::upgrade::OldVersion;
 use evc_driver::Disk;
 use evc_net::{Config, Predecessor};
-use evc_node::history::predecessor;
 
 use crate::deployment::Session;
 use crate::failure::Outcome;
@@ -20,7 +19,7 @@ fn for_nodes(old: OldVersion, now: &Config) -> Outcome<Predecessor> {
     {
         config.parameters = deployment.config.parameters;
     }
-    Ok(predecessor(old.system, old.analysis.sources, config))
+    Ok(evc_node::predecessor(old.system, old.analysis.sources, config))
 }
 
 /// The code that the nodes of a session take over from: an old version, if there is one, and their
@@ -28,5 +27,6 @@ fn for_nodes(old: OldVersion, now: &Config) -> Outcome<Predecessor> {
 pub fn of(session: &Session, old: Option<OldVersion>) -> Outcome<Predecessor> {
     let old = old.map(|old| for_nodes(old, &session.config)).transpose()?;
     let sources = session.analysis.sources.clone();
-    Ok(predecessor(session.system.clone(), sources, session.config.clone()).own().and(old))
+    let own = evc_node::predecessor(session.system.clone(), sources, session.config.clone());
+    Ok(own.own().and(old))
 }

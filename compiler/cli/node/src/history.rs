@@ -1,58 +1,49 @@
-//! The functions of [`evc_net::journal::history`] for interpreted nodes.
-//!
-//! Generic code is compiled with the crate that names its types. These functions name them here, so
-//! that cargo optimises the reading of long logs, although it does not optimise the command.
+//! The functions of [`evc_net::journal::history`] for the interpreter, as `evc log` calls them.
 
 use std::path::Path;
 
-use evc_base::SourceMap;
-use evc_interp::{Machine, Messages, Program};
-use evc_ir::System;
+use evc_interp::{Machine, Messages};
+use evc_net::DataError;
 use evc_net::journal::Report;
-use evc_net::journal::history::{self, Happened, Logged, Node};
-use evc_net::{Config, DataError, Predecessor};
-use evc_runtime::Loc;
+use evc_net::journal::history::{self, Happened, Logged};
+use evc_runtime::{Loc, Process, Value};
 
-/// [`history::replay`] for the interpreter.
+use crate::liar::Actor;
+
+/// An interpreted node as it would start.
+pub type Node<'n> = history::Node<'n, Machine, Messages>;
+
+/// Calls [`history::replay`].
 pub fn replay(
     folder: &Path,
-    node: Node<'_, Machine, Messages>,
-    see: &mut dyn FnMut(u64, Happened),
+    node: Node<'_>,
+    on_event: &mut dyn FnMut(u64, Happened),
 ) -> Result<Option<Report>, DataError> {
-    history::replay(folder, node, see)
+    history::replay(folder, honest(node), on_event)
 }
 
-/// [`history::process`] for the interpreter.
-pub fn process(folder: &Path, node: Node<'_, Machine, Messages>) -> Result<Machine, DataError> {
-    history::process(folder, node)
+/// The state variables of [`history::process`].
+pub fn state(folder: &Path, node: Node<'_>) -> Result<Vec<(String, Value)>, DataError> {
+    Ok(history::process(folder, honest(node))?.state())
 }
 
-/// [`history::imitated_process`] for the interpreter.
-pub fn imitated_process(
-    folder: &Path,
-    node: Node<'_, Machine, Messages>,
-) -> Result<Machine, DataError> {
-    history::imitated_process(folder, node)
+/// The state variables of [`history::imitated_process`], for a program with Rust types.
+pub fn imitated_state(folder: &Path, node: Node<'_>) -> Result<Vec<(String, Value)>, DataError> {
+    Ok(history::imitated_process(folder, honest(node))?.state())
 }
 
-/// [`history::list`] for the interpreter.
+/// Calls [`history::list`].
 pub fn list(
     folder: &Path,
     at: Loc,
     schema: &Messages,
-    see: &mut dyn FnMut(u64, Logged),
+    on_event: &mut dyn FnMut(u64, Logged),
 ) -> Result<bool, DataError> {
-    history::list(folder, at, schema, see)
+    history::list(folder, at, schema, on_event)
 }
 
-/// A version whose stored events the interpreter repeats.
-pub fn predecessor(system: System, sources: SourceMap, config: Config) -> Predecessor {
-    let name = system.file.to_string();
-    Predecessor::new(&name, config, move |config, at| {
-        let names: Vec<&str> = system.params.iter().map(|param| param.name.as_str()).collect();
-        let values = config.values(&names).map_err(|error| error.to_string())?;
-        let program = Program::new(&system, values, &sources).map_err(|error| error.to_string())?;
-        let program = program.stored(&system, &sources);
-        Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
-    })
+/// The node with the process type of running nodes, so that both share the code of the replay.
+fn honest(node: Node<'_>) -> history::Node<'_, Actor, Messages> {
+    let Node { at, config, schema, process, predecessor } = node;
+    history::Node { at, config, schema, process: Actor::Honest(process), predecessor }
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use evc_net::journal::history::{Contents, Happened, Logged, Node};
+use evc_net::journal::history::{Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor, printable};
 use evc_node::history;
 use evc_runtime::rust_type::TypeNames;
@@ -104,7 +104,7 @@ impl Reader<'_> {
             }
             Happened::Departed(sent) => live::write_departed(at, age, sent, trace),
         };
-        let node = Node { at, config, schema, process, predecessor };
+        let node = history::Node { at, config, schema, process, predecessor };
         Ok(history::replay(folder, node, &mut see).map(|takeover| {
             if let Some(takeover) = takeover {
                 *text += &line(format!("  fits: {takeover}"));
