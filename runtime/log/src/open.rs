@@ -100,6 +100,7 @@ impl<M: StateMachine> Log<M> {
         recovery.take_batches(&mut companion).await;
         if !identity.is_founder() && identity.cluster == 0 {
             if recovery.has_term {
+                cluster.discard().await;
                 let older = damaged("it is older than the other files of the member");
                 return Err(Failure::of_own_file(identity::path(&folder))(older));
             }
@@ -107,7 +108,7 @@ impl<M: StateMachine> Log<M> {
         }
 
         let in_flight = InFlight::new();
-        let (applier, jobs, identity) = {
+        let opened = {
             let folder = folder.clone();
             let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
@@ -121,7 +122,15 @@ impl<M: StateMachine> Log<M> {
                 }
                 Ok((applier, jobs, renewed))
             };
-            blocking(open).await?
+            blocking(open).await
+        };
+        let (applier, jobs, identity) = match opened {
+            Ok(opened) => opened,
+            Err(failure) => {
+                // The caller may try again at once, for example with another state machine.
+                cluster.discard().await;
+                return Err(failure);
+            }
         };
         let (report_end, applier_end) = oneshot::channel();
         let thread = std::thread::Builder::new().name("state machine".to_owned());

@@ -516,6 +516,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         reporters.map(|reporter| (reporter.at, Arc::clone(&reporter.counters))).collect()
     }
 
+    /// Drops nodes that have not run, and waits until their data folders can be opened again. After
+    /// a plain drop, the threads that write the folders keep them locked for a moment.
+    pub async fn discard(mut self) {
+        let journals = self.nodes.iter_mut().filter_map(|prepared| {
+            Some((prepared.node.reporter.at, prepared.node.journal.take()?))
+        });
+        let journals: Vec<_> = journals.collect();
+        drop(self);
+        for (at, journal) in journals {
+            if let Err(error) = journal.discard().await {
+                tracing::warn!("{at}: {error}");
+            }
+        }
+    }
+
     /// Runs the nodes until [`Stopper::stop`] is called or the output of [`Options::until`] has
     /// been sent. Queued messages are then written, for at most [`crate::link::FLUSH_TIME_MAX`].
     ///

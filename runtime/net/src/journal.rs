@@ -380,6 +380,14 @@ impl<M> Journal<M> {
         self.writer.close().await?;
         Ok(self.held.into_iter().map(|(_, held)| held))
     }
+
+    /// Ends like a drop, but returns only when the folder is unlocked.
+    ///
+    /// # Errors
+    /// If a write has failed.
+    pub async fn discard(self) -> Result<(), StoreError> {
+        self.writer.close().await
+    }
 }
 
 /// The handle with which a node asks its companion for the companion's state.
