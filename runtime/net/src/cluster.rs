@@ -526,7 +526,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         drop(self);
         for (at, journal) in journals {
             if let Err(error) = journal.discard().await {
-                tracing::warn!("{at}: {error}");
+                warn!("{at}: {error}");
             }
         }
     }
