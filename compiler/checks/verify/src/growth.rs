@@ -1,23 +1,22 @@
 //! Finds out why a search does not end: what keeps growing in long runs.
 //!
-//! A search sees only short runs, in which everything is small. So this module makes a few long
-//! ones. In each, some kinds of choices are rare, because a fair run often ends, while a run that
-//! keeps a message waiting goes on. Something grows if it is greater each time that the length of
-//! the run has doubled. That is evidence, not a proof: a bound may lie beyond the end of the run.
+//! A search sees only short runs, in which all values are small. So this module measures a few long
+//! mixed runs. Each holds some kinds of messages back, because a fair run often ends, while a run
+//! that keeps a message waiting goes on. A part of the state grows if it is greater each time that
+//! the length of the run has doubled. That is evidence, not a proof: a bound may lie beyond the end
+//! of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::mem::{Discriminant, discriminant};
+use std::ops::ControlFlow;
 
-use evc_interp::{Message, Messages};
-use evc_runtime::rng::Rng;
+use evc_interp::Message;
 use evc_runtime::{Header, Loc, Process, Schema, Value};
-use evc_search::{Choice, Network, State, System};
+use evc_search::{Network, Pending};
 use evc_spec::Forgotten;
 
 use crate::error::Outcome;
-use crate::process::DifferentialProcess;
+use crate::mixed::{SteadyRun, steady_run};
 use crate::supervisor::Meter;
-use crate::system::Setup;
 use crate::task::Task;
 
 /// The maximum number of runs, and the number of runs with growth after which no more are made.
@@ -25,20 +24,14 @@ const RUNS: u64 = 10;
 const RUNS_WITH_GROWTH: usize = 2;
 
 /// The lengths at which a run is measured.
-const LENGTHS: [u64; 4] = [64, 128, 256, 512];
+const LENGTHS: [u32; 4] = [64, 128, 256, 512];
 
 /// A run ends once a value has more than `PARTS_MAX` parts, because steps then get slow. This is
 /// checked every `CHECK_STEPS` steps.
 const PARTS_MAX: u64 = 2_000;
-const CHECK_STEPS: u64 = 8;
+const CHECK_STEPS: u32 = 8;
 
-/// The weights among which a run chooses one for each kind of choice.
-const WEIGHTS: [u64; 3] = [1, 1 << 12, 1 << 14];
-
-/// The number of lies among which the liars of one run choose.
-const LIES: usize = 4;
-
-/// The maximum number of things that are reported.
+/// The maximum number of parts that are reported.
 const REPORTED_MAX: usize = 4;
 
 /// A part of a state that can grow.
@@ -109,7 +102,7 @@ impl Size {
 /// A part that has grown to `size` in a run of `steps` steps.
 struct Grown {
     size: Size,
-    steps: u64,
+    steps: u32,
     /// Whether it has got more parts, and not only greater numbers.
     is_longer: bool,
 }
@@ -119,13 +112,15 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
     for seed in 0..RUNS {
-        let rng = &mut Rng::new(seed);
-        let lies = task.some_lies(LIES, rng);
-        let setup = Setup { lies: lies.as_ref(), ..task.setup(task.bounds.network) };
-        let (system, _) = setup.system(None)?;
-        let grown =
-            Walk { task, system: &system, schema: task.plain.schema(), weights: Vec::new() }
-                .grown(rng, meter);
+        let mut trend = Trend::default();
+        let grown = steady_run(task, seed, CHECK_STEPS, |run, steps| {
+            if !meter.may_linger() {
+                return ControlFlow::Break(Vec::new());
+            }
+            trend.add(sizes(task, run), steps)
+        })?;
+        // Nothing grows for ever in a run that ends.
+        let Some(grown) = grown else { continue };
         with_growth += usize::from(!grown.is_empty());
         all.extend(grown);
         if with_growth == RUNS_WITH_GROWTH {
@@ -154,121 +149,79 @@ fn is_forgotten(task: &Task<'_>, part: &Part) -> bool {
     })
 }
 
-/// A kind of choice: the variant, the node, and the header of the message.
-type Kind = (Discriminant<Choice<Message>>, Loc, Option<Header>);
-
-/// One long run.
-struct Walk<'a> {
-    task: &'a Task<'a>,
-    system: &'a System<DifferentialProcess>,
-    schema: Messages,
-    /// The weights of the kinds of choices that have occurred.
-    weights: Vec<(Kind, u64)>,
+/// The measurements of one run so far.
+#[derive(Default)]
+struct Trend {
+    /// The sizes in the initial state.
+    initial: Sizes,
+    /// The parts that have grown from each of the [`LENGTHS`] to the next, with their last sizes.
+    growing: Sizes,
 }
 
-impl Walk<'_> {
-    /// Makes the run, and returns the parts that grow in it.
-    fn grown(mut self, rng: &mut Rng, meter: &mut dyn Meter) -> Vec<(Part, Grown)> {
-        let mut state = self.system.initial().clone();
-        // The parts that have grown each time so far, with their last sizes.
-        let mut growing: Option<Sizes> = None;
-        let mut grown = Vec::new();
-        for steps in 1..=LENGTHS[LENGTHS.len() - 1] {
-            let Some(choice) = self.choose(&state, rng).filter(|_| meter.may_linger()) else {
-                return Vec::new();
+impl Trend {
+    /// Adds the sizes after a number of steps. Ends the run with the parts that grow, once they are
+    /// known.
+    fn add(&mut self, mut sizes: Sizes, steps: u32) -> ControlFlow<Vec<(Part, Grown)>> {
+        if steps == 0 {
+            self.initial = sizes;
+            return ControlFlow::Continue(());
+        }
+        if sizes.values().any(|size| size.parts > PARTS_MAX) {
+            let was_small =
+                |part: &Part| self.initial.get(part).is_none_or(|it| it.parts < PARTS_MAX / 2);
+            sizes.retain(|part, size| size.parts > PARTS_MAX && was_small(part));
+            let longer = |(part, size)| (part, Grown { size, steps, is_longer: true });
+            return ControlFlow::Break(sizes.into_iter().map(longer).collect());
+        }
+        if !LENGTHS.contains(&steps) {
+            return ControlFlow::Continue(());
+        }
+        let earlier = &self.growing;
+        if steps > LENGTHS[0] {
+            sizes.retain(|part, size| earlier.get(part).is_some_and(|it| size.exceeds(*it)));
+        }
+        if sizes.is_empty() || LENGTHS.last() == Some(&steps) {
+            let grown = |(part, size): (Part, Size)| {
+                let is_longer = size.parts > earlier[&part].parts;
+                (part, Grown { size, steps, is_longer })
             };
-            state = self.system.take_coloured(&state, choice, &mut |_, _, _| 0);
-            if !steps.is_multiple_of(CHECK_STEPS) {
-                continue;
-            }
-            let mut sizes = self.sizes(&state);
-            if sizes.values().any(|size| size.parts > PARTS_MAX) {
-                let initial = self.sizes(self.system.initial());
-                let was_small =
-                    |part: &Part| initial.get(part).is_none_or(|first| first.parts < PARTS_MAX / 2);
-                sizes.retain(|part, size| size.parts > PARTS_MAX && was_small(part));
-                let longer = |(part, size)| (part, Grown { size, steps, is_longer: true });
-                return sizes.into_iter().map(longer).collect();
-            }
-            if !LENGTHS.contains(&steps) {
-                continue;
-            }
-            if let Some(earlier) = &growing {
-                sizes.retain(|part, size| {
-                    earlier.get(part).is_some_and(|before| size.exceeds(*before))
-                });
-                let since = |(part, size): (&Part, &Size)| {
-                    let is_longer = size.parts > earlier[part].parts;
-                    (part.clone(), Grown { size: *size, steps, is_longer })
-                };
-                grown = sizes.iter().map(since).collect();
-            }
-            if sizes.is_empty() {
-                break;
-            }
-            growing = Some(sizes);
+            return ControlFlow::Break(sizes.into_iter().map(grown).collect());
         }
-        grown
+        self.growing = sizes;
+        ControlFlow::Continue(())
     }
+}
 
-    /// The index of a random choice in a state, if there is one.
-    fn choose(&mut self, state: &State<DifferentialProcess>, rng: &mut Rng) -> Option<usize> {
-        let choices = self.system.choices(state);
-        let weights: Vec<u64> = choices.iter().map(|choice| self.weight(choice, rng)).collect();
-        let mut drawn = rng.below(weights.iter().sum());
-        weights.iter().position(|weight| {
-            let is_drawn = drawn < *weight;
-            drawn = drawn.saturating_sub(*weight);
-            is_drawn
-        })
+/// The sizes of the parts of the last state of a run.
+fn sizes(task: &Task<'_>, run: &SteadyRun<'_>) -> Sizes {
+    let mut sizes = Sizes::new();
+    let mut add = |part, size: Size| {
+        let known = sizes.entry(part).or_default();
+        *known = known.max(size);
+    };
+    let remembered = task.deployment.remembered();
+    for (index, node) in run.locs().enumerate() {
+        let Some(process) = run.process(index) else { continue };
+        for (name, value) in remembered.shown(node, process.state()) {
+            add(Part::Variable(name, node), Size::of(&value));
+        }
     }
-
-    fn weight(&mut self, choice: &Choice<Message>, rng: &mut Rng) -> u64 {
-        let message = match choice {
-            Choice::Deliver(flight) | Choice::Duplicate(flight) | Choice::Lose(flight) => {
-                Some(&flight.msg)
-            }
-            Choice::Act(_, action) => Some(action),
-            Choice::Lie(lie) => Some(&lie.msg),
-            Choice::Boot(_) | Choice::Offer(_) | Choice::Crash(_) => None,
-        };
-        let kind = (
-            discriminant(choice),
-            choice.loc(),
-            message.map(|msg| self.schema.header(msg).clone()),
-        );
-        if let Some((_, weight)) = self.weights.iter().find(|(known, _)| *known == kind) {
-            return *weight;
-        }
-        let weight = WEIGHTS[rng.below(WEIGHTS.len() as u64) as usize];
-        self.weights.push((kind, weight));
-        weight
+    let network = task.bounds.network;
+    let mut copies: BTreeMap<(Loc, &Message), u32> = BTreeMap::new();
+    let flights = run.pending().iter().filter_map(Pending::flight);
+    for flight in flights.filter(|flight| !flight.turn.is_request()) {
+        // The run keeps every copy, but only those that the search stores make its states differ.
+        let copies_max = if network.keeps(flight) { 1 } else { network.copies };
+        let count = copies.entry((flight.to, &flight.msg)).or_default();
+        *count += u32::from(*count < copies_max);
     }
-
-    /// The sizes of the parts of a state.
-    fn sizes(&self, state: &State<DifferentialProcess>) -> Sizes {
-        let mut sizes = Sizes::new();
-        let mut add = |part, size: Size| {
-            let known = sizes.entry(part).or_default();
-            *known = known.max(size);
-        };
-        let remembered = self.task.deployment.remembered();
-        for (node, process) in state.processes() {
-            for (name, value) in remembered.shown(node, process.state()) {
-                add(Part::Variable(name, node), Size::of(&value));
-            }
-        }
-        let mut copies: BTreeMap<(Loc, &Message), u64> = BTreeMap::new();
-        for (flight, count) in state.in_flight().filter(|(flight, _)| !flight.turn.is_request()) {
-            *copies.entry((flight.to, &flight.msg)).or_default() += count;
-        }
-        for ((to, message), count) in copies {
-            let header = self.schema.header(message);
-            add(Part::Pile(header.clone(), to), Size { number: count, ..Size::default() });
-            add(Part::Body(header.clone()), Size::of(&self.schema.body(message)));
-        }
-        sizes
+    let schema = task.plain.schema();
+    for ((to, message), count) in copies {
+        let header = schema.header(message);
+        add(Part::Pile(header.clone(), to), Size { number: count.into(), ..Size::default() });
+        add(Part::Body(header.clone()), Size::of(&schema.body(message)));
     }
+    sizes
 }
 
 /// Says what grows, and what bounds it.

@@ -17,6 +17,7 @@
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
+//! | `steady` | runs with one disturbance that never changes, in which `growth` measures states |
 //!
 //! A run depends only on the scope, the claims and its seed. A block begins with new caches, so
 //! memory stays constant, and no result depends on the number of threads.
@@ -30,8 +31,10 @@ mod portfolio;
 mod residual_monitor;
 mod runner;
 mod series;
+mod steady;
 mod subject;
 mod turbulence;
 
 pub(crate) use portfolio::Portfolio;
 pub(crate) use series::alone;
+pub(crate) use steady::{SteadyRun, steady_run};

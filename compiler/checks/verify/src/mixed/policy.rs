@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use evc_interp::Message;
 use evc_runtime::rng::Rng;
+use evc_search::Network;
 
 /// The usual number of steps of a run. One run in [`LONG_GAP`] is four times as long.
 const LENGTH: u32 = 400;
@@ -19,6 +20,12 @@ const SHORT_LENGTH: u32 = 140;
 
 /// The slowness of a message that crosses a partition.
 const CUT: u32 = 16;
+
+/// The least slowness of a held message.
+const HELD: u32 = 4;
+
+/// The same for a steady policy. Hundreds of such messages together are still hardly ever chosen.
+const HELD_STEADILY: u32 = 24;
 
 /// The slowness of an observed header. A node that learns a result usually stops to compete for it.
 const UNHEARD: u32 = 20;
@@ -88,6 +95,8 @@ struct Hold {
     share: u64,
     /// The number of steps of a phase.
     phase: u32,
+    /// The least slowness of a held message.
+    slowness_min: u32,
 }
 
 /// A disturbance that makes single messages a little slower, and leaves timers as they are.
@@ -181,7 +190,12 @@ impl Policy {
             }
             Family::Partition => {
                 let phase = 1 << rng.within(4, 7);
-                policy.holds = vec![Hold { selector: Selector::Partition, share: 32, phase }];
+                policy.holds = vec![Hold {
+                    selector: Selector::Partition,
+                    share: 32,
+                    phase,
+                    slowness_min: CUT,
+                }];
             }
             Family::Holds => {
                 policy.holds = (0..rng.within(1, 2)).map(|_| Hold::draw(rng)).collect()
@@ -195,6 +209,36 @@ impl Policy {
             }
         }
         policy
+    }
+
+    /// A random policy that holds the same messages during the whole run, selected by their header
+    /// and receiver. Equal messages are not merged, so they can pile up.
+    pub(super) fn steady(rng: &mut Rng, network: Network) -> Self {
+        let hold = Hold {
+            selector: Selector::HeaderAndReceiver,
+            share: 24,
+            phase: 1 << 30,
+            slowness_min: HELD_STEADILY,
+        };
+        Self {
+            length: LENGTH,
+            is_uniform: true,
+            merges: false,
+            repetition: 0,
+            // A loss only matters if other messages wait for the lost one.
+            loss: if network.waits() { any(&[0, 0, 64], rng) } else { 0 },
+            duplication: any(&[0, 6, 64, 64], rng),
+            // A crash resets a node, so it comes early or not at all.
+            crash_gap: any(&[8, u64::MAX], rng),
+            lie_gap: any(&[2, 8, 32], rng),
+            spontaneity: 0,
+            patience: 0,
+            slow: Vec::new(),
+            loses_slow: false,
+            holds: vec![hold],
+            jitter: None,
+            salt: rng.next_u64(),
+        }
     }
 
     /// The pace of a message from a step on.
@@ -251,7 +295,12 @@ impl Hold {
             Selector::Partition,
         ];
         let selector = any(&selectors, rng);
-        Self { selector, share: any(&[8, 16, 32], rng), phase: 1 << rng.within(4, 9) }
+        Self {
+            selector,
+            share: any(&[8, 16, 32], rng),
+            phase: 1 << rng.within(4, 9),
+            slowness_min: HELD,
+        }
     }
 
     /// The pace of a message in the phase of a step; `None` if the hold never applies to it.
@@ -276,7 +325,7 @@ impl Hold {
         let slowness = match self.selector {
             Selector::Partition if mix(coin, from?) % 2 != mix(coin, to) % 2 => CUT,
             Selector::Partition => 0,
-            _ if coin % 64 < self.share => 4 + ((coin >> 8) % 13) as u32,
+            _ if coin % 64 < self.share => self.slowness_min + ((coin >> 8) % 13) as u32,
             _ => 0,
         };
         Some(Pace { slowness, is_held: slowness > 0, until: step + self.phase - time % self.phase })

@@ -39,7 +39,7 @@ impl Alarm {
 
 /// What the parts of a run know about some pending work.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Tag {
+pub(crate) struct Tag {
     /// The number of the message in this run, once it has one.
     pub(super) number: Option<usize>,
     pub(super) pace: Pace,

@@ -74,8 +74,14 @@ impl<'a, 'r> Turbulence<'a, 'r> {
         Self { runner, rng, policy, sequel, headers, messages, step: 0, idle_steps: 0, sums }
     }
 
-    /// Takes at most `length` steps, and then ends the run as its sequel says.
-    pub(super) fn run(mut self, length: u32) -> Result<(), Alarm> {
+    /// The run so far.
+    pub(super) fn runner(&self) -> &Runner<'r> {
+        self.runner
+    }
+
+    /// Extends the run to at most `length` steps, and then ends it as its sequel says. With
+    /// [`Sequel::Nothing`], a further call can extend it again.
+    pub(super) fn run(&mut self, length: u32) -> Result<(), Alarm> {
         let is_limited = matches!(self.sequel, Sequel::Nothing);
         if !self.policy.is_uniform && !is_limited {
             self.boot()?;
