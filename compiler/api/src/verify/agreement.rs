@@ -75,7 +75,7 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
         network: bounds.network,
         unhandled: Unhandled::Dropped,
         lies: None,
-        memory: None,
+        program_cache: None,
         upgrade: None,
     };
     // Building the program does not count towards the time limit.

@@ -397,7 +397,7 @@ fn setup<'a>(Case { scope, findings, .. }: &'a Case, program: &'a Program) -> Se
         network,
         unhandled: Unhandled::with_claims(!findings.claims.is_empty()),
         lies: findings.lies.as_deref(),
-        memory: None,
+        program_cache: None,
         upgrade: None,
     }
 }

@@ -8,8 +8,8 @@ use crate::space::hash_index::{self, HashIndex};
 #[cfg(test)]
 mod tests;
 
-/// The states of a process and where its actions lead, all of them as numbers. The initial state is
-/// the first.
+/// A deterministic automaton: the states of a process and the transitions of its actions, as
+/// numbers. The initial state is the first.
 #[derive(Clone, Debug, Default)]
 pub struct Automaton {
     /// For each state, the index of its first step in `steps`.
@@ -32,7 +32,7 @@ impl Automaton {
         self.starts.len()
     }
 
-    /// Whether it has no state, because nothing was explored.
+    /// Whether it has no state.
     pub fn is_empty(&self) -> bool {
         self.starts.is_empty()
     }
@@ -40,8 +40,8 @@ impl Automaton {
     /// The state after an action, if it is possible.
     pub(crate) fn after(&self, state: u32, action: u32) -> Option<u32> {
         let steps = self.steps(state);
-        let place = steps.binary_search_by_key(&action, |(label, _)| *label).ok()?;
-        Some(steps[place].1)
+        let position = steps.binary_search_by_key(&action, |(other, _)| *other).ok()?;
+        Some(steps[position].1)
     }
 
     /// The steps of a state.
@@ -61,67 +61,67 @@ impl Automaton {
         if count == 0 || count > hash_index::CAPACITY as usize {
             return self;
         }
-        let mut partition = Partition { kinds: vec![0; count], firsts: vec![0] };
+        let mut partition = Partition { blocks: vec![0; count], firsts: vec![0] };
         loop {
-            let finer = self.refined(&partition.kinds);
+            let finer = self.refined(&partition.blocks);
             if finer.firsts.len() <= partition.firsts.len() {
                 break;
             }
             partition = finer;
         }
-        let Partition { kinds, firsts } = partition;
+        let Partition { blocks, firsts } = partition;
         let mut merged = Self::default();
         for first in firsts {
-            let step = |(action, after): &(u32, u32)| (*action, kinds[*after as usize]);
+            let step = |(action, after): &(u32, u32)| (*action, blocks[*after as usize]);
             merged.push(self.steps(first).iter().map(step));
         }
         merged
     }
 
-    /// Refines a partition: two states stay together only if their kinds, their actions and the
-    /// kinds of their successors are equal.
-    fn refined(&self, kinds: &[u32]) -> Partition {
+    /// Refines a partition: two states stay together only if their blocks, their actions and the
+    /// blocks of their successors are equal.
+    fn refined(&self, blocks: &[u32]) -> Partition {
         let signature = |state: u32| {
             let steps = self.steps(state).iter();
-            let steps = steps.map(|(action, after)| (*action, kinds[*after as usize]));
-            (kinds[state as usize], steps)
+            let steps = steps.map(|(action, after)| (*action, blocks[*after as usize]));
+            (blocks[state as usize], steps)
         };
         let hash = |state: u32| {
-            let (kind, steps) = signature(state);
-            digest(&Steps(kind, steps)).hash()
+            let (block, steps) = signature(state);
+            digest(&Steps(block, steps)).hash()
         };
         let is_alike = |one: u32, other: u32| {
-            let (kind, steps) = signature(one);
-            let (others, other_steps) = signature(other);
-            kind == others && steps.eq(other_steps)
+            let (block, steps) = signature(one);
+            let (other_block, other_steps) = signature(other);
+            block == other_block && steps.eq(other_steps)
         };
         let mut slots = HashIndex::new();
         let mut finer = Partition::default();
         for state in 0..self.starts.len() as u32 {
             let key = hash(state);
             let firsts = &mut finer.firsts;
-            let known = slots.find(key, |kind| is_alike(firsts[kind as usize], state));
-            finer.kinds.push(known.unwrap_or_else(|| {
-                let kind = firsts.len() as u32;
+            let known = slots.find(key, |block| is_alike(firsts[block as usize], state));
+            finer.blocks.push(known.unwrap_or_else(|| {
+                let block = firsts.len() as u32;
                 firsts.push(state);
-                slots.insert(key, kind, |kind| hash(firsts[kind as usize]));
-                kind
+                slots.insert(key, block, |block| hash(firsts[block as usize]));
+                block
             }));
         }
         finer
     }
 }
 
-/// A partition of the states: those that are not told apart have the same kind.
+/// A partition of the states: those that are not told apart are in the same block.
 #[derive(Default)]
 struct Partition {
-    /// The kind of each state.
-    kinds: Vec<u32>,
-    /// The first state of each kind.
+    /// The block of each state.
+    blocks: Vec<u32>,
+    /// The first state of each block.
     firsts: Vec<u32>,
 }
 
-/// The signature of a state: its kind, and its steps.
+/// The signature of a state: its block, and its steps.
 struct Steps<I>(u32, I);
 
 impl<I: Iterator<Item = (u32, u32)> + Clone> Hash for Steps<I> {

@@ -3,20 +3,20 @@
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
 
-use crate::ids::{Id, SightId};
+use crate::ids::{Id, LabelId};
 
 /// Marks a number without a partner.
 const NONE: u32 = u32::MAX;
 
-/// A one-to-one relation between things of one kind.
+/// A one-to-one relation between ids of one type.
 #[derive(Clone)]
-pub(crate) struct Pairing<I> {
+pub(crate) struct Bijection<I> {
     there: Vec<u32>,
     back: Vec<u32>,
     ids: PhantomData<I>,
 }
 
-impl<I: Id> Pairing<I> {
+impl<I: Id> Bijection<I> {
     /// No pairs.
     pub(crate) fn new() -> Self {
         Self { there: Vec::new(), back: Vec::new(), ids: PhantomData }
@@ -29,7 +29,7 @@ impl<I: Id> Pairing<I> {
         put(&mut self.there, one, other) && put(&mut self.back, other, one)
     }
 
-    /// The partner of a thing, if it has one.
+    /// The partner of an id, if it has one.
     pub(crate) fn get(&self, one: I) -> Option<I> {
         let other = self.there.get(one.number() as usize).filter(|other| **other != NONE);
         other.map(|other| I::new(*other))
@@ -53,5 +53,5 @@ fn put(all: &mut Vec<u32>, at: u32, number: u32) -> bool {
     is_free
 }
 
-/// Pairs of the sights of a step and the sights of its image.
-pub(crate) type Shown = BTreeSet<(Vec<SightId>, Vec<SightId>)>;
+/// Pairs of the labels of a step and the labels of its image.
+pub(crate) type LabelImages = BTreeSet<(Vec<LabelId>, Vec<LabelId>)>;

@@ -41,7 +41,7 @@ impl DeliveryConstraint {
     }
 }
 
-/// A message in flight.
+/// A message in flight: it was sent, and can still be delivered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Flight<M> {
     /// The node it goes to.
@@ -51,7 +51,7 @@ pub struct Flight<M> {
     /// Whether the node sent it to itself, so that it cannot be lost or duplicated. Never set if
     /// the network does neither, because then it makes no difference.
     pub local: bool,
-    /// When it can be delivered. Never `Link` or `Later` with unordered links and untimed delays.
+    /// Its delivery constraint. Never `Link` or `Later` with unordered links and untimed delays.
     pub turn: DeliveryConstraint,
     /// Whether it is on a link that may be cut, so that its loss does not count.
     pub lossy: bool,

@@ -1,4 +1,4 @@
-//! Numbers with a type for each kind of thing, so that one cannot be taken for another.
+//! Typed ids, so that an index into one table cannot be used with another.
 
 use std::marker::PhantomData;
 use std::ops::{Index, IndexMut};
@@ -6,7 +6,7 @@ use std::ops::{Index, IndexMut};
 #[cfg(test)]
 mod tests;
 
-/// A number of one kind of thing.
+/// A typed index.
 pub(crate) trait Id: Copy + Ord {
     /// The id with that number.
     fn new(number: u32) -> Self;
@@ -50,7 +50,7 @@ ids! {
     pub(crate) OutputId;
     /// Identifies the outcome of a process step.
     pub(crate) OutcomeId;
-    /// Identifies what an action does apart from changing its process.
+    /// Identifies the effects of an action besides the change of its process.
     pub(crate) EffectId;
     /// Identifies a column of a search's rows: one for each node, then one for the environment.
     pub(crate) ColumnId;
@@ -64,13 +64,14 @@ ids! {
     pub(crate) TimingId;
     /// Identifies a distinct `Tick`.
     pub(crate) TickId;
-    /// Identifies a *sight*: a distinct set of values that an [`Observer`](crate::Observer) sees in
-    /// a step. Observers number their sights in the order in which they see them.
-    pub SightId;
+    /// Identifies a *label* of transitions: a distinct set of values that an
+    /// [`Observer`](crate::Observer) sees in a step. Observers number their labels in the order in
+    /// which they see them.
+    pub LabelId;
 }
 
-impl SightId {
-    /// The sight with that number.
+impl LabelId {
+    /// The label with that number.
     pub const fn new(number: u32) -> Self {
         Self(number)
     }
@@ -113,7 +114,7 @@ impl NodeId {
     }
 }
 
-/// A value for each thing of one kind.
+/// A vector that is indexed by ids of one type.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct IdVec<I, T> {
     all: Vec<T>,
@@ -126,13 +127,13 @@ impl<I: Id, T> IdVec<I, T> {
         Self { all: Vec::new(), ids: PhantomData }
     }
 
-    /// Adds the value of the next thing, and returns its id.
+    /// Appends a value, and returns its id.
     pub(crate) fn push(&mut self, value: T) -> I {
         self.all.push(value);
         I::new(self.all.len() as u32 - 1)
     }
 
-    /// The number of things.
+    /// The number of values.
     pub(crate) fn len(&self) -> usize {
         self.all.len()
     }
@@ -157,28 +158,27 @@ impl<I: Id, T> IdVec<I, T> {
         self.all.iter().enumerate().map(|(at, value)| (I::new(at as u32), value))
     }
 
-    /// The value of a thing, if there is one. For lists that end with the last thing that needs a
-    /// value.
+    /// The value of an id; `None` if the vector ends before it.
     pub(crate) fn get(&self, id: I) -> Option<&T> {
         self.all.get(id.index())
     }
 
-    /// The first thing whose value passes a test.
+    /// The first id whose value passes a test.
     pub(crate) fn find(&self, is_it: impl FnMut(&T) -> bool) -> Option<I> {
         self.all.iter().position(is_it).map(|at| I::new(at as u32))
     }
 
-    /// Removes the last thing.
+    /// Removes the last value.
     pub(crate) fn pop(&mut self) {
         self.all.pop();
     }
 
-    /// Removes all things.
+    /// Removes all values.
     pub(crate) fn clear(&mut self) {
         self.all.clear();
     }
 
-    /// The number of things for which there is memory.
+    /// The number of values for which there is memory.
     pub(crate) fn capacity(&self) -> usize {
         self.all.capacity()
     }
@@ -211,7 +211,7 @@ impl<I: Id, T> IndexMut<I> for IdVec<I, T> {
 }
 
 /// The component in a column of a state's row.
-pub(crate) fn component(row: &[u32], column: ColumnId) -> ComponentId {
+pub(crate) fn component_at(row: &[u32], column: ColumnId) -> ComponentId {
     ComponentId(row[column.index()])
 }
 

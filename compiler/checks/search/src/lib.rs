@@ -40,9 +40,16 @@
 //! | component | the part of a state that belongs to one node: its process and its messages |
 //! | local transition | a step of one process, which the `cache` computes once |
 //! | event | a choice of the environment, without the state in which it is made |
-//! | sight | a number that identifies the values that properties observe in a step |
-//! | mark | a state of a monitor, which a search stores for the paths to a state |
-//! | alarm | a sight that violates a property if it occurs after a certain mark |
+//! | label | a number that identifies the values that properties observe in a step |
+//! | mark | a bit of a stored state: some path to it takes the monitor to a certain state |
+//! | bad transition | a label that violates a property if it occurs after a certain mark |
+//! | stage | the one state of a monitor or refined automaton that a search pairs with a state |
+//! | row | a state as numbers, one for each component |
+//! | turn | the [`DeliveryConstraint`] of a message, in the field [`Flight::turn`] |
+//! | offer | an action that a process can take now |
+//! | due | required by fairness: a complete run cannot postpone it for ever |
+//! | arrival | a delivery, a boot or an action that is due |
+//! | idle message | a message that its receiver ignores, now and in all later states |
 //! | local analysis | the `reachability` of each process alone, with all messages that can exist |
 //!
 //! # Techniques
@@ -110,12 +117,12 @@ mod walk;
 
 pub use automaton::Automaton;
 pub use flight::{DeliveryConstraint, Flight};
-pub use ids::SightId;
+pub use ids::LabelId;
 pub use lies::{Fact, Learning, Lie, Lies};
 pub use liveness::check::LivenessCheck;
 pub use liveness::convergence::StateJudge;
 pub use liveness::response::Keeping;
-pub use liveness::runs::{Breach, StateGraph};
+pub use liveness::runs::{StateGraph, ViolatingRun};
 pub use liveness::zeno::has_zeno_run;
 pub use model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs, Stops};
 pub use observer::Visibility;
@@ -123,20 +130,20 @@ pub use observer::{BadTransition, Monitor, MonitorState, Observer};
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
-pub use reduce::precedence::excused;
+pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::LocalReachability;
 pub use reduce::saturation::Saturation;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,
 };
-pub use search::alone::{Endless, alone};
 pub use search::breadth_first::refinement::refine;
 pub use search::breadth_first::{Options, Orders, Reduction, explore, watch};
 pub use search::minimize::shorten;
+pub use search::single_process::{NoAutomaton, explore_process};
 pub use search::spill::{Disk, File};
 pub use search::strategies::{Strategy, explore_with};
 pub use state::{Output, State};
 pub use system::{Choice, Colouring, System, Taken};
 pub use timing::Deadlines;
-pub use walk::{Pending, Seeing, Stride, Walk, Work};
+pub use walk::{Pending, StepHook, Transition, Walk, Work};

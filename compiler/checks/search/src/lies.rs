@@ -1,13 +1,13 @@
-//! Participants that lie.
+//! Byzantine participants.
 //!
 //! A *liar* is a location of the protocol that need not follow it. It can send any message that it
 //! can make, to any node, at any time and any number of times. So a lie is a choice of the
 //! environment: an honest node handles a message that is not in flight. Liars need no state, and
 //! withholding a message is the same as never choosing a lie.
 //!
-//! The only thing that liars cannot make is what others have signed. A *fact* is something that an
-//! honest process has signed. Once a process sends it to any node, all liars know it, and may pass
-//! it on. So a state contains the facts that liars know, and a lie may need some of them.
+//! Liars cannot forge the signatures of honest processes. A *fact* is something that an honest
+//! process has signed. Once a process sends it to any node, all liars know it, and may pass it on.
+//! So a state contains the facts that liars know, and a lie may need some of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -93,9 +93,9 @@ impl<M> Lies<M> {
         self.need_facts
     }
 
-    /// The same lies, which replace messages in flight: what an honest process has sent, liars can
-    /// send, too, at any time and any number of times. So messages need not be in flight, unless
-    /// messages in flight are expected to arrive.
+    /// The same lies, which replace messages in flight: liars can send each message of an honest
+    /// process too, at any time and any number of times. So such messages need not be in flight,
+    /// unless they are expected to arrive.
     #[must_use]
     pub(crate) fn replacing(self) -> Self
     where

@@ -33,7 +33,7 @@ pub enum Delays {
 ///
 /// With unordered links and untimed delays, a message that is never delivered has the same effect
 /// on processes as a lost one. Losses then only matter for properties of the messages in flight,
-/// such as what holds once there are none, and cost additional states. With FIFO links or timed
+/// such as a condition on states without any, and cost additional states. With FIFO links or timed
 /// delays, a lost message makes way for others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Network {
@@ -65,7 +65,7 @@ pub struct Network {
     /// states if liars can send them any number of messages.
     pub lies: u32,
     /// Whether it matters which messages are in flight, because they are expected to arrive.
-    /// Otherwise liars replace the network: what they could send need not be in flight.
+    /// Otherwise a message that liars could send is not kept in flight: a lie takes its place.
     pub expects: bool,
     /// By how many percent the clock of a node may be slower than that of another, if
     /// [deadlines](crate::Deadlines) count on that.
@@ -93,7 +93,7 @@ impl Network {
     };
 
     /// A network with fewer states on which the same steps can happen, if there are liars. With any
-    /// number of lies, they can send again what others have sent, in any order.
+    /// number of lies, they can replay the messages of other nodes, in any order.
     #[must_use]
     pub fn with_liars(self) -> Self {
         match self.lies {
@@ -120,8 +120,8 @@ impl Network {
             || turn == DeliveryConstraint::Request(None)
     }
 
-    /// When a message that stays in flight can be delivered after it was delivered once.
-    pub(crate) fn turn_again(self, turn: DeliveryConstraint) -> DeliveryConstraint {
+    /// The delivery constraint of a message that stays in flight, after its first delivery.
+    pub(crate) fn turn_after_delivery(self, turn: DeliveryConstraint) -> DeliveryConstraint {
         if self.expects && !turn.is_request() { DeliveryConstraint::Again } else { turn }
     }
 
@@ -146,7 +146,7 @@ impl Network {
         }
     }
 
-    /// Whether crashes undo what processes have done.
+    /// Whether a crash can reset a process to its initial state.
     pub fn forgets(self) -> bool {
         self.crash > 0 && self.recovery == Recovery::Fresh
     }
@@ -156,7 +156,7 @@ impl Network {
         self.crash == 0 && self.exchanges()
     }
 
-    /// Whether any two steps of a run can be exchanged if neither causes the other.
+    /// Whether any two steps of a run commute if neither causes the other.
     pub fn exchanges(self) -> bool {
         let is_free = self.links == Links::Unordered && self.duplicate == Self::ANY;
         // With a limit on copies, a message in flight suppresses an equal one. So it matters when
@@ -290,8 +290,8 @@ impl fmt::Display for ModelError {
                  delays do not cover every time",
             ),
             Self::TimedLies => f.write_str(
-                "timed delays cannot be combined with liars: they lie at any time, but timed delays \
-                 do not cover every time",
+                "timed delays cannot be combined with liars: they lie at any time, but timed \
+                 delays do not cover every time",
             ),
         }
     }

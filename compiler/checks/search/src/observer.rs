@@ -1,12 +1,12 @@
 //! Observers and monitors: properties of runs rather than of single states.
 //!
-//! An [`Observer`] assigns numbers, called *sights*, to what it sees in a step. Whether one sight
-//! can occur after another depends on the path to a state, and a search visits each state once,
-//! however many paths lead there. So it stores *marks* with each state: a mark ([`MonitorState`])
-//! is set if **some** path to the state has the sights that it requires. Marks are propagated along
-//! every transition, and a state is explored again if another path adds marks to it. A
-//! [`BadTransition`], also called an *alarm*, is a sight in a state with a certain mark: some run
-//! then contains all of these sights in this order.
+//! An [`Observer`] gives each step *labels*, which identify the values that properties observe in
+//! it. A [`Monitor`] is a nondeterministic automaton over these labels. Its state depends on the
+//! path to a state of the system, but a search stores each state once, however many paths lead
+//! there. So it stores one bit with the state for each [`MonitorState`], a *mark*, which is set if
+//! **some** path takes the monitor there. Marks are propagated along every transition, and a state
+//! is explored again if another path adds marks to it. A [`BadTransition`] is a label that violates
+//! a property in a state with a certain mark.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,31 +14,31 @@ use evc_runtime::{Loc, Process, Send};
 use smallvec::SmallVec;
 
 use crate::automaton::Automaton;
-use crate::bijection::{Pairing, Shown};
-use crate::ids::{IdVec, SightId};
+use crate::bijection::{Bijection, LabelImages};
+use crate::ids::{IdVec, LabelId};
 use crate::model::Stops;
 
-/// Sees the steps of processes.
+/// Labels the steps of processes.
 pub trait Observer<P: Process> {
-    /// Returns the sights of a step in which the process at `loc` handled `msg` and sent `sends`.
+    /// Returns the labels of a step in which the process at `loc` handled `msg` and sent `sends`.
     /// It may remove messages from `sends` that are meant only for the observer. Called once for
     /// each distinct step of a process, however often a search takes it.
     ///
-    /// The sights of one step must not affect the same marks, nor marks that another of them
+    /// The labels of one step must not affect the same marks, nor marks that another of them
     /// depends on.
-    fn see(&mut self, loc: Loc, msg: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<SightId>;
+    fn see(&mut self, loc: Loc, msg: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId>;
 
     /// Whether an action that stays possible eventually happens.
     fn is_fair(&self, _action: &P::Msg) -> bool {
         false
     }
 
-    /// The monitor that evaluates the sights. Its marks are read only when the search begins;
-    /// alarms and the sights that end marks may be added with every new sight.
+    /// The monitor that evaluates the labels. Its marks are read only when the search begins; bad
+    /// transitions and the labels that end marks may be added with every new label.
     fn rules(&self) -> &Monitor;
 
-    /// Extends a [lazy](Monitor::lazy) monitor by the step that a sight takes from a stage.
-    fn extend(&mut self, _stage: u32, _sight: SightId) {
+    /// Extends a [lazy](Monitor::lazy) monitor by the step that a label takes from a stage.
+    fn extend(&mut self, _stage: u32, _label: LabelId) {
         panic!("only an observer with a lazy monitor is asked for steps");
     }
 
@@ -54,11 +54,11 @@ pub trait Observer<P: Process> {
     }
 }
 
-/// An observer that sees nothing.
-pub(crate) struct Blind(pub(crate) Monitor);
+/// An observer that gives no labels.
+pub(crate) struct NullObserver(pub(crate) Monitor);
 
-impl<P: Process> Observer<P> for Blind {
-    fn see(&mut self, _: Loc, _: &P::Msg, _: &mut Vec<Send<P::Msg>>) -> Vec<SightId> {
+impl<P: Process> Observer<P> for NullObserver {
+    fn see(&mut self, _: Loc, _: &P::Msg, _: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
         Vec::new()
     }
 
@@ -67,93 +67,94 @@ impl<P: Process> Observer<P> for Blind {
     }
 }
 
-/// A mark: what some path to a state has seen.
+/// A state of a monitor, with the transitions into it and out of it. A search stores it as a mark.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MonitorState {
     /// Whether it is set initially.
     pub is_first: bool,
-    /// The sights that set it, each with the mark that must be set before, if any.
-    pub from: BTreeSet<(Option<usize>, SightId)>,
-    /// The sights that clear it. One that also sets it leaves it set.
-    pub until: BTreeSet<SightId>,
+    /// The labels that set it, each with the mark that must be set before, if any.
+    pub from: BTreeSet<(Option<usize>, LabelId)>,
+    /// The labels that clear it. One that also sets it leaves it set.
+    pub until: BTreeSet<LabelId>,
 }
 
 impl MonitorState {
-    /// A mark that any sight in `at` sets if the mark `after` is already set. If `at` is empty, the
+    /// A mark that any label in `at` sets if the mark `after` is already set. If `at` is empty, the
     /// mark is set initially.
-    pub fn new(after: Option<usize>, at: BTreeSet<SightId>, until: BTreeSet<SightId>) -> Self {
+    pub fn new(after: Option<usize>, at: BTreeSet<LabelId>, until: BTreeSet<LabelId>) -> Self {
         let is_first = at.is_empty();
         Self { is_first, from: at.into_iter().map(|at| (after, at)).collect(), until }
     }
 }
 
-/// A violation: a sight in a state with a mark.
+/// A violation: a label in a state with a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BadTransition {
-    /// The mark; `None` if the sight alone is a violation.
+    /// The mark; `None` if the label alone is a violation.
     pub after: Option<usize>,
-    /// The sight.
-    pub at: SightId,
+    /// The label.
+    pub at: LabelId,
 }
 
-/// The visibility of a sight: the other sights relative to which its order matters.
+/// The visibility of a label: the other labels relative to which its order matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Visibility {
-    /// No property uses this sight.
+    /// No property uses this label.
     Unseen,
     /// Its order does not matter.
     Free,
-    /// Its order matters among the sights of one location.
+    /// Its order matters among the labels of one location.
     Local,
-    /// Its order matters among all sights.
+    /// Its order matters among all labels.
     Global,
 }
 
-/// Marks and alarms.
+/// A nondeterministic automaton over labels, given by *rules*: each says that a label sets a mark,
+/// clears a mark, or is a bad transition.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     marks: Vec<MonitorState>,
-    /// The effects of each sight. Those that come after the last entry have none.
-    sights: IdVec<SightId, Sight>,
+    /// The rules of each label. Those that come after the last entry have none.
+    labels: IdVec<LabelId, LabelRules>,
     /// The marks that must not be set when a run is complete.
     due: Vec<usize>,
-    /// Whether sights take steps in an automaton, whose state a search stores as a stage.
+    /// Whether labels take steps in an automaton, whose state a search stores as a stage.
     has_stages: bool,
     /// The specification that the observed one refines.
     refined: Automaton,
-    /// For each sight, the steps that it takes in the refined specification, in order; `None`
+    /// For each label, the steps that it takes in the refined specification, in order; `None`
     /// stands for a step that is never possible.
-    taken: IdVec<SightId, Vec<Option<u32>>>,
+    taken: IdVec<LabelId, Vec<Option<u32>>>,
     /// The steps of an automaton that is computed during the search and replaces `refined`, each
     /// with the stage after it; `None` stands for a step that the automaton refuses.
-    lazy: Option<BTreeMap<(u32, SightId), Option<u32>>>,
+    lazy: Option<BTreeMap<(u32, LabelId), Option<u32>>>,
     /// The nodes that may stop for good. A run can be complete although messages to them are in
     /// flight.
     stops: Stops,
-    /// The number of alarms, and of sights that set and clear marks, that were added.
+    /// The number of bad transitions, and of labels that set and clear marks, that were added.
     changes: usize,
 }
 
-/// The effects of a sight.
+/// The rules of a label.
 #[derive(Clone, Debug, Default)]
-struct Sight {
+struct LabelRules {
     /// The marks that it sets, each with the mark that must be set before.
     sets: Vec<(Option<usize>, usize)>,
     ends: Vec<usize>,
-    /// The marks with which it is an alarm.
-    alarms: Vec<Option<usize>>,
+    /// The marks with which it is a bad transition.
+    bad_transitions: Vec<Option<usize>>,
 }
 
 impl Monitor {
-    /// A monitor with those marks and without alarms.
+    /// A monitor with those marks and without bad transitions.
     pub fn new(marks: Vec<MonitorState>) -> Self {
         let mut rules = Self::default();
         for (number, mark) in marks.iter().enumerate() {
             for (after, at) in &mark.from {
-                rules.sight(*at).sets.push((*after, number));
+                rules.label(*at).sets.push((*after, number));
             }
             for end in &mark.until {
-                rules.sight(*end).ends.push(number);
+                rules.label(*end).ends.push(number);
             }
         }
         Self { marks, ..rules }
@@ -164,18 +165,18 @@ impl Monitor {
         &self.marks
     }
 
-    /// Adds an alarm.
-    pub fn alarm(&mut self, alarm: BadTransition) {
+    /// Adds a bad transition.
+    pub fn add_bad_transition(&mut self, bad_transition: BadTransition) {
         self.changes += 1;
-        self.sight(alarm.at).alarms.push(alarm.after);
+        self.label(bad_transition.at).bad_transitions.push(bad_transition.after);
     }
 
-    /// All alarms.
-    pub fn all_alarms(&self) -> Vec<BadTransition> {
-        let of = |(at, sight): (SightId, &Sight)| {
-            sight.alarms.clone().into_iter().map(move |after| BadTransition { after, at })
+    /// All bad transitions.
+    pub fn all_bad_transitions(&self) -> Vec<BadTransition> {
+        let of = |(at, label): (LabelId, &LabelRules)| {
+            label.bad_transitions.clone().into_iter().map(move |after| BadTransition { after, at })
         };
-        self.sights.entries().flat_map(of).collect()
+        self.labels.entries().flat_map(of).collect()
     }
 
     /// Declares that a mark must not be set when a run is complete, or stay set for ever. Only
@@ -184,28 +185,28 @@ impl Monitor {
         self.due.push(mark);
     }
 
-    /// A monitor without marks and alarms, for a system that refines a specification. Only
+    /// A monitor without marks and bad transitions, for a system that refines a specification. Only
     /// [`refine`](crate::refine) checks that.
     pub fn refining(refined: Automaton) -> Self {
         Self { has_stages: true, refined, ..Self::default() }
     }
 
-    /// Says which steps the next sight takes in the refined specification, in order; `None` stands
+    /// Says which steps the next label takes in the refined specification, in order; `None` stands
     /// for a step that is never possible.
-    pub fn take(&mut self, steps: Vec<Option<u32>>) -> SightId {
+    pub fn take(&mut self, steps: Vec<Option<u32>>) -> LabelId {
         self.taken.push(steps)
     }
 
     /// A monitor for a deterministic automaton whose steps the observer
     /// [computes](Observer::extend) when [`refine`](crate::refine) needs them. The first stage is
-    /// 0, and a step of the system has at most one sight.
+    /// 0, and a step of the system has at most one label.
     pub fn lazy() -> Self {
         Self { has_stages: true, lazy: Some(BTreeMap::new()), ..Self::default() }
     }
 
     /// Adds a step to a lazy monitor; `after` is `None` if the automaton refuses it.
-    pub fn add_step(&mut self, stage: u32, sight: SightId, after: Option<u32>) {
-        self.lazy.as_mut().expect("the monitor is lazy").insert((stage, sight), after);
+    pub fn add_step(&mut self, stage: u32, label: LabelId, after: Option<u32>) {
+        self.lazy.as_mut().expect("the monitor is lazy").insert((stage, label), after);
     }
 
     pub(crate) fn is_lazy(&self) -> bool {
@@ -213,17 +214,17 @@ impl Monitor {
     }
 
     /// Whether a lazy monitor has a step.
-    pub fn knows_step(&self, stage: u32, sight: SightId) -> bool {
-        self.lazy.as_ref().is_some_and(|steps| steps.contains_key(&(stage, sight)))
+    pub fn knows_step(&self, stage: u32, label: LabelId) -> bool {
+        self.lazy.as_ref().is_some_and(|steps| steps.contains_key(&(stage, label)))
     }
 
-    /// The stage after some sights; `None` if the automaton refuses them, or a lazy monitor does
+    /// The stage after some labels; `None` if the automaton refuses them, or a lazy monitor does
     /// not have their step.
-    pub(crate) fn refined(&self, stage: u32, sights: &[SightId]) -> Option<u32> {
+    pub(crate) fn refined(&self, stage: u32, labels: &[LabelId]) -> Option<u32> {
         if let Some(steps) = &self.lazy {
-            return sights.iter().try_fold(stage, |stage, sight| *steps.get(&(stage, *sight))?);
+            return labels.iter().try_fold(stage, |stage, label| *steps.get(&(stage, *label))?);
         }
-        let steps = sights.iter().flat_map(|sight| &self.taken[*sight]);
+        let steps = labels.iter().flat_map(|label| &self.taken[*label]);
         steps.copied().try_fold(stage, |stage, step| self.refined.after(stage, step?))
     }
 
@@ -248,32 +249,32 @@ impl Monitor {
         self.due.iter().copied().find(|mark| has(marks, *mark))
     }
 
-    /// Adds a sight that clears a mark.
-    pub fn end(&mut self, mark: usize, at: SightId) {
+    /// Adds a label that clears a mark.
+    pub fn end(&mut self, mark: usize, at: LabelId) {
         if self.marks[mark].until.insert(at) {
             self.changes += 1;
-            self.sight(at).ends.push(mark);
+            self.label(at).ends.push(mark);
         }
     }
 
-    /// Adds a sight that sets `mark` if the mark `after` is already set.
-    pub fn enter(&mut self, after: Option<usize>, at: SightId, mark: usize) {
+    /// Adds a label that sets `mark` if the mark `after` is already set.
+    pub fn enter(&mut self, after: Option<usize>, at: LabelId, mark: usize) {
         if self.marks[mark].from.insert((after, at)) {
             self.changes += 1;
-            self.sight(at).sets.push((after, mark));
+            self.label(at).sets.push((after, mark));
         }
     }
 
-    /// The number of changes to alarms, and to the sights that set and clear marks.
+    /// The number of changes to bad transitions, and to the labels that set and clear marks.
     pub(crate) fn changes(&self) -> usize {
         self.changes
     }
 
-    fn sight(&mut self, sight: SightId) -> &mut Sight {
-        while self.sights.len() <= sight.index() {
-            self.sights.push(Sight::default());
+    fn label(&mut self, label: LabelId) -> &mut LabelRules {
+        while self.labels.len() <= label.index() {
+            self.labels.push(LabelRules::default());
         }
-        &mut self.sights[sight]
+        &mut self.labels[label]
     }
 
     /// The marks of the initial state.
@@ -284,21 +285,21 @@ impl Monitor {
         marks
     }
 
-    /// The alarms of a sight in a state with those marks.
-    pub(crate) fn alarms(
+    /// The bad transitions of a label in a state with those marks.
+    pub(crate) fn bad_transitions(
         &self,
-        sight: SightId,
+        label: LabelId,
         marks: &[u64],
     ) -> impl Iterator<Item = BadTransition> {
-        let rules = self.sights.get(sight).into_iter();
-        let alarms = rules.flat_map(|rules| rules.alarms.iter().copied());
-        let off = alarms.filter(|after| after.is_none_or(|mark| has(marks, mark)));
-        off.map(move |after| BadTransition { after, at: sight })
+        let rules = self.labels.get(label).into_iter();
+        let bad_transitions = rules.flat_map(|rules| rules.bad_transitions.iter().copied());
+        let off = bad_transitions.filter(|after| after.is_none_or(|mark| has(marks, mark)));
+        off.map(move |after| BadTransition { after, at: label })
     }
 
-    /// Updates the marks for a sight.
-    pub(crate) fn follow(&self, sight: SightId, marks: &mut [u64]) {
-        let Some(rules) = self.sights.get(sight) else { return };
+    /// Updates the marks for a label.
+    pub(crate) fn follow(&self, label: LabelId, marks: &mut [u64]) {
+        let Some(rules) = self.labels.get(label) else { return };
         let before = SmallVec::<[u64; 16]>::from_slice(marks);
         rules.ends.iter().for_each(|mark| put(marks, *mark, false));
         for (after, mark) in &rules.sets {
@@ -308,44 +309,44 @@ impl Monitor {
         }
     }
 
-    /// Whether steps with these sights change nothing for a path with those marks, wherever on the
+    /// Whether steps with these labels change nothing for a path with those marks, wherever on the
     /// path they happen.
-    pub(crate) fn ignores(&self, sights: &[SightId], marks: &[u64]) -> bool {
+    pub(crate) fn ignores(&self, labels: &[LabelId], marks: &[u64]) -> bool {
         let is_set = |mark: &Option<usize>| mark.is_none_or(|mark| has(marks, mark));
-        let ignores = |sight: &SightId| {
-            self.sights.get(*sight).is_none_or(|rules| {
+        let ignores = |label: &LabelId| {
+            self.labels.get(*label).is_none_or(|rules| {
                 rules.ends.is_empty()
-                    && !rules.alarms.iter().any(is_set)
+                    && !rules.bad_transitions.iter().any(is_set)
                     && rules.sets.iter().all(|(after, mark)| has(marks, *mark) || !is_set(after))
             })
         };
-        sights.iter().all(ignores)
+        labels.iter().all(ignores)
     }
 
-    /// The marks that follow from one mark at a step with these sights. `None` stands for the
+    /// The marks that follow from one mark at a step with these labels. `None` stands for the
     /// condition that always holds.
-    pub(crate) fn after(&self, mark: Option<usize>, sights: &[SightId]) -> Vec<Option<usize>> {
-        let rules = sights.iter().filter_map(|sight| self.sights.get(*sight));
+    pub(crate) fn after(&self, mark: Option<usize>, labels: &[LabelId]) -> Vec<Option<usize>> {
+        let rules = labels.iter().filter_map(|label| self.labels.get(*label));
         let set = rules.flat_map(|rules| &rules.sets).filter(|(after, _)| *after == mark);
-        let stays = mark.is_none_or(|mark| !self.clears(mark, sights));
+        let stays = mark.is_none_or(|mark| !self.clears(mark, labels));
         stays.then_some(mark).into_iter().chain(set.map(|(_, next)| Some(*next))).collect()
     }
 
-    /// Whether one of these sights clears a mark.
-    pub(crate) fn clears(&self, mark: usize, sights: &[SightId]) -> bool {
-        sights.iter().any(|sight| self.marks[mark].until.contains(sight))
+    /// Whether one of these labels clears a mark.
+    pub(crate) fn clears(&self, mark: usize, labels: &[LabelId]) -> bool {
+        labels.iter().any(|label| self.marks[mark].until.contains(label))
     }
 
-    /// Whether one of these sights is an alarm after a mark.
-    pub(crate) fn is_alarm(&self, mark: Option<usize>, sights: &[SightId]) -> bool {
-        let mut rules = sights.iter().filter_map(|sight| self.sights.get(*sight));
-        rules.any(|rules| rules.alarms.contains(&mark))
+    /// Whether one of these labels is a bad transition after a mark.
+    pub(crate) fn is_bad_transition(&self, mark: Option<usize>, labels: &[LabelId]) -> bool {
+        let mut rules = labels.iter().filter_map(|label| self.labels.get(*label));
+        rules.any(|rules| rules.bad_transitions.contains(&mark))
     }
 
-    /// The number of rules that a sight has. It grows when the observer adds one.
-    pub(crate) fn rules_of(&self, sight: SightId) -> usize {
-        let rules = self.sights.get(sight);
-        rules.map_or(0, |rules| rules.sets.len() + rules.ends.len() + rules.alarms.len())
+    /// The number of rules that a label has. It grows when the observer adds one.
+    pub(crate) fn rules_of(&self, label: LabelId) -> usize {
+        let rules = self.labels.get(label);
+        rules.map_or(0, |rules| rules.sets.len() + rules.ends.len() + rules.bad_transitions.len())
     }
 
     /// A mark and all marks that can lead to it.
@@ -362,28 +363,28 @@ impl Monitor {
 
 impl Monitor {
     /// For each mark `m`, a mark that is set in a state exactly when `m` is set in the state's
-    /// image; `None` if the monitor does not treat sights and their images alike. `shown` contains
-    /// the sights of steps with those of their images. Sights that have not occurred yet do not
-    /// matter.
-    pub(crate) fn reflected(&self, shown: &Shown) -> Option<Vec<usize>> {
-        // The image of a state keeps its stage, so the image of a step has to keep its sights.
-        if self.has_stages && shown.iter().any(|(sights, image)| sights != image) {
+    /// image; `None` if the monitor does not treat labels and their images alike. `label_images`
+    /// contains the labels of steps with those of their images. Labels that have not occurred yet
+    /// do not matter.
+    pub(crate) fn mark_images(&self, label_images: &LabelImages) -> Option<Vec<usize>> {
+        // The image of a state keeps its stage, so the image of a step has to keep its labels.
+        if self.has_stages && label_images.iter().any(|(labels, image)| labels != image) {
             return None;
         }
-        let matters = |sight: &&SightId| self.sights.get(**sight).is_some_and(Sight::matters);
-        let mut images = Pairing::new();
-        for (sights, image) in shown {
-            let sights: Vec<SightId> = sights.iter().filter(matters).copied().collect();
-            let image: Vec<SightId> = image.iter().filter(matters).copied().collect();
-            let mut both = sights.iter().zip(&image);
-            if sights.len() != image.len()
-                || !both.all(|(sight, image)| images.join(*sight, *image))
+        let matters = |label: &&LabelId| self.labels.get(**label).is_some_and(LabelRules::matters);
+        let mut images = Bijection::new();
+        for (labels, image) in label_images {
+            let labels: Vec<LabelId> = labels.iter().filter(matters).copied().collect();
+            let image: Vec<LabelId> = image.iter().filter(matters).copied().collect();
+            let mut both = labels.iter().zip(&image);
+            if labels.len() != image.len()
+                || !both.all(|(label, image)| images.join(*label, *image))
             {
                 return None;
             }
         }
-        let identity = |at: &SightId| images.get(*at).map(|_| *at);
-        let image = |at: &SightId| images.get(*at);
+        let identity = |at: &LabelId| images.get(*at).map(|_| *at);
+        let image = |at: &LabelId| images.get(*at);
         // First the marks, then their images. Those of one class are always set together.
         let count = self.marks.len();
         let mut classes = vec![0; 2 * count];
@@ -406,33 +407,34 @@ impl Monitor {
             classes = finer;
         }
         let class = |after: Option<usize>, first: usize| after.map(|after| classes[first + after]);
-        let mut alarms = BTreeSet::new();
+        let mut bad_transitions = BTreeSet::new();
         let mut images = BTreeSet::new();
-        for (sight, rules) in self.sights.entries() {
-            let Some(other) = image(&sight) else { continue };
-            alarms.extend(rules.alarms.iter().map(|after| (class(*after, 0), sight)));
-            images.extend(rules.alarms.iter().map(|after| (class(*after, count), other)));
+        for (label, rules) in self.labels.entries() {
+            let Some(other) = image(&label) else { continue };
+            bad_transitions
+                .extend(rules.bad_transitions.iter().map(|after| (class(*after, 0), label)));
+            images.extend(rules.bad_transitions.iter().map(|after| (class(*after, count), other)));
         }
         let source = |mark: usize| (0..count).find(|other| classes[count + other] == classes[mark]);
-        (alarms == images).then(|| (0..count).map(source).collect())?
+        (bad_transitions == images).then(|| (0..count).map(source).collect())?
     }
 }
 
-/// The conditions for a mark, with the numbers of marks and sights replaced.
-type Conditions = (bool, BTreeSet<(Option<usize>, SightId)>, BTreeSet<SightId>);
+/// The conditions for a mark, with the numbers of marks and labels replaced.
+type Conditions = (bool, BTreeSet<(Option<usize>, LabelId)>, BTreeSet<LabelId>);
 
 impl MonitorState {
-    fn seen_as(&self, marks: &[usize], sight: impl Fn(&SightId) -> Option<SightId>) -> Conditions {
+    fn seen_as(&self, marks: &[usize], label: impl Fn(&LabelId) -> Option<LabelId>) -> Conditions {
         let from = self.from.iter();
-        let from = from.filter_map(|(after, at)| Some((after.map(|mark| marks[mark]), sight(at)?)));
-        (self.is_first, from.collect(), self.until.iter().filter_map(&sight).collect())
+        let from = from.filter_map(|(after, at)| Some((after.map(|mark| marks[mark]), label(at)?)));
+        (self.is_first, from.collect(), self.until.iter().filter_map(&label).collect())
     }
 }
 
-impl Sight {
-    /// Whether the monitor uses the sight.
+impl LabelRules {
+    /// Whether the monitor uses the label.
     fn matters(&self) -> bool {
-        !(self.sets.is_empty() && self.ends.is_empty() && self.alarms.is_empty())
+        !(self.sets.is_empty() && self.ends.is_empty() && self.bad_transitions.is_empty())
     }
 }
 

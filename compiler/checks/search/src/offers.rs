@@ -11,7 +11,7 @@ const FEW: usize = 32;
 /// The actions that a process at a location offers now, each once, in the order of the offers.
 ///
 /// # Errors
-/// If the specification does not say which they are, because a calculation has no value.
+/// If the process faults while it computes them.
 pub(crate) fn offers<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, Fault> {
     let mut fx = Effects::new();
     if process.halted() {

@@ -4,7 +4,7 @@ use evc_runtime::Process;
 
 use crate::state::State;
 
-/// Whether something holds in a state. The result must depend only on the state.
+/// A condition on states. The result must depend only on the state.
 pub type Predicate<P> = dyn Fn(&State<P>) -> bool;
 
 /// A property of every reachable state.

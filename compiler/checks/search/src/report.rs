@@ -49,7 +49,7 @@ pub enum Violation {
     Invariant(String),
     /// The process step of the last choice faults.
     Fault(Fault),
-    /// The step of the last choice has a sight that is an alarm of the observer's monitor.
+    /// The step of the last choice has a label that is a bad transition of the observer's monitor.
     BadTransition(BadTransition),
     /// The refined specification does not allow the steps that the last choice takes there.
     Refusal,
@@ -75,9 +75,11 @@ pub enum Limit {
     Stopped,
     /// The observer asked to stop.
     Observer,
-    /// A reduction turned out to be wrong or missing, and is corrected for the next search.
+    /// A reduction has proved unsound for this system, or a further one has become worthwhile. The
+    /// reduction is corrected, and the caller has to search again.
     Misled,
-    /// The reduction of orders cannot give the result.
+    /// The search has left out orders of steps that it needs for its result. The caller has to
+    /// search again with all orders.
     Reduced,
     /// Every state was visited, but response properties were checked only on runs that end.
     Endless,
@@ -102,8 +104,8 @@ pub struct Coverage {
     pub faults: u64,
     /// States visited in which the environment has no choice left.
     pub quiescent: u64,
-    /// States visited whose choices were not all taken: what was not covered comes after these. 0
-    /// if everything was covered.
+    /// States visited whose choices were not all taken: the frontier of the search. 0 if all states
+    /// were covered.
     pub unexplored: u64,
     /// The distance of the farthest state visited, in choices.
     pub depth: u32,
@@ -180,8 +182,12 @@ impl fmt::Display for Violation {
         match self {
             Self::Invariant(name) => write!(f, "invariant `{name}` does not hold"),
             Self::Fault(fault) => write!(f, "a step faults: {fault}"),
-            Self::BadTransition(alarm) => {
-                write!(f, "observation {} violates a property in this state", alarm.at.number())
+            Self::BadTransition(bad_transition) => {
+                write!(
+                    f,
+                    "observation {} violates a property in this state",
+                    bad_transition.at.number()
+                )
             }
             Self::Refusal => f.write_str("the refined specification allows no such step"),
             Self::Due(mark) => write!(f, "mark {mark} is set at the end"),

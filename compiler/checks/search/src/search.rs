@@ -1,12 +1,12 @@
 //! Searches for violations.
 
-pub(crate) mod alone;
 pub(crate) mod breadth_first;
 pub(crate) mod minimize;
 pub(crate) mod options;
 pub(crate) mod partition;
 pub(crate) mod path;
 pub(crate) mod shard;
+pub(crate) mod single_process;
 pub(crate) mod spill;
 pub(crate) mod strategies;
 pub(crate) mod visited;

@@ -252,7 +252,7 @@ impl<P: Process> System<P> {
         Ok(())
     }
 
-    /// The same system, with liars. They know what is in the initial messages.
+    /// The same system, with liars. They know the facts in the initial messages.
     ///
     /// # Errors
     /// If a lie goes to a location that is not a node, or delays are timed.
@@ -343,10 +343,10 @@ impl<P: Process> System<P> {
 
     /// The state after the choice with that index among [`System::choices`].
     ///
-    /// If a process takes a step that does not fault, `see` gets its location, its message and what
-    /// it sends. It may remove messages, and returns the *colours* of the remaining messages: a set
-    /// of bits, by which a search can tell which earlier events are causes of the receipt of a
-    /// message.
+    /// If a process takes a step that does not fault, `see` gets its location, the message that it
+    /// handles and those that it sends. It may remove messages, and returns the *colours* of the
+    /// remaining messages: a set of bits, by which a search can tell which earlier events are
+    /// causes of the receipt of a message.
     pub fn take_coloured(
         &self,
         state: &State<P>,
@@ -433,7 +433,7 @@ impl<P: Process> System<P> {
                 let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
                 match turn {
                     _ if self.network.keeps(in_flight(state, flight)) => {
-                        next.in_flight.stay(flight, self.network.turn_again(turn));
+                        next.in_flight.stay(flight, self.network.turn_after_delivery(turn));
                     }
                     DeliveryConstraint::Request(Some(client)) => next.in_flight.spend(client),
                     _ => next.in_flight.remove(flight),

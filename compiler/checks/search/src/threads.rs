@@ -16,7 +16,7 @@ thread_local! {
 
 /// Processes items in parallel, on `threads` threads, or on the current thread if the system cannot
 /// start them.
-pub(crate) fn at_once<T>(
+pub(crate) fn in_parallel<T>(
     threads: usize,
     items: impl Iterator<Item = T> + Send,
     act: impl Fn(T) + Sync,

@@ -56,7 +56,7 @@ pub(crate) enum Trigger<M> {
     Restart,
 }
 
-/// The offers of a process that have to do with time.
+/// The deadlines and timers that a process offers.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Paced<M> {
     /// The deadlines, with their paces.
@@ -125,7 +125,7 @@ impl<M: Clone + Ord> Timing<M> {
         Self { running: BTreeMap::new(), due: BTreeSet::new(), outlasted: BTreeSet::new() }
     }
 
-    /// Whether something may happen at a node.
+    /// Whether the deadlines allow a step or a restart at a node.
     pub(crate) fn allows(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
         let has_none_due = || self.due.iter().all(|(at, _)| *at != loc);
         match trigger {

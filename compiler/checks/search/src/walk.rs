@@ -16,7 +16,7 @@ use crate::offers::{offers, paces};
 use crate::system::{Choice, System};
 use crate::timing::Timing;
 
-/// Something that a node can do next, or once its turn has come.
+/// A step that a node can take now, or once its delivery constraint allows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Work<M> {
     /// It handles its boot message.
@@ -79,7 +79,7 @@ impl<M, T> Pending<M, T> {
 
 /// A choice relative to the state of a walk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stride {
+pub enum Transition {
     /// The pending work with that index is done.
     Take(usize),
     /// The message with that index is delivered, and a copy stays in flight.
@@ -92,8 +92,9 @@ pub enum Stride {
     Lie(usize),
 }
 
-/// Sees a step of the node with an index, and may remove some of the messages that it sends.
-pub type Seeing<'a, M> = dyn FnMut(usize, &mut Vec<Send<M>>) + 'a;
+/// A callback for each step. It gets the index of the node, and may remove some of the messages
+/// that it sends.
+pub type StepHook<'a, M> = dyn FnMut(usize, &mut Vec<Send<M>>) + 'a;
 
 #[derive(Clone, PartialEq, Eq)]
 struct Node<P> {
@@ -222,27 +223,27 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         deadlines.is_none_or(|deadlines| self.timing.allows(loc, &deadlines.trigger(action)))
     }
 
-    /// Whether a stride is possible now.
-    pub fn allows(&self, stride: Stride) -> bool {
+    /// Whether a transition is possible now.
+    pub fn allows(&self, transition: Transition) -> bool {
         let network = self.system.network;
-        match stride {
-            Stride::Take(index) => self.is_ready(&self.pending[index]),
-            Stride::Duplicate(index) => {
+        match transition {
+            Transition::Take(index) => self.is_ready(&self.pending[index]),
+            Transition::Duplicate(index) => {
                 let repeats = |it: &Flight<_>| !it.local && it.turn == DeliveryConstraint::Free;
                 self.duplicated < network.duplicate
                     && self.pending[index].flight().is_some_and(repeats)
                     && self.is_ready(&self.pending[index])
             }
-            Stride::Lose(index) => {
+            Transition::Lose(index) => {
                 let is_lost =
                     |it: &Flight<_>| it.lossy || it.can_be_lost() && self.lost < network.drop;
                 !self.pending[index].waits && self.pending[index].flight().is_some_and(is_lost)
             }
-            Stride::Crash(node) => {
+            Transition::Crash(node) => {
                 let Node { loc, process, .. } = &self.nodes[node];
                 self.crashed < network.crash && process.is_some() && self.system.may_crash(*loc)
             }
-            Stride::Lie(index) => {
+            Transition::Lie(index) => {
                 let (lie, needs) = &self.system.lies.all()[index];
                 let node = &self.nodes[self.node(lie.to).expect("lies go to nodes")];
                 self.lied < network.lies
@@ -254,13 +255,13 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         }
     }
 
-    /// The choice of the system that a stride stands for.
-    pub fn choice(&self, stride: Stride) -> Choice<P::Msg> {
+    /// The choice of the system that a transition stands for.
+    pub fn choice(&self, transition: Transition) -> Choice<P::Msg> {
         let flight = |index: usize| {
             self.pending[index].flight().expect("only messages are lost or duplicated").clone()
         };
-        match stride {
-            Stride::Take(index) => {
+        match transition {
+            Transition::Take(index) => {
                 let loc = self.nodes[self.pending[index].to].loc;
                 match &self.pending[index].work {
                     Work::Boot => Choice::Boot(loc),
@@ -269,15 +270,15 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
                     Work::Offer(_) => Choice::Offer(loc),
                 }
             }
-            Stride::Duplicate(index) => Choice::Duplicate(flight(index)),
-            Stride::Lose(index) => Choice::Lose(flight(index)),
-            Stride::Crash(node) => Choice::Crash(self.nodes[node].loc),
-            Stride::Lie(index) => Choice::Lie(self.system.lies.all()[index].0.clone()),
+            Transition::Duplicate(index) => Choice::Duplicate(flight(index)),
+            Transition::Lose(index) => Choice::Lose(flight(index)),
+            Transition::Crash(node) => Choice::Crash(self.nodes[node].loc),
+            Transition::Lie(index) => Choice::Lie(self.system.lies.all()[index].0.clone()),
         }
     }
 
-    /// The stride for a choice of the system, if that is possible now.
-    pub fn stride(&self, choice: &Choice<P::Msg>) -> Option<Stride> {
+    /// The transition for a choice of the system, if that is possible now.
+    pub fn transition(&self, choice: &Choice<P::Msg>) -> Option<Transition> {
         let node = self.node(choice.loc())?;
         let is_meant = |pending: &Pending<P::Msg, T>| match (choice, &pending.work) {
             _ if pending.to != node => false,
@@ -290,59 +291,68 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             _ => false,
         };
         let index = || self.pending.iter().position(is_meant);
-        let stride = match choice {
+        let transition = match choice {
             Choice::Boot(_) | Choice::Deliver(_) | Choice::Act(..) | Choice::Offer(_) => {
-                Stride::Take(index()?)
+                Transition::Take(index()?)
             }
-            Choice::Duplicate(_) => Stride::Duplicate(index()?),
-            Choice::Lose(_) => Stride::Lose(index()?),
-            Choice::Crash(_) => Stride::Crash(node),
+            Choice::Duplicate(_) => Transition::Duplicate(index()?),
+            Choice::Lose(_) => Transition::Lose(index()?),
+            Choice::Crash(_) => Transition::Crash(node),
             Choice::Lie(lie) => {
-                Stride::Lie(self.system.lies.all().iter().position(|(other, _)| other == lie)?)
+                Transition::Lie(self.system.lies.all().iter().position(|(other, _)| other == lie)?)
             }
         };
-        self.allows(stride).then_some(stride)
+        self.allows(transition).then_some(transition)
     }
 
-    /// Takes a stride that is [possible](Self::allows). `see` gets each step that does not fault.
+    /// Takes a transition that is [possible](Self::allows). `see` gets each step that does not
+    /// fault.
     ///
     /// # Errors
     /// If the step of the process faults. It has consumed its message, and the walk can go on.
-    pub fn make(&mut self, stride: Stride, see: &mut Seeing<'_, P::Msg>) -> Result<(), Fault> {
+    pub fn make(
+        &mut self,
+        transition: Transition,
+        see: &mut StepHook<'_, P::Msg>,
+    ) -> Result<(), Fault> {
         if self.system.deadlines.is_none() {
-            return self.make_untimed(stride, see);
+            return self.make_untimed(transition, see);
         }
-        let choice = self.choice(stride);
+        let choice = self.choice(transition);
         let node = self.node(choice.loc()).expect("choices are made at nodes");
         let before = self.nodes[node].process.clone();
-        let done = self.make_untimed(stride, see);
+        let done = self.make_untimed(transition, see);
         let after = self.process(node).filter(|_| done.is_ok());
         if let Some(tick) = before.and_then(|before| self.system.tick(&choice, &before, after)) {
             let timing = self.system.timing_after(&self.timing, &tick);
-            self.timing = timing.expect("the stride is possible");
+            self.timing = timing.expect("the transition is possible");
         }
         done
     }
 
-    /// Takes a stride, apart from its effect on the timing.
-    fn make_untimed(&mut self, stride: Stride, see: &mut Seeing<'_, P::Msg>) -> Result<(), Fault> {
-        let done = match stride {
-            Stride::Take(index) => self.take(index, see),
-            Stride::Duplicate(index) => {
+    /// Takes a transition, apart from its effect on the timing.
+    fn make_untimed(
+        &mut self,
+        transition: Transition,
+        see: &mut StepHook<'_, P::Msg>,
+    ) -> Result<(), Fault> {
+        let done = match transition {
+            Transition::Take(index) => self.take(index, see),
+            Transition::Duplicate(index) => {
                 self.duplicated += 1;
                 let msg = self.pending[index].msg().expect("only messages are duplicated");
                 self.deliver(self.pending[index].to, msg.clone(), see)
             }
-            Stride::Lose(index) => {
+            Transition::Lose(index) => {
                 let is_lossy = self.remove(index).flight().is_some_and(|flight| flight.lossy);
                 self.lost += u32::from(!is_lossy);
                 Ok(())
             }
-            Stride::Crash(node) => {
+            Transition::Crash(node) => {
                 self.crash(node);
                 Ok(())
             }
-            Stride::Lie(index) => {
+            Transition::Lie(index) => {
                 let lie = &self.system.lies.all()[index].0;
                 self.lied += u32::from(self.system.network.lies != Network::ANY);
                 self.deliver(self.node(lie.to).expect("lies go to nodes"), lie.msg.clone(), see)
@@ -358,7 +368,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         self.remove(index);
     }
 
-    fn take(&mut self, index: usize, see: &mut Seeing<'_, P::Msg>) -> Result<(), Fault> {
+    fn take(&mut self, index: usize, see: &mut StepHook<'_, P::Msg>) -> Result<(), Fault> {
         let node = self.pending[index].to;
         let msg = match &self.pending[index].work {
             Work::Offer(fault) => return Err(fault.clone()),
@@ -393,7 +403,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         &mut self,
         node: usize,
         msg: P::Msg,
-        see: &mut Seeing<'_, P::Msg>,
+        see: &mut StepHook<'_, P::Msg>,
     ) -> Result<(), Fault> {
         let process = self.nodes[node].process.as_mut().expect("only processes take steps");
         self.fx.clear();
@@ -479,8 +489,8 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             self.pending.retain(|old| {
                 let is_offer = matches!(old.work, Work::Action(_) | Work::Offer(_));
                 let mut is_offered = || {
-                    let place = new.iter().position(|work| *work == old.work);
-                    place.map(|place| new.remove(place)).is_some()
+                    let position = new.iter().position(|work| *work == old.work);
+                    position.map(|position| new.remove(position)).is_some()
                 };
                 old.to != node || !is_offer || is_offered()
             });

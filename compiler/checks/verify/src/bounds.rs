@@ -17,7 +17,8 @@ pub struct Bounds {
     pub given: Network,
     /// The maximum number of visited states.
     pub states_max: Option<u64>,
-    /// The same for a search that follows causes or forgets, and so has no reductions.
+    /// The same for the searches without reductions: those for the causal order, and those with
+    /// `[verify.forget]`.
     pub unreduced_states_max: u64,
     /// The maximum number of choices in a run.
     pub depth_max: Option<u32>,
@@ -72,8 +73,8 @@ pub struct Bounds {
 impl Bounds {
     /// The network for runs that must fulfil liveness properties.
     pub fn lossy(&self) -> Network {
-        // Liars can imitate duplicates. But they need not, and they keep no message from waiting
-        // for its turn on a link.
+        // A lie can replace a duplicate, with two exceptions: `--promises possible` must not count
+        // on lies, and on an ordered link the original message still blocks later ones.
         let is_imitated = self.keeping == Keeping::Always && self.given.links == Links::Unordered;
         let network = if is_imitated { self.network } else { self.given };
         Network {
@@ -97,7 +98,7 @@ impl Bounds {
 
     /// Whether partial-order reduction is enabled, and the network allows it.
     pub(crate) fn has_partial_order(&self) -> bool {
-        // If a message is not sent because an equal one is in flight, the time of delivery matters.
+        // With a limit on copies, a delivery does not commute with the sending of an equal message.
         self.network.copies == u32::MAX && self.reductions.contains(&ReductionKind::Order)
     }
 

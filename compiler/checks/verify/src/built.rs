@@ -19,16 +19,16 @@ use crate::lockstep::{Definition, Difference, Lockstep, Miscompilation};
 use crate::sent::content;
 use values::Values;
 
-/// The greatest number of runs.
+/// The maximum number of runs.
 const RUNS_MAX: u64 = 64;
 
-/// The greatest number of steps of a run.
+/// The maximum number of steps of a run.
 const STEPS_MAX: u64 = 400;
 
-/// The work for all runs together, in expressions that the definition evaluates: about a second.
+/// The budget for all runs together, in expressions that the definition evaluates: about a second.
 const WORK: u64 = 12_000_000;
 
-/// The least number of runs among which the work is shared: one of each kind.
+/// The minimum number of runs that share the budget: one of each kind.
 const RUNS_MIN: u64 = 4;
 
 /// The work of a step of the program, which may be behind a pipe.
@@ -48,8 +48,8 @@ pub struct Exercised {
 }
 
 /// Compares the processes that `install` returns with the definition of a deployment, which must be
-/// able to install its own. `system` has the types of the messages. The work is divided by
-/// `shares`, the number of such comparisons.
+/// able to install its own processes. `system` has the types of the messages. The work is divided
+/// by `shares`, the number of such comparisons.
 ///
 /// # Errors
 /// If the configuration does not describe a system.
@@ -72,7 +72,8 @@ pub fn confirm_built<P: Process, S: Schema<Msg = P::Msg>>(
     let mut exercised = Exercised::default();
     let mut left = WORK / shares;
     while exercised.runs < RUNS_MAX && left > STEP_WORK {
-        // A definition whose fuel was spent may have stored that as the fault of a constant.
+        // Each run gets a new evaluator: the last one may have cached the exhaustion of its fuel as
+        // the fault of a constant.
         let reference = deployment.reference().map_err(input)?;
         let definition = Definition { reference, observed: [].into() };
         let processes = deployment.config.internal().map(|loc| (loc, install(loc))).collect();

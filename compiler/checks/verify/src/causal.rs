@@ -1,7 +1,7 @@
-//! The round for a claim that marks cannot decide: it needs the causes of events, or its residuals
-//! are too many to be computed in advance.
+//! The round for a claim that marks cannot decide: it needs the causal order of events, or its
+//! residuals are too many to be computed in advance.
 //!
-//! The search visits each state once for each residual that a run leaves there, and with each
+//! The search visits each state once for each residual with which a run reaches it, and with each
 //! colouring of its locations and messages (`evc_claims`). So `before` is the causal order, and the
 //! search meets only the residuals of actual runs. There are no reductions.
 
@@ -12,8 +12,8 @@ use evc_interp::Message;
 use evc_runtime::ordering::tells_liars;
 use evc_runtime::{Loc, Send};
 use evc_search::{
-    BadTransition, Choice, Coverage, Flight, Limit, Monitor, MonitorState, Network, Progress,
-    SightId, State, StateGraph,
+    BadTransition, Choice, Coverage, Flight, LabelId, Limit, Monitor, MonitorState, Network,
+    Progress, State, StateGraph,
 };
 use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
@@ -38,18 +38,18 @@ const PROGRESS_STATES: usize = 256;
 /// Why some claims cannot be judged on infinite runs.
 const AGAIN_AND_AGAIN: &str = "it says that something happens infinitely often: use `convergence`";
 
-/// The sight of a step after which the run would violate the claim if it ended.
-const OPENS: SightId = SightId::new(0);
+/// The label of a step after which the run would violate the claim if it ended.
+const OPENS: LabelId = LabelId::new(0);
 
-/// The sight of a step after which it no longer would.
-const CLOSES: SightId = SightId::new(1);
+/// The label of a step after which it no longer would.
+const CLOSES: LabelId = LabelId::new(1);
 
-/// The sight of a step that violates the claim, whatever follows.
-const VIOLATES: SightId = SightId::new(2);
+/// The label of a step that violates the claim, whatever follows.
+const VIOLATES: LabelId = LabelId::new(2);
 
-/// The sight of a step that makes a difference to a residual which requires events infinitely
+/// The label of a step that makes a difference to a residual which requires events infinitely
 /// often.
-const RECURS: SightId = SightId::new(3);
+const RECURS: LabelId = LabelId::new(3);
 
 /// A state of the search.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -71,8 +71,8 @@ struct Search<'a> {
     samples: Samples,
     nodes: IndexSet<Node, FixedState>,
     runs: StateGraph<Message>,
-    /// The numbers of the events of the graph, by the choice and the sights.
-    events: IndexMap<(Choice<Message>, Vec<SightId>), u32, FixedState>,
+    /// The numbers of the events of the graph, by the choice and the labels.
+    events: IndexMap<(Choice<Message>, Vec<LabelId>), u32, FixedState>,
     /// The numbers of the messages and actions that have to happen in the end.
     due: IndexMap<Choice<Message>, u32, FixedState>,
     coverage: Coverage,
@@ -80,7 +80,7 @@ struct Search<'a> {
 
 /// Takes the round.
 pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
-    // A lie has other causes than the copy of a message for which it would stand.
+    // A lie cannot replace the copy of a message here, because it has other causes.
     let network = Network { due: round.due, ..task.bounds.lossy() };
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
@@ -128,13 +128,13 @@ impl<'a> Search<'a> {
                 {
                     let (successors, is_seen) = self.successors(&node, index, choice)?;
                     for after in successors {
-                        let sights = self.sights(node.residual, after.residual, is_seen)?;
-                        is_violated |= sights.contains(&VIOLATES);
+                        let labels = self.labels(node.residual, after.residual, is_seen)?;
+                        is_violated |= labels.contains(&VIOLATES);
                         let to = match after.residual {
                             Formula::FALSE => 1,
                             _ => self.nodes.insert_full(after).0,
                         };
-                        transitions.push((self.event(choice, sights), to as u32));
+                        transitions.push((self.event(choice, labels), to as u32));
                     }
                 }
             }
@@ -202,7 +202,7 @@ impl<'a> Search<'a> {
                 Choice::Lie(_) => colours_at(None),
                 _ => 0,
             };
-        let painted = causes | 1 << NEW_COLOUR;
+        let effect_colours = causes | 1 << NEW_COLOUR;
         let mut colours = node.colours.clone();
         let mut seen = None;
         let mut is_reported = false;
@@ -213,14 +213,14 @@ impl<'a> Search<'a> {
             let tells_liars = sends.iter().any(|send| tells_liars(liars, send.to, &send.msg.body));
             let places = part.outputs.iter().map(|output| output.to).chain([loc]).map(Some);
             for place in places.chain(tells_liars.then_some(None)) {
-                *colours.entry(place).or_default() |= painted;
+                *colours.entry(place).or_default() |= effect_colours;
             }
             seen = Some(part);
-            painted
+            effect_colours
         };
         let state = system.take_coloured(&node.state, index, &mut see);
         if is_reported {
-            // The rest of this run is unknown, so it is no counterexample.
+            // An observed class has faulted, so this run cannot be continued to a counterexample.
             let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
             return Ok((vec![node], false));
         }
@@ -293,29 +293,29 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// The sights of a step from one residual to another.
-    fn sights(
+    /// The labels of a step from one residual to another.
+    fn labels(
         &mut self,
         before: Formula,
         after: Formula,
         is_seen: bool,
-    ) -> Result<Vec<SightId>, Refused> {
+    ) -> Result<Vec<LabelId>, Refused> {
         let [_, was_open] = self.verdict(before)?;
         let [is_violated, is_open] = self.verdict(after)?;
         let recurs = is_seen && self.claim.violation.automaton.recurs(after);
-        let sights = [
+        let labels = [
             (VIOLATES, is_violated),
             (OPENS, is_open && !was_open),
             (CLOSES, was_open && !is_open),
             (RECURS, recurs),
         ];
-        Ok(sights.into_iter().filter_map(|(sight, is_seen)| is_seen.then_some(sight)).collect())
+        Ok(labels.into_iter().filter_map(|(label, is_seen)| is_seen.then_some(label)).collect())
     }
 
-    /// The number of the event of a choice with these sights.
-    fn event(&mut self, choice: &Choice<Message>, sights: Vec<SightId>) -> u32 {
+    /// The number of the event of a choice with these labels.
+    fn event(&mut self, choice: &Choice<Message>, labels: Vec<LabelId>) -> u32 {
         let task = self.task;
-        *self.events.entry((choice.clone(), sights)).or_insert_with_key(|(_, sights)| {
+        *self.events.entry((choice.clone(), labels)).or_insert_with_key(|(_, labels)| {
             let next = self.due.len() as u32;
             let due = task.is_due(choice).then(|| *self.due.entry(choice.clone()).or_insert(next));
             let plain = |flight: &Flight<Message>| Flight { colours: 0, ..flight.clone() };
@@ -325,14 +325,14 @@ impl<'a> Search<'a> {
                 Choice::Lose(flight) => Choice::Lose(plain(flight)),
                 other => other.clone(),
             };
-            self.runs.add_event(choice, due, sights.clone())
+            self.runs.add_event(choice, due, labels.clone())
         })
     }
 
     /// The result. A violation counts even if the states could not all be explored.
     fn conclude(mut self, mut explored: Result<(), Refused>) -> Outcome<Searched> {
         let bounds = &self.task.bounds;
-        self.runs.strengthen(|choice| self.task.is_strongly_fair(choice));
+        self.runs.set_strong_fairness(|choice| self.task.is_strongly_fair(choice));
         let claim = self.claim.claim;
         let first = self.verdicts.get(&self.claim.violation.automaton.formula).copied();
         let is_liveness = self.verdicts.values().any(|[now, at_end]| *at_end && !now);
@@ -343,25 +343,29 @@ impl<'a> Search<'a> {
             until: [CLOSES].into(),
         };
         let mut rules = Monitor::new(vec![open]);
-        rules.alarm(BadTransition { after: None, at: VIOLATES });
+        rules.add_bad_transition(BadTransition { after: None, at: VIOLATES });
         rules.let_stop(bounds.stops.clone());
         if cut.is_none() {
             rules.due(0);
         }
         let mut found = None;
         let mut needs_copies = false;
-        let breach = match first {
-            Some([true, _]) => Some(evc_search::Breach::before_any_step()),
-            _ => self.runs.breach(&rules, bounds.keeping),
+        let violating_run = match first {
+            Some([true, _]) => Some(evc_search::ViolatingRun::before_any_step()),
+            _ => self.runs.violating_run(&rules, bounds.keeping),
         };
-        if let Some(breach) = breach {
-            match self.task.confirm_breach(claim, &breach, self.observable.system.network())? {
+        if let Some(violating_run) = violating_run {
+            match self.task.confirm_violating_run(
+                claim,
+                &violating_run,
+                self.observable.system.network(),
+            )? {
                 Ok(confirmed) => found = Some(confirmed),
                 Err(Refuted::Merged) => needs_copies = true,
                 Err(refuted) => explored = Err(refuted.into()),
             }
         }
-        if self.runs.is_tired() || explored.is_err() {
+        if self.runs.is_budget_spent() || explored.is_err() {
             found.iter_mut().for_each(|found| found.length = Length::Any);
         }
         let evidence = match explored.err().or(cut) {
@@ -375,7 +379,7 @@ impl<'a> Search<'a> {
         };
         let (environment, role) = match is_liveness {
             true => (Environment::CompleteRuns, Role::Liveness),
-            false => (Environment::Searched, Role::Aside),
+            false => (Environment::Searched, Role::Auxiliary),
         };
         let claims = vec![(claim, evidence)];
         Ok(Searched {

@@ -22,25 +22,25 @@ use indexmap::{IndexMap, IndexSet};
 use crate::error::Outcome;
 use crate::history::History;
 use crate::interpreted::Interpreted;
-use crate::ledger::Ledger;
 use crate::lockstep::{Definition, Difference, Lockstep, Miscompilation};
 use crate::sent::content;
+use crate::step_log::StepLog;
 use crate::upgrade::Numbering;
 
-/// The work for the smallest search, in expressions that the definition evaluates: about a tenth of
-/// a second.
+/// The budget for the smallest search, in expressions that the definition evaluates: about a tenth
+/// of a second.
 const WORK_MIN: u64 = 1_200_000;
 
-/// The work for the largest search. More would also take too much memory.
+/// The budget for the largest search. More would also take too much memory.
 const WORK_MAX: u64 = 10 * WORK_MIN;
 
-/// The number of transitions of a search that pay for one unit of work.
+/// The budget grows by one unit for this many transitions of a search.
 const TRANSITIONS_PER_WORK: u64 = 8;
 
 /// The work of one step besides that of the definition.
 const STEP_WORK: u64 = 100;
 
-/// The least work for second steps, if the budget has that much left.
+/// The minimum budget for second steps, if the budget has that much left.
 const SECOND_STEPS_WORK: u64 = 100_000;
 
 /// The length up to which the processes after each prefix of a history are stored. A copy of the
@@ -58,26 +58,27 @@ pub struct Confirmed {
 }
 
 /// A compiled program with its definition.
-pub(crate) struct Subject {
+pub(crate) struct ProgramUnderTest {
     schema: Messages,
     definition: Definition,
     /// The initial process of each location.
     installed: BTreeMap<Loc, Option<Interpreted>>,
-    /// The places of its messages among those of histories, if these have others.
+    /// The map from its messages to those of the histories, if the two differ because of an
+    /// upgrade.
     numbering: Option<Numbering>,
 }
 
 /// Recorded steps, with the programs that have taken them.
 pub(crate) struct Recording {
-    pub(crate) ledger: Arc<Ledger>,
-    pub(crate) subjects: Vec<Subject>,
+    pub(crate) step_log: Arc<StepLog>,
+    pub(crate) programs: Vec<ProgramUnderTest>,
 }
 
 /// The recordings of some searches.
 #[derive(Default)]
 pub(crate) struct Recordings(Mutex<Vec<Recording>>);
 
-impl Subject {
+impl ProgramUnderTest {
     /// A program whose processes begin in these states.
     pub(crate) fn new(
         program: &Program,
@@ -123,10 +124,10 @@ impl Subject {
 }
 
 impl Recordings {
-    /// Adds a recording, unless a search has used its ledger before.
+    /// Adds a recording, unless a search has used its step log before.
     pub(crate) fn add(&self, recording: Recording) {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if !all.iter().any(|known| Arc::ptr_eq(&known.ledger, &recording.ledger)) {
+        if !all.iter().any(|known| Arc::ptr_eq(&known.step_log, &recording.step_log)) {
             all.push(recording);
         }
     }
@@ -142,38 +143,40 @@ pub(crate) fn affordable_work(transitions: u64) -> u64 {
     (transitions / TRANSITIONS_PER_WORK).clamp(WORK_MIN, WORK_MAX)
 }
 
-/// Compares the recorded steps as long as the budget lasts, and all landmarks in any case.
+/// Compares the recorded steps as long as the budget lasts, and the steps for branch coverage in
+/// any case.
 pub(crate) fn confirm(recordings: &[Recording], budget: u64) -> Result<Confirmed, Miscompilation> {
     let mut replays = Vec::new();
-    for Recording { ledger, subjects } in recordings {
-        for subject in subjects {
-            replays.push((Replay::new(subject)?, ledger));
+    for Recording { step_log, programs } in recordings {
+        for under_test in programs {
+            replays.push((Replay::new(under_test)?, step_log));
         }
     }
     let mut left = budget;
     let mut confirmed = Confirmed { transitions: 0, is_whole: true };
     let shares = (1..=replays.len() as u64).rev();
-    for ((replay, ledger), shares) in replays.iter_mut().zip(shares) {
+    for ((replay, step_log), shares) in replays.iter_mut().zip(shares) {
         let share = left / shares;
-        let mut sample = ledger.sample().into_iter().peekable();
+        let mut sample = step_log.sample().into_iter().peekable();
         while let Some(history) = sample.next_if(|_| replay.work < share) {
             replay.take_if_new(&history)?;
         }
         confirmed.transitions += replay.transitions();
-        confirmed.is_whole &= ledger.is_whole() && sample.peek().is_none();
+        confirmed.is_whole &= step_log.is_whole() && sample.peek().is_none();
         replay.take_second_steps(share.min(replay.work.saturating_mul(2) + SECOND_STEPS_WORK))?;
         left = left.saturating_sub(replay.work);
     }
-    // The landmarks depend on the order of threads, so they come last and are not counted.
-    for (replay, ledger) in &mut replays {
-        ledger.landmarks().iter().try_for_each(|history| replay.take(history))?;
+    // The steps for branch coverage depend on the order of threads, so they come last and are not
+    // counted.
+    for (replay, step_log) in &mut replays {
+        step_log.branch_coverage().iter().try_for_each(|history| replay.take(history))?;
     }
     Ok(confirmed)
 }
 
 /// The steps of a program that the definition has taken so far.
 struct Replay<'s> {
-    subject: &'s Subject,
+    under_test: &'s ProgramUnderTest,
     /// The states of the compiled processes, each with the messages that it has handled.
     states: IndexMap<(Loc, Option<Interpreted>), IndexSet<Message, FixedState>, FixedState>,
     /// The processes after histories, by the digests of these.
@@ -197,20 +200,20 @@ struct Reached {
 
 impl<'s> Replay<'s> {
     /// Compares the initial processes.
-    fn new(subject: &'s Subject) -> Result<Self, Miscompilation> {
+    fn new(under_test: &'s ProgramUnderTest) -> Result<Self, Miscompilation> {
         let mut replay = Self {
-            subject,
+            under_test,
             states: IndexMap::default(),
             stored: BTreeMap::new(),
             compared: BTreeSet::new(),
             merging: Vec::new(),
             work: 0,
         };
-        for (loc, process) in &subject.installed {
+        for (loc, process) in &under_test.installed {
             let history = History::empty(*loc);
-            let both = Lockstep::new(*loc, process.clone(), &subject.definition);
+            let both = Lockstep::new(*loc, process.clone(), &under_test.definition);
             let reached = both.and_then(|both| replay.arrive(&history, both, 0));
-            reached.map_err(|difference| subject.miscompilation(&history, difference))?;
+            reached.map_err(|difference| under_test.miscompilation(&history, difference))?;
         }
         Ok(replay)
     }
@@ -245,7 +248,7 @@ impl<'s> Replay<'s> {
         };
         for history in longer.iter().rev() {
             let after = self.step(reached, history);
-            reached = after.map_err(|found| self.subject.miscompilation(history, found))?;
+            reached = after.map_err(|found| self.under_test.miscompilation(history, found))?;
         }
         Ok(())
     }
@@ -254,8 +257,8 @@ impl<'s> Replay<'s> {
     fn step(&mut self, before: Reached, history: &History) -> Result<Reached, Difference> {
         let Reached { mut both, state, length } = before;
         let (_, msg) = history.split_last().expect("a step has a message");
-        if let Some(received) = self.subject.received(msg) {
-            let schema = &self.subject.schema;
+        if let Some(received) = self.under_test.received(msg) {
+            let schema = &self.under_test.schema;
             self.measure(|fuel| both.step(schema, received, fuel))?;
             self.states[state].insert(msg.clone());
         }
@@ -286,7 +289,7 @@ impl<'s> Replay<'s> {
     }
 
     fn compare_offers(&mut self, reached: &Reached) -> Result<(), Difference> {
-        let schema = &self.subject.schema;
+        let schema = &self.under_test.schema;
         self.measure(|fuel| reached.both.offers(schema, fuel)).map(drop)
     }
 
@@ -302,7 +305,7 @@ impl<'s> Replay<'s> {
                 }
                 if turn == 0 {
                     let compared = self.compare_offers(&self.stored[&history.digest()].clone());
-                    compared.map_err(|found| self.subject.miscompilation(&history, found))?;
+                    compared.map_err(|found| self.under_test.miscompilation(&history, found))?;
                 }
                 let handled = &self.states[self.stored[&history.digest()].state];
                 if turn < handled.len() {

@@ -1,4 +1,4 @@
-//! Checks convergences: what holds from some time on.
+//! Checks convergences: conditions that hold from some time on.
 //!
 //! The whole state graph is explored, as for other liveness properties. In each state, the class of
 //! a convergence has the values that it would have at an event at which nothing happens, so the
@@ -21,7 +21,7 @@ use crate::findings::{Ending, Environment, Role, Searched};
 use crate::process::DifferentialProcess;
 use crate::round::{Reason, Round};
 use crate::supervisor::Meter;
-use crate::task::{Task, Unobserving};
+use crate::task::{ObservationFilter, Task};
 
 /// Why the states of a search do not decide some convergences.
 const ABOUT_EVENTS: &str = "its body is about events, but a search knows only states: keep the \
@@ -46,10 +46,10 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     };
     let observable = match task.observe(&observed, network)? {
         Ok(observable) => observable,
-        Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::Apart)),
+        Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::OneClaimEach)),
         Err(reason) => return Ok(Searched::refused(claims, &reason).into()),
     };
-    let mut observer = Unobserving::new(Some(observable.observations.clone()));
+    let mut observer = ObservationFilter::new(Some(observable.observations.clone()));
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check = LivenessCheck::new(
         &observable.system,
@@ -58,7 +58,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         &bounds.options(),
         &mut progress,
     );
-    check.runs.strengthen(|choice| task.is_strongly_fair(choice));
+    check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
     observable.check()?;
     let nodes = evc_deployment::machines(&task.plain, task.deployment.config.internal())?;
     let nodes: Vec<Loc> =
@@ -70,23 +70,26 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         let nothing = observable.observations.schema.boot();
         let mut states = States::new(&task.reference, claim, observed, nothing, &nodes, &messages);
         let is_due = meter.poll().is_continue();
-        let breach = is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
-        let mut breach = breach.flatten();
-        if breach.is_none() && states.obstacle.is_some() {
+        let violating_run =
+            is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
+        let mut violating_run = violating_run.flatten();
+        if violating_run.is_none() && states.obstacle.is_some() {
             // A whole run may decide what its last state does not. If the run goes on for ever,
             // later events could change that verdict.
             states.suspects_undecided = true;
             let suspect = check.divergence(&mut states, bounds.keeping, &bounds.stops);
-            breach = suspect.filter(|suspect| suspect.repeated == 0);
+            violating_run = suspect.filter(|suspect| suspect.repeated == 0);
         }
         if states.has_fault {
             if claims.len() > 1 {
-                return Ok(Ending::Again(Reason::Apart));
+                return Ok(Ending::Again(Reason::OneClaimEach));
             }
             states.obstacle = observer.obstacle().or(states.obstacle);
-            breach = breach.filter(|breach| !observable.has_observed_fault(&breach.choices));
+            violating_run = violating_run
+                .filter(|violating_run| !observable.has_observed_fault(&violating_run.choices));
         }
-        let confirmed = breach.map(|breach| task.confirm_breach(claim, &breach, network));
+        let confirmed = violating_run
+            .map(|violating_run| task.confirm_violating_run(claim, &violating_run, network));
         let evidence = match (confirmed.transpose()?, states.obstacle) {
             (Some(Ok(found)), _) => {
                 searched.found = Found::shorter(searched.found, found);
@@ -101,7 +104,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         };
         searched.claims.push((claim, evidence));
     }
-    if check.runs.is_tired() {
+    if check.runs.is_budget_spent() {
         searched.found.iter_mut().for_each(|found| found.length = Length::Any);
     }
     let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
@@ -139,14 +142,14 @@ struct States<'a> {
     numbers: BTreeMap<Vec<Value>, u32>,
     /// Whether the values at two locations, given by their numbers, satisfy the claim; `None` if
     /// they do not decide it.
-    right: BTreeMap<Vec<u32>, Option<bool>>,
-    /// Whether a state counts as wrong if its values do not decide the claim.
+    verdicts: BTreeMap<Vec<u32>, Option<bool>>,
+    /// Whether a state counts as illegitimate if its values do not decide the claim.
     suspects_undecided: bool,
-    /// Whether it says something of any state.
+    /// Whether the claim applies to some state.
     applies: bool,
     /// The types of which only the occurring values were tried, with their maximum number.
     samples: Samples,
-    /// Why it cannot be evaluated, if so.
+    /// The reason, if the claim cannot be evaluated.
     obstacle: Option<Refused>,
     /// Whether a process has no observations because a class has faulted.
     has_fault: bool,
@@ -170,7 +173,7 @@ impl<'a> States<'a> {
             messages,
             values: Vec::new(),
             numbers: BTreeMap::new(),
-            right: BTreeMap::new(),
+            verdicts: BTreeMap::new(),
             suspects_undecided: false,
             applies: false,
             samples: Samples::new(),
@@ -183,7 +186,7 @@ impl<'a> States<'a> {
     fn judge(&mut self, observed: &[(Loc, u32)]) -> bool {
         let mut key: Vec<u32> = observed.iter().map(|(_, number)| *number).collect();
         key.sort_unstable();
-        if let Some(known) = self.right.get(&key) {
+        if let Some(known) = self.verdicts.get(&key) {
             return known.unwrap_or(!self.suspects_undecided);
         }
         let values = |number: u32| self.values[number as usize].clone();
@@ -191,7 +194,7 @@ impl<'a> States<'a> {
         let verdict = self.reference.judge_states(self.claim, &states, self.messages);
         self.applies |= matches!(verdict, Verdict::Held(_) | Verdict::Violated(_));
         let is_decided = !matches!(verdict, Verdict::NotEvaluated(_));
-        let is_right = is_decided.then_some(!matches!(verdict, Verdict::Violated(_)));
+        let is_legitimate = is_decided.then_some(!matches!(verdict, Verdict::Violated(_)));
         match verdict {
             Verdict::Held(samples) => {
                 for Sample { ty, values } in samples {
@@ -205,8 +208,8 @@ impl<'a> States<'a> {
             Verdict::NotEvaluated(obstacle) => self.obstacle = Some(Refused::new(obstacle)),
             Verdict::Violated(_) | Verdict::Vacuous(_) => {}
         }
-        self.right.insert(key, is_right);
-        is_right.unwrap_or(!self.suspects_undecided)
+        self.verdicts.insert(key, is_legitimate);
+        is_legitimate.unwrap_or(!self.suspects_undecided)
     }
 }
 
@@ -237,21 +240,21 @@ impl StateJudge<DifferentialProcess> for States<'_> {
         }))
     }
 
-    fn is_right(&mut self, observed: &[(Loc, u32)]) -> bool {
+    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool {
         if observed.iter().any(|(_, number)| *number == UNKNOWN) {
             return true;
         }
         let relates_two = self.reference.relates_two(self.claim);
-        let mut is_right = true;
+        let mut is_legitimate = true;
         for (at, one) in observed.iter().enumerate() {
             if !relates_two {
-                is_right &= self.judge(&[*one]);
+                is_legitimate &= self.judge(&[*one]);
                 continue;
             }
             for other in &observed[at + 1..] {
-                is_right &= self.judge(&[*one, *other]);
+                is_legitimate &= self.judge(&[*one, *other]);
             }
         }
-        is_right
+        is_legitimate
     }
 }

@@ -11,7 +11,7 @@ use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
-use evc_search::{Breach, Choice, Delays, Network};
+use evc_search::{Choice, Delays, Network, ViolatingRun};
 
 use crate::error::{Outcome, VerifyError, input};
 use crate::fairness::{self, Lasso};
@@ -83,8 +83,8 @@ impl Found {
     }
 }
 
-/// A suspicion: in a run, an obligation has stayed open long after the last failure. No state has
-/// repeated, so later steps may still fulfil it.
+/// A suspected violation of liveness: in a run, an obligation has stayed open long after the last
+/// failure. No state has repeated, so later steps may still fulfil it.
 pub struct Stall {
     /// The beginning of the run, with the obligation as the violation of its claim.
     pub found: Found,
@@ -94,7 +94,7 @@ pub struct Stall {
     pub steps: u64,
 }
 
-/// A run that seems to violate something.
+/// A candidate counterexample, which the definition has still to confirm.
 pub(crate) struct Suspect<'c> {
     pub(crate) network: Network,
     /// The claim that it seems to violate, unless it ends in a fault.
@@ -105,7 +105,7 @@ pub(crate) struct Suspect<'c> {
     pub(crate) is_shortest: bool,
 }
 
-/// Why a suspect is no counterexample.
+/// Why a candidate is not a counterexample.
 pub(crate) enum Refuted {
     /// The definition of the language does not confirm it, for this reason.
     Judged(Refused),
@@ -170,7 +170,8 @@ impl Task<'_> {
         }
         let is_by_prefix =
             !is_shortest && end == End::Any && judged(&whole.with_cut(true))?.is_ok();
-        // The choices that are possible, if these still violate the claim.
+        // The test for shortening: it returns the possible choices, if these still violate the
+        // claim.
         let violates = |choices: &[Choice<Message>]| {
             if self.supervisor.is_over() {
                 return Ok(None);
@@ -193,10 +194,10 @@ impl Task<'_> {
         };
         for at in 0..choices.len() {
             let Choice::Duplicate(flight) = &choices[at] else { continue };
-            let mut calmer = choices.clone();
-            calmer[at] = Choice::Deliver(flight.clone());
-            if violates(&calmer)?.is_some_and(|made| made.len() == choices.len()) {
-                choices = calmer;
+            let mut without_duplicate = choices.clone();
+            without_duplicate[at] = Choice::Deliver(flight.clone());
+            if violates(&without_duplicate)?.is_some_and(|made| made.len() == choices.len()) {
+                choices = without_duplicate;
             }
         }
         let replayed = setup.replay(&choices)?;
@@ -223,12 +224,12 @@ impl Task<'_> {
         }))
     }
 
-    /// The nodes at which something still has to happen at the end of a run.
+    /// The nodes at which a choice is still due at the end of a run.
     pub(crate) fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
         replayed.next.iter().filter(|choice| self.is_due(choice)).map(Choice::loc).collect()
     }
 
-    /// Whether a run is complete, if some nodes stop that may do so.
+    /// Whether a run is complete once its waiting nodes stop, and the bounds allow these stops.
     pub(crate) fn may_end(&self, replayed: &Replayed) -> bool {
         self.bounds.stops.allow(&self.waiting(replayed))
     }
@@ -262,14 +263,14 @@ impl Task<'_> {
 
     /// Replays a run through the state graph. A search does not say which of several equal messages
     /// arrives, so each is tried in turn.
-    pub(crate) fn confirm_breach(
+    pub(crate) fn confirm_violating_run(
         &self,
         claim: Claim,
-        breach: &Breach<Message>,
+        violating_run: &ViolatingRun<Message>,
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
-        let cycle = &breach.choices[breach.choices.len() - breach.repeated..];
-        self.confirm_lasso(claim, breach, cycle, network)
+        let cycle = &violating_run.choices[violating_run.choices.len() - violating_run.repeated..];
+        self.confirm_lasso(claim, violating_run, cycle, network)
     }
 
     /// Confirms a run on `network`, which may merge equal messages. Its cycle has the choices
@@ -277,28 +278,30 @@ impl Task<'_> {
     pub(crate) fn confirm_lasso(
         &self,
         claim: Claim,
-        breach: &Breach<Message>,
+        violating_run: &ViolatingRun<Message>,
         again: &[Choice<Message>],
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
         let lossy = self.bounds.lossy();
-        let twice = [&breach.choices, again].concat();
+        let twice = [&violating_run.choices, again].concat();
         let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
-        if merges && !self.is_real(breach, &self.setup(lossy).try_replay(&twice, &[])?, again) {
+        if merges
+            && !self.is_real(violating_run, &self.setup(lossy).try_replay(&twice, &[])?, again)
+        {
             return Ok(Err(Refuted::Merged));
         }
-        self.replay_lasso(claim, breach, again, lossy)
+        self.replay_lasso(claim, violating_run, again, lossy)
     }
 
     /// Like [`Self::confirm_lasso`], for a run that is possible on `network`.
     pub(crate) fn replay_lasso(
         &self,
         claim: Claim,
-        breach: &Breach<Message>,
+        violating_run: &ViolatingRun<Message>,
         again: &[Choice<Message>],
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
-        let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
+        let ViolatingRun { choices, is_complete, repeated, could_keep, stopped } = violating_run;
         let setup = self.setup(network);
         let twice = [choices, again].concat();
         let mut copies = Vec::new();
@@ -322,7 +325,7 @@ impl Task<'_> {
             };
             match judged {
                 Ok(violation) => {
-                    let starved = match self.starved(breach, &longer.choices, network)? {
+                    let starved = match self.starved(violating_run, &longer.choices, network)? {
                         Ok(starved) => starved,
                         Err(reason) => return Ok(Err(Refuted::Judged(reason))),
                     };
@@ -355,17 +358,17 @@ impl Task<'_> {
     /// strongly fair one does. `twice` are the choices of the run, and then of its cycle again.
     fn starved(
         &self,
-        breach: &Breach<Message>,
+        violating_run: &ViolatingRun<Message>,
         twice: &[Choice<Message>],
         network: Network,
     ) -> Outcome<Result<Option<MessageId>, Refused>> {
         let hir = self.reference.hir();
-        if breach.repeated == 0 || !hir.messages.iter().any(|message| message.is_fair()) {
+        if violating_run.repeated == 0 || !hir.messages.iter().any(|message| message.is_fair()) {
             return Ok(Ok(None));
         }
-        let (once, again) = twice.split_at(breach.choices.len());
-        let (stem, cycle) = once.split_at(once.len() - breach.repeated);
-        let lasso = Lasso { stem, cycles: [cycle, again], stopped: &breach.stopped };
+        let (once, again) = twice.split_at(violating_run.choices.len());
+        let (stem, cycle) = once.split_at(once.len() - violating_run.repeated);
+        let lasso = Lasso { stem, cycles: [cycle, again], stopped: &violating_run.stopped };
         let (system, _) = self.setup(network).system(None)?;
         let starved = lasso.starved(&system);
         let fair =
@@ -379,24 +382,24 @@ impl Task<'_> {
         })
     }
 
-    /// Whether a run of a search that merges equal messages is possible without that, and as
-    /// complete. `replayed` has taken its choices, and then the `cycle` again.
+    /// Whether a run of a search that merges equal messages is also possible without merging, and
+    /// is then still complete. `replayed` has taken its choices, and then the `cycle` again.
     fn is_real(
         &self,
-        breach: &Breach<Message>,
+        violating_run: &ViolatingRun<Message>,
         replayed: &Replayed,
         cycle: &[Choice<Message>],
     ) -> bool {
         let is_left = |choice: &Choice<Message>| match choice {
             Choice::Deliver(flight) => {
                 self.is_due(choice)
-                    && !breach.stopped.contains(&flight.to)
+                    && !violating_run.stopped.contains(&flight.to)
                     && !is_needed(flight, cycle)
             }
             _ => false,
         };
-        let is_prefix = !breach.is_complete && cycle.is_empty();
-        replayed.choices.len() == breach.choices.len() + cycle.len()
+        let is_prefix = !violating_run.is_complete && cycle.is_empty();
+        replayed.choices.len() == violating_run.choices.len() + cycle.len()
             && (is_prefix || !replayed.next.iter().any(is_left))
     }
 
@@ -415,7 +418,7 @@ impl Task<'_> {
             match violation.variables.iter().any(is_late) {
                 true => Err(Refused::new(
                     "the search found a run that repeats forever, but each repetition fulfils \
-                     what the one before left open",
+                     the obligations of the one before",
                 )),
                 false => Ok(violation),
             }

@@ -20,7 +20,7 @@ use crate::task::Task;
 
 /// The refined specification.
 pub(crate) struct Distributed {
-    /// Why it has no processes at the external locations, if so.
+    /// The reason, if its processes cannot be installed at the external locations.
     outside: Option<Refused>,
     /// The direction of each of its messages.
     directions: Vec<Direction>,

@@ -54,7 +54,8 @@ pub enum Conflict {
     TimedUpgrade,
     /// Deadlines and `[verify.forget]`.
     #[error(
-        "`[verify.forget]` cannot be combined with `within`: it would forget which deadlines are due"
+        "`[verify.forget]` cannot be combined with `within`: it would forget which deadlines \
+         are due"
     )]
     ForgottenDeadlines,
     /// An upgrade in which a deadline is gone, or an action becomes one.

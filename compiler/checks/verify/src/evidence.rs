@@ -1,4 +1,4 @@
-//! Evidence: what a round has found out about one claim.
+//! Evidence: the result of a round for one claim.
 
 use evc_claims::{Refused, Samples};
 

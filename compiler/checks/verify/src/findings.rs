@@ -57,7 +57,7 @@ pub enum Status {
     Held(Samples),
     /// No explored run violates it, but not all runs were explored.
     Covered,
-    /// It was not checked, because something else is violated.
+    /// It was not checked, because another claim is violated, or a step faults.
     Unasked,
     /// It could not be evaluated, for this reason.
     NotEvaluated(String),
@@ -112,7 +112,7 @@ pub(crate) struct Searched {
     pub(crate) claims: Vec<(Claim, Evidence)>,
     /// The runs that it is about.
     pub(crate) environment: Environment,
-    /// A run that violates something.
+    /// A counterexample.
     pub(crate) found: Option<Found>,
     /// The limit that has ended it.
     pub(crate) limit: Option<Limit>,
@@ -123,12 +123,12 @@ pub(crate) struct Searched {
     pub(crate) applications: Vec<Application>,
 }
 
-/// The role of a search, with its additions to a report.
+/// The role of a search, with the data that it adds to the report.
 #[derive(Default)]
 pub(crate) enum Role {
     /// Nothing.
     #[default]
-    Aside,
+    Auxiliary,
     /// It visits the states for a refinement, and says whether that shows that no step faults.
     Refinement { is_free_of_faults: bool, remarks: Remarks },
     /// It visits the states for faults and safety properties.
@@ -144,13 +144,14 @@ pub(crate) enum Role {
 /// Remarks on a search for refinements, or for faults and safety properties.
 #[derive(Default)]
 pub struct Remarks {
-    /// The number of local transitions, if known.
+    /// The number of local transitions, if the local analysis has explored each process alone.
     pub alone: Option<u64>,
     /// The interchangeable locations, or why there are none, if that is worth reporting.
     pub symmetry: Option<String>,
     /// Whether saturation has left out steps.
     pub is_saturated: bool,
-    /// The fault of a step in some run, if a limit ended the search for this run.
+    /// A fault that some run has, if a limit has ended the search for that run, so that it cannot
+    /// be shown.
     pub unshown: Option<Fault>,
 }
 
@@ -173,7 +174,7 @@ impl Searched {
 pub struct Findings {
     /// The verdicts on the claims, in order.
     pub claims: Vec<Judgement>,
-    /// A run that violates something, if one was found.
+    /// A counterexample, if one was found.
     pub found: Option<Found>,
     /// Whether `found` is a random run that contradicts a claim verified by a search.
     pub is_contradicted: bool,
@@ -190,7 +191,7 @@ pub struct Findings {
     /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
     /// each part.
     pub growth: Vec<String>,
-    /// The parts of the specification that were not reached, unless a run violates something.
+    /// The parts of the specification that were not reached, unless there is a counterexample.
     pub unreached: Unreached,
     /// The coverage of the search for faults and safety properties.
     pub coverage: Coverage,
@@ -250,7 +251,7 @@ impl Findings {
         let is_wider = self.coverage.states < coverage.states;
         let counts = limit.is_none() || self.found.is_some();
         match role {
-            Role::Aside => {}
+            Role::Auxiliary => {}
             Role::Refinement { is_free_of_faults, remarks } => {
                 if is_wider || counts {
                     self.coverage = coverage;
@@ -317,7 +318,7 @@ impl Findings {
         self.claims.insert(place, Judgement { claim, status, environment: Environment::Searched });
     }
 
-    /// Takes back all verdicts, because what the searches have observed cannot be trusted.
+    /// Takes back all verdicts, because the observations of the searches cannot be trusted.
     pub(crate) fn withdraw(&mut self, reason: &str) {
         self.found.take_if(|found| found.claim.is_some());
         self.stall = None;
@@ -343,8 +344,8 @@ impl Findings {
         self.confirmation = Some(Err(miscompilation));
     }
 
-    /// Records what liars have tried. No claim is known to hold if they could send more. That is
-    /// also so after a violation, which ends the rounds in which they get more values.
+    /// Records the lies that were tried. No claim is known to hold if they could send more. The
+    /// same holds after a violation, because liars then get no further values.
     pub(crate) fn record_lies(&mut self, lying: Lying) {
         let is_open = self.found.is_some() || lying.gap().is_some();
         for judgement in self.claims.iter_mut().filter(|_| is_open) {

@@ -238,8 +238,8 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
             size.number
         ),
         Part::Body(header) => format!(
-            "messages `{header}` grow, {reached}: bound them in `[verify.only]`, or forget their rounds \
-             in `[verify.forget]`"
+            "messages `{header}` grow, {reached}: bound them in `[verify.only]`, or forget their \
+             rounds in `[verify.forget]`"
         ),
         Part::Variable(name, node) => {
             let sources = &deployment.analysis.sources;

@@ -1,12 +1,13 @@
 //! The messages that the nodes of liars send to other nodes in runs without liars.
 //!
 //! A liar can behave like an honest node, but a search with liars does not run their processes.
-//! There are two ways to find what these send, and neither ends for all systems:
+//! There are two ways to find the messages of these processes, and neither ends for all systems:
 //!
 //! - A search of the system without liars finds exactly these messages.
-//! - The processes of the liars are explored alone, with all that a search with liars has sent to
-//!   them. If the liars can send every message that results, that search contains every run without
-//!   liars, by induction on its length. This suits large systems, but not a process that counts.
+//! - The processes of the liars are explored alone, with all messages that they have received in a
+//!   search with liars. If the liars can send every message that results, that search contains
+//!   every run without liars, by induction on its length. This suits large systems, but not a
+//!   process that counts.
 //!
 //! They take turns, with growing effort.
 
@@ -17,8 +18,8 @@ use evc_interp::Message;
 use evc_liars::{Gap, Listing};
 use evc_runtime::{Loc, Schema, Send};
 use evc_search::{
-    Faults, LocalReachability, Model, Monitor, Network, Observer, Options, Outputs, Progress,
-    Reduction, SightId, System, Verdict,
+    Faults, LabelId, LocalReachability, Model, Monitor, Network, Observer, Options, Outputs,
+    Progress, Reduction, System, Verdict,
 };
 
 use crate::error::{Outcome, input};
@@ -81,10 +82,10 @@ impl HonestRuns {
                 }
             }
             let mut sends = Sends::new(&task.deployment);
-            let system = alone(task, &honest, to_liars)?;
+            let system = liars_system(task, &honest, to_liars)?;
             let mut goes_on = within(&task.bounds, u64::MAX, meter);
             if LocalReachability::new(&system, &mut sends, effort.steps, &mut goes_on).is_some() {
-                // With few lies, the search has not got as far as some runs without liars.
+                // With few lies, the search may have missed messages that runs without liars have.
                 sends.found.extend(self.sample.iter().cloned());
                 return Ok(Listing::all(sends.found));
             }
@@ -107,7 +108,7 @@ fn search(
         deployment: honest,
         unhandled: Unhandled::Dropped,
         lies: None,
-        memory: None,
+        program_cache: None,
         ..task.setup(network)
     };
     let (system, filter) = setup.system(None)?;
@@ -120,7 +121,7 @@ fn search(
 }
 
 /// The system of the liars' processes, with the messages that come to them from elsewhere.
-fn alone(
+fn liars_system(
     task: &Task<'_>,
     honest: &Deployment,
     to_liars: &Addressed,
@@ -157,7 +158,7 @@ impl<'a> Sends<'a> {
 }
 
 impl Observer<DifferentialProcess> for Sends<'_> {
-    fn see(&mut self, loc: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+    fn see(&mut self, loc: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
         if self.liars.contains(&loc) {
             let to_others = sends.iter().filter(|send| self.others.contains(&send.to));
             self.found.extend(to_others.map(|send| (send.to, send.msg.clone())));

@@ -14,13 +14,14 @@ use crate::findings::{Findings, Status};
 use crate::random_runs::{LENGTHS, random_run, repeating_less};
 use crate::task::Task;
 
-/// The greatest number of runs for one claim.
+/// The maximum number of runs for one claim.
 const RUNS_MAX: u64 = 300;
 
-/// The greatest work for one claim, in expressions that the definition evaluates.
+/// The budget for one claim, in expressions that the definition evaluates.
 const WORK_MAX: u64 = 15_000_000;
 
-/// Takes back the verdict `held` from each claim with ignored hypotheses that no run is found for.
+/// Takes back the verdict `held` from a claim with ignored hypotheses, unless a random run
+/// satisfies them.
 pub(crate) fn require_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     for judgement in &mut findings.claims {
         if matches!(judgement.status, Status::Held(_))

@@ -26,7 +26,7 @@ pub(crate) struct Instances {
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
-    /// The general claims that fail for a key that occurs nowhere.
+    /// The general claims that fail for a fresh key: one that occurs in no run.
     open: Vec<Claim>,
     /// The values that may occur, and those that certainly do.
     occurring: Occurring,
@@ -178,8 +178,8 @@ impl Instances {
         if self.tried.is_empty() {
             return Ok(false);
         }
-        // The definition of the language tries no key that occurs nowhere, so such a key shows no
-        // violation. It only shows that other values matter.
+        // The definition of the language tries no fresh key, so a failure for such a key is not a
+        // violation. It only shows that the claim depends on further values.
         if let Some((claim, _)) = findings.found.as_ref().and_then(|found| found.claim.as_ref())
             && let Instance { of, values, .. } = self.instance(*claim)
             && let Some(Ok(tried)) = self.tried.get(of)
@@ -301,7 +301,7 @@ impl Instances {
     }
 }
 
-/// Why a claim that no run violates for some values is not decided.
+/// Why a claim is not evaluated although it holds for all values that were tried.
 fn other_values_matter(samples: &Samples) -> String {
     let tried = samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values });
     let tried: Vec<String> = tried.map(|sample| sample.to_string()).collect();

@@ -3,17 +3,17 @@
 use evc_interp::{Machine, Memoized, Message};
 use evc_runtime::{Effects, Fault, Process, Value};
 
-use crate::upgrade::Mixed;
+use crate::upgrade::UpgradingNode;
 
-/// An interpreted process, whose steps may be remembered.
+/// An interpreted process, whose steps may be memoized.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Interpreted {
     /// It computes each step.
     Machine(Box<Machine>),
-    /// It remembers the parts of its steps.
+    /// It memoizes the parts of its steps.
     Memoized(Memoized),
-    /// It turns from one version to another.
-    Mixed(Box<Mixed>),
+    /// It is upgraded from one version to another.
+    Upgrading(Box<UpgradingNode>),
 }
 
 impl Interpreted {
@@ -32,7 +32,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.step(msg, fx),
             Self::Memoized(machine) => machine.step(msg, fx),
-            Self::Mixed(node) => node.step(msg, fx),
+            Self::Upgrading(node) => node.step(msg, fx),
         }
     }
 
@@ -40,7 +40,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.offer(fx),
             Self::Memoized(machine) => machine.offer(fx),
-            Self::Mixed(node) => node.offer(fx),
+            Self::Upgrading(node) => node.offer(fx),
         }
     }
 
@@ -48,7 +48,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.halted(),
             Self::Memoized(machine) => machine.halted(),
-            Self::Mixed(node) => node.halted(),
+            Self::Upgrading(node) => node.halted(),
         }
     }
 
@@ -56,7 +56,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.state(),
             Self::Memoized(machine) => machine.state(),
-            Self::Mixed(node) => node.state(),
+            Self::Upgrading(node) => node.state(),
         }
     }
 }

@@ -15,22 +15,40 @@
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
 //! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
 //! | `liveness` | a complete run that violates a claim |
-//! | `convergence` | a complete run that ends in a wrong state, or is in one infinitely often |
+//! | `convergence` | a complete run that ends in an illegitimate state, or keeps returning to one |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
 //! | `forgetting` | a fault or a violation, in states that it compares by their views |
 //! | `random_runs` | a violation that the searches have missed |
 //!
-//! Long random runs, which are `mixed`, take turns with a large search or replace it.
+//! Long random runs (`mixed`) take turns with a large search (`large_search`), or replace it.
 //!
-//! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
-//! begin with another version. `growth` finds out why a search does not end. `observed_fault`
-//! handles faults in classes that only claims observe, and `causal/application` looks for a run to
-//! which a claim applies. `unreached` lists the parts of the specification that no round has seen.
+//! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes begin
+//! with another version. `growth` measures some mixed runs, to explain why a search does not end.
+//! `observed_fault` handles faults in classes that only claims observe, and `causal/application`
+//! looks for a run to which a claim applies. `unreached` lists the parts of the specification that
+//! no round has seen.
 //!
 //! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
-//! has its `history`, and a `ledger` keeps the steps, or a sample of them. In the `confirmation`,
+//! has its `history`, and a `step_log` keeps the steps, or a sample of them. In the `confirmation`,
 //! the definition of the language takes these steps in `lockstep` with the compiled processes.
 //! `built` does the same for random runs of a program that was built.
+//!
+//! # Terms
+//!
+//! Those of `evc_claims` and `evc_search` apply too.
+//!
+//! | term | is |
+//! |---|---|
+//! | the definition | `evc_reference`, the evaluator that defines the language |
+//! | round | one search for some claims; with `[verify.forget]`, also a round of the protocol |
+//! | trial | a short first round, which is repeated with more reductions if the system is large |
+//! | observation | a value of a class, which a process sends as a further message for a monitor |
+//! | complete run | a fair run: an infinite one, or one that ends with no choice due |
+//! | application | a run that satisfies the hypotheses of a claim, so that it is not vacuous |
+//! | obstacle | a reason why a round cannot decide a claim |
+//! | calm phase | the end of a mixed run, without failures (`--calm`) |
+//! | stall | an obligation that stays open during a whole calm phase |
+//! | shadow | in an upgrade, the machine of a node that has only the observed classes |
 //!
 //! # From the text of a claim to its verdict
 //!
@@ -54,8 +72,8 @@
 //! For a refinement, the other specification is explored first and kept as a minimal table; the
 //! search then visits pairs of a state of the system and one of that table. For `linearizable`, the
 //! states of the table are sets of linearizations, computed on demand. With liars, searches are
-//! repeated with all values that the liars have learned, and share `memory`. `honest` finds
-//! the messages that their nodes send in runs without liars.
+//! repeated with all values that the liars have learned, and share a `program_cache`. `honest`
+//! finds the messages that their nodes send in runs without liars.
 //!
 //! Generated Rust is stepped over pipes. A search of millions of states needs only some thousand
 //! local transitions, so generated programs contain no checker.
@@ -85,20 +103,19 @@ mod honest;
 mod hypotheses;
 mod instances;
 mod interpreted;
-mod ledger;
+mod large_search;
 mod liveness;
 mod local;
 mod lockstep;
 mod lowerings;
-mod memory;
 mod mixed;
 mod mixing;
 mod monitor;
 mod observations;
 mod observed_fault;
 mod plan;
-mod probing;
 mod process;
+mod program_cache;
 mod random_runs;
 mod reach;
 mod reanalysis;
@@ -111,6 +128,7 @@ mod safety;
 mod scope;
 mod sent;
 mod settings;
+mod step_log;
 mod supervisor;
 mod symmetry_report;
 mod system;

@@ -2,12 +2,15 @@
 //!
 //! A run that can continue does not violate a claim that a later event can fulfil. So the whole
 //! state graph is explored first. The observations there give the residuals of each claim, and then
-//! the search looks for a run that ends with a wrong residual, or keeps one for ever.
+//! the search looks for a run that ends with an *open* residual, or keeps one for ever. A residual
+//! is open if the run would violate the claim by ending there.
 
 use evc_claims::{Reading, Refused, Truth};
 use evc_interp::Message;
 use evc_reference::Claim;
-use evc_search::{Breach, Keeping, Limit, LivenessCheck, Monitor, Network, Progress, StateGraph};
+use evc_search::{
+    Keeping, Limit, LivenessCheck, Monitor, Network, Progress, StateGraph, ViolatingRun,
+};
 
 use crate::bounds::Bounds;
 use crate::counterexample::{Found, Length, Refuted};
@@ -43,7 +46,7 @@ pub(crate) fn round(
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check =
         LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
-    check.runs.strengthen(|choice| task.is_strongly_fair(choice));
+    check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
     observable.check()?;
     if let Some(faulting) = monitor.faulting(task, network)? {
         return Ok(Ending::Without(faulting));
@@ -53,11 +56,13 @@ pub(crate) fn round(
     let mut found = None;
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
         if meter.poll().is_continue() {
-            let mut confirm = |claim, breach: &_| task.confirm_breach(claim, breach, network);
+            let mut confirm = |claim, violating_run: &_| {
+                task.confirm_violating_run(claim, violating_run, network)
+            };
             *evidence = judge(task, claim, network, &mut check.runs, &mut confirm, &mut found)?;
         }
     }
-    if check.runs.is_tired() {
+    if check.runs.is_budget_spent() {
         found.iter_mut().for_each(|found| found.length = Length::Any);
     }
     let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
@@ -84,7 +89,7 @@ pub(crate) fn round(
 }
 
 /// Makes a counterexample of a path through a graph that seems to violate a claim.
-type Confirm<'a> = dyn FnMut(Claim, &Breach<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
+type Confirm<'a> = dyn FnMut(Claim, &ViolatingRun<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
 
 /// The evidence of the runs of a graph about a claim. `found` is the shortest counterexample of any
 /// claim.
@@ -105,8 +110,8 @@ pub(crate) fn judge(
     }
     let mut rules = claim.violation.monitor();
     rules.let_stop(task.bounds.stops.clone());
-    if let Some(breach) = runs.breach(&rules, task.bounds.keeping) {
-        return Ok(match confirm(claim.claim, &breach)? {
+    if let Some(violating_run) = runs.violating_run(&rules, task.bounds.keeping) {
+        return Ok(match confirm(claim.claim, &violating_run)? {
             Ok(confirmed) => {
                 *found = Found::shorter(found.take(), confirmed);
                 Evidence::Violated
@@ -123,7 +128,7 @@ pub(crate) fn judge(
     Ok(if is_exact { claim.evidence(network) } else { Evidence::NeedsCauses(None) })
 }
 
-/// Whether an infinite run violates a claim only if it keeps one wrong residual for ever.
+/// Whether an infinite run violates a claim only if it keeps one open residual for ever.
 fn covers_infinite_runs(
     claim: &MonitoredClaim,
     rules: &Monitor,
@@ -132,15 +137,16 @@ fn covers_infinite_runs(
 ) -> bool {
     let all = &claim.violation.all;
     let is_due = |number: &usize| all[*number].at_end == Truth::True;
-    // Every cycle of wrong residuals has a step to an earlier one.
+    // Every cycle of open residuals has a step to an earlier one.
     let returns = |number: usize| {
         all[number].after.values().flatten().any(|next| *next < number && is_due(next))
     };
     // If infinitely many events are not effects of some event, they cannot all come before it.
     let has_effects = claim.violation.automaton.form.reading == Reading::Effects;
-    // If a run has only finitely many of these sights, it is as good as one that ends after them.
-    let sights = if all.iter().any(|residual| residual.recurs) {
-        claim.violation.sights().collect()
+    // If a run has only finitely many of these labels, it has the verdict of a run that ends after
+    // them.
+    let labels = if all.iter().any(|residual| residual.recurs) {
+        claim.violation.labels().collect()
     } else if (0..all.len()).filter(is_due).any(returns)
         || has_effects && bounds.keeping == Keeping::Always
     {
@@ -148,5 +154,5 @@ fn covers_infinite_runs(
     } else {
         return true;
     };
-    !runs.repeats(&sights, bounds.stops.count > 0)
+    !runs.repeats(&labels, bounds.stops.count > 0)
 }

@@ -17,7 +17,7 @@ use crate::monitor::ClaimMonitor;
 use crate::process::DifferentialProcess;
 use crate::supervisor::Meter;
 use crate::task::Observable;
-use crate::task::Unobserving;
+use crate::task::ObservationFilter;
 
 /// The limits of the analysis.
 #[derive(Clone, Copy)]
@@ -36,7 +36,7 @@ impl Effort {
     }
 }
 
-/// The number of steps between residuals that an analysis may compute however few its steps are.
+/// The minimum budget of an analysis, in steps between residuals.
 const WORK_MIN: u64 = 200_000;
 
 /// The limits if the system has at most [`FEW_STATES`] states.
@@ -96,7 +96,7 @@ impl Local {
     /// and number. If this takes too much effort, returns `None` and leaves the monitor as it is.
     pub(crate) fn with_effort(
         bounds: &Bounds,
-        Observable { system, ledger, .. }: &Observable,
+        Observable { system, step_log, .. }: &Observable,
         monitor: &mut ClaimMonitor,
         effort: Effort,
         meter: &mut dyn Meter,
@@ -109,7 +109,7 @@ impl Local {
             let mut observer = observers.next().expect("there are two analyses");
             let explore = if is_exact { LocalReachability::exact } else { LocalReachability::new };
             let explore = || explore(system, &mut observer, effort.steps, &mut goes_on);
-            let reachability = ledger.attempt(explore)?.into();
+            let reachability = step_log.attempt(explore)?.into();
             let mut local = Self { reachability, monitor: observer };
             if proves {
                 local.prove(monitor);
@@ -132,22 +132,27 @@ impl Local {
     fn prove(&mut self, monitor: &mut ClaimMonitor) {
         self.monitor.prepare();
         let rules = self.monitor.rules();
-        // The sights that prevent an alarm if one of them comes first, provided that nothing else
-        // can prevent the alarm.
-        let excuses = |alarm: &BadTransition| {
-            let mark = &rules.marks()[alarm.after?];
-            (mark.is_first && mark.from.is_empty()).then_some((alarm.at, &mark.until))
+        // A bad transition after an initial mark that nothing sets again requires that one of the
+        // labels that clear the mark comes first.
+        let requirement = |bad_transition: &BadTransition| {
+            let mark = &rules.marks()[bad_transition.after?];
+            (mark.is_first && mark.from.is_empty()).then_some((bad_transition.at, &mark.until))
         };
-        let alarms = rules.all_alarms();
-        let excusable: Vec<_> = alarms.iter().filter_map(excuses).collect();
-        let excused = evc_search::excused(&self.reachability, &excusable);
-        let is_excused =
-            |alarm: &&BadTransition| excuses(alarm).is_some() && excused.contains(&alarm.at);
-        let claim_of = |alarm: &BadTransition| self.monitor.alarmed(*alarm);
-        let possible: BTreeSet<usize> =
-            alarms.iter().filter(|alarm| !is_excused(alarm)).map(claim_of).collect();
+        let bad_transitions = rules.all_bad_transitions();
+        let requirements: Vec<_> = bad_transitions.iter().filter_map(requirement).collect();
+        let preceded = evc_search::always_preceded(&self.reachability, &requirements);
+        let is_preceded = |bad_transition: &&BadTransition| {
+            requirement(bad_transition).is_some() && preceded.contains(&bad_transition.at)
+        };
+        let claim_of =
+            |bad_transition: &BadTransition| self.monitor.claim_of_transition(*bad_transition);
+        let possible: BTreeSet<usize> = bad_transitions
+            .iter()
+            .filter(|bad_transition| !is_preceded(bad_transition))
+            .map(claim_of)
+            .collect();
         let at_one_node: BTreeSet<usize> =
-            self.reachability.alarms(rules).iter().map(claim_of).collect();
+            self.reachability.bad_transitions(rules).iter().map(claim_of).collect();
         for (number, (claim, analysed)) in
             monitor.claims.iter_mut().zip(&self.monitor.claims).enumerate()
         {
@@ -159,7 +164,7 @@ impl Local {
             let is_proved = is_safe
                 && analysed.obstacle.is_none()
                 && analysed.is_read_exactly(Network::RELIABLE)
-                && !residuals.first().iter().any(|first| residuals.is_alarm(first))
+                && !residuals.first().iter().any(|first| residuals.is_bad(first))
                 && !residuals.all.iter().any(|residual| residual.recurs);
             if is_proved && !claim.is_proved {
                 claim.is_proved = true;
@@ -195,8 +200,8 @@ fn has_few_states(
 ) -> bool {
     let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
     let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
-    let mut blind = Unobserving::new(Some(monitor.observations.clone()));
+    let mut filter = ObservationFilter::new(Some(monitor.observations.clone()));
     let mut on = |_: &Progress| meter.poll();
-    let report = evc_search::watch(system, &mut blind, Reduction::NONE, &few, &mut on);
+    let report = evc_search::watch(system, &mut filter, Reduction::NONE, &few, &mut on);
     report.is_ok_and(|report| report.verdict == Verdict::Verified)
 }

@@ -13,7 +13,7 @@ use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema, Send, Value};
 
 use crate::sent::{Sent, content, quoted};
 
-/// The greatest number of messages that the text of a miscompilation lists.
+/// The maximum number of messages that the text of a miscompilation lists.
 const LISTED_MAX: usize = 200;
 
 /// A run of one process, in which a compiled program differs from the definition.
@@ -53,7 +53,8 @@ pub(crate) struct Lockstep<P> {
     definition: Definition,
 }
 
-/// Compared messages, or the difference. If the fuel is spent, a difference means nothing.
+/// The messages on which both sides agree, or their difference. After the fuel is spent, a
+/// difference is meaningless.
 type Compared<M> = Result<Vec<Send<M>>, Difference>;
 
 impl<P: Process> Lockstep<P> {
@@ -152,11 +153,11 @@ impl<P: Process> Lockstep<P> {
 impl Difference {
     /// The difference if only one side faults.
     pub(crate) fn of_faults(compiled: Option<&Fault>, defined: Option<&Fault>) -> Self {
-        let words = |fault: Option<&Fault>| match fault {
+        let describe = |fault: Option<&Fault>| match fault {
             Some(fault) => format!("has the fault `{fault}`"),
             None => "has no fault".to_owned(),
         };
-        Self { compiled: words(compiled), defined: words(defined) }
+        Self { compiled: describe(compiled), defined: describe(defined) }
     }
 }
 
@@ -175,7 +176,7 @@ fn unless_faults<T>(
     }
 }
 
-/// Compares the objects of a verb.
+/// Compares two lists. `verb` says what a process does with them, such as "sends".
 fn compare<T: PartialEq + Display>(
     verb: &str,
     compiled: &[T],
@@ -184,8 +185,8 @@ fn compare<T: PartialEq + Display>(
     if compiled == defined {
         return Ok(());
     }
-    let words = |list| format!("{verb} {}", quoted(list));
-    Err(Difference { compiled: words(compiled), defined: words(defined) })
+    let describe = |list| format!("{verb} {}", quoted(list));
+    Err(Difference { compiled: describe(compiled), defined: describe(defined) })
 }
 
 fn described<S: Schema>(schema: &S, sends: &[Send<S::Msg>]) -> Vec<Sent> {

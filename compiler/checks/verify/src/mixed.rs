@@ -9,11 +9,12 @@
 //! | module | has |
 //! |---|---|
 //! | `policy` | the disturbances of one run, as the slowness of each message |
-//! | `turbulence` | the first part of a run, which follows the policy |
-//! | `calm` | the second part of some runs: without failures, so that requests can be served |
+//! | `scheduler` | the random phase of a run, which follows the policy |
+//! | `calm` | the second phase of some runs: without failures, so that requests can be served |
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
-//! | `subject` | the processes and the claims, and which of them have monitors |
-//! | `lead` | a run that seems to violate something, shortened and confirmed by the definition |
+//! | `worker` | the processes with monitors for their claims, and the runs of one thread |
+//! | `instrumented` | the claims, and the specification with the observations of their monitors |
+//! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
@@ -24,17 +25,18 @@
 
 mod block;
 mod calm;
-mod lead;
+mod instrumented;
 mod monitors;
 mod policy;
 mod portfolio;
 mod residual_monitor;
 mod runner;
+mod scheduler;
 mod series;
 mod steady;
-mod subject;
-mod turbulence;
+mod triage;
+mod worker;
 
 pub(crate) use portfolio::Portfolio;
-pub(crate) use series::alone;
+pub(crate) use series::without_search;
 pub(crate) use steady::{SteadyRun, steady_run};

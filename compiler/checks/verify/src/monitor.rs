@@ -1,15 +1,15 @@
-//! Judges claims by what a search observes.
+//! Judges claims by the observations of a search.
 //!
-//! Each distinct step that makes a difference to a claim is a sight. `evc_claims` computes the
-//! residual after the step: what the rest of a run has to satisfy to violate the claim. Each
-//! residual from which a violation can follow is a mark of the search, and each violation is an
-//! alarm.
+//! Each distinct step that makes a difference to a claim gets a label. `evc_claims` computes the
+//! residual after the step: the formula that the rest of a run has to satisfy to violate the claim.
+//! Each residual from which a violation can follow is a mark of the search, and each violation is a
+//! bad transition.
 
 use evc_claims::{Refused, Seen};
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
-use evc_search::{BadTransition, Monitor, Network, Observer, SightId, Stops, Visibility};
+use evc_search::{BadTransition, LabelId, Monitor, Network, Observer, Stops, Visibility};
 
 use crate::error::{Outcome, input};
 use crate::evidence::Evidence;
@@ -18,14 +18,14 @@ use crate::observed_fault::{first_fault, has_report};
 use crate::process::DifferentialProcess;
 use crate::task::{Observable, Task};
 pub(crate) use claim::{Application, MonitoredClaim};
-use patience::Patience;
 pub(crate) use residuals::Goal;
+use restart::RestartSchedule;
 
 mod claim;
-mod patience;
 mod residuals;
+mod restart;
 
-/// The number of states that take about as long as a step between residuals.
+/// The cost of a step between residuals, in visited states.
 const STATES_FOR_STEP: u64 = 4;
 
 /// Judges claims during a search.
@@ -35,10 +35,11 @@ pub(crate) struct ClaimMonitor {
     pub(crate) claims: Vec<MonitoredClaim>,
     /// The claims that cannot be observed, each with the reason.
     refused: Vec<(Claim, Refused)>,
-    /// The claims that a search for alarms leaves out, because only complete runs violate them.
+    /// The claims that a search for bad transitions leaves out, because only complete runs violate
+    /// them.
     postponed: Vec<Claim>,
-    /// For each sight, the index of its claim; `None` for the sight of observed faults.
-    sights: Vec<Option<usize>>,
+    /// For each label, the index of its claim; `None` for the label of observed faults.
+    labels: Vec<Option<usize>>,
     rules: Monitor,
     /// The marks that complete runs must not have, each with the index of its claim.
     due: Vec<(usize, usize)>,
@@ -46,9 +47,9 @@ pub(crate) struct ClaimMonitor {
     stops: Stops,
     /// Whether there are violations that the current search cannot detect, because it has no marks
     /// for them.
-    pub(crate) wants_more: bool,
+    pub(crate) lacks_marks: bool,
     /// When it is worthwhile to start again because of such violations.
-    patience: Patience,
+    restart_schedule: RestartSchedule,
     /// Whether no step can be a violation on any network, so that a search may end as soon as no
     /// claim is vacuous.
     pub(crate) is_proved: bool,
@@ -99,12 +100,12 @@ impl ClaimMonitor {
             claims: open,
             refused,
             postponed,
-            sights: Vec::new(),
+            labels: Vec::new(),
             rules: Monitor::default(),
             due: Vec::new(),
             stops: task.bounds.stops.clone(),
-            wants_more: false,
-            patience: Patience::new(),
+            lacks_marks: false,
+            restart_schedule: RestartSchedule::new(),
             is_proved: false,
         };
         Ok((monitor, observable))
@@ -163,7 +164,7 @@ impl ClaimMonitor {
         Ok(Some(faulting))
     }
 
-    /// Runs an analysis that takes steps which no run may have. They show neither an observed fault
+    /// Runs an analysis whose steps need not occur in any run. They prove neither an observed fault
     /// nor that a claim applies to a run.
     pub(crate) fn speculate<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
         let fault = self.observations.fault.clone();
@@ -197,18 +198,18 @@ impl ClaimMonitor {
         occurring
     }
 
-    /// The index of the claim that an alarm belongs to.
-    pub(crate) fn alarmed(&self, alarm: BadTransition) -> usize {
-        self.sights[alarm.at.index()].expect("only claims have alarms")
+    /// The index of the claim that a bad transition belongs to.
+    pub(crate) fn claim_of_transition(&self, bad_transition: BadTransition) -> usize {
+        self.labels[bad_transition.at.index()].expect("only claims have bad transitions")
     }
 
     /// The index of the claim that a complete run violates if a mark is set.
-    pub(crate) fn unkept(&self, mark: usize) -> usize {
+    pub(crate) fn claim_of_mark(&self, mark: usize) -> usize {
         let due = self.due.iter().find(|(other, _)| *other == mark);
         due.expect("only marks of open liveness properties are due").1
     }
 
-    /// The visibility of each sight. `claims` are the same claims, some of which may be proved.
+    /// The visibility of each label. `claims` are the same claims, some of which may be proved.
     pub(crate) fn visibility(&self, claims: &[MonitoredClaim]) -> Vec<Visibility> {
         let visibility = |(claim, other): (&MonitoredClaim, &MonitoredClaim)| match other.is_proved
         {
@@ -219,7 +220,7 @@ impl ClaimMonitor {
             true => Visibility::Free,
         };
         let of_claims: Vec<Visibility> = self.claims.iter().zip(claims).map(visibility).collect();
-        self.sights
+        self.labels
             .iter()
             .map(|claim| claim.map_or(Visibility::Global, |at| of_claims[at]))
             .collect()
@@ -228,15 +229,15 @@ impl ClaimMonitor {
     /// Takes into account all values that have occurred. New marks may then be needed.
     pub(crate) fn refresh(&mut self) {
         for claim in &mut self.claims {
-            self.wants_more |= claim.refresh(&self.observations);
+            self.lacks_marks |= claim.refresh(&self.observations);
         }
     }
 
-    /// Creates the marks and alarms for all violations that are known, for another search.
+    /// Creates the marks and bad transitions for all violations that are known, for another search.
     pub(crate) fn prepare(&mut self) {
         self.refresh();
-        if std::mem::replace(&mut self.wants_more, false) {
-            self.patience = self.patience.next();
+        if std::mem::replace(&mut self.lacks_marks, false) {
+            self.restart_schedule = self.restart_schedule.next();
         }
         let mut marks = Vec::new();
         self.due.clear();
@@ -250,41 +251,42 @@ impl ClaimMonitor {
         self.rules = Monitor::new(marks);
         self.rules.let_stop(self.stops.clone());
         self.due.iter().for_each(|(mark, _)| self.rules.due(*mark));
-        (0..self.sights.len() as u32).for_each(|sight| self.add_rules(SightId::new(sight)));
-        assert!(!self.wants_more, "there are marks for all that is known");
+        (0..self.labels.len() as u32).for_each(|label| self.add_rules(LabelId::new(label)));
+        assert!(!self.lacks_marks, "there are marks for all that is known");
     }
 
-    fn add_rules(&mut self, sight: SightId) {
-        let Some(number) = self.sights[sight.index()] else { return };
+    fn add_rules(&mut self, label: LabelId) {
+        let Some(number) = self.labels[label.index()] else { return };
         let claim = &self.claims[number];
-        if claim.is_open() && !claim.violation.add_rules(sight, &mut self.rules) {
-            self.wants_more = true;
-            self.patience.count(self.claims.iter().map(|claim| claim.violation.live()).sum());
+        if claim.is_open() && !claim.violation.add_rules(label, &mut self.rules) {
+            self.lacks_marks = true;
+            self.restart_schedule
+                .count(self.claims.iter().map(|claim| claim.violation.live()).sum());
         }
     }
 }
 
 impl Observer<DifferentialProcess> for ClaimMonitor {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
         let is_reported = has_report(sends);
         let seen = self.observations.take(loc, msg, sends);
         if is_reported {
-            // The sight keeps reductions from leaving the step out.
-            let known = self.sights.iter().position(Option::is_none);
-            self.sights.extend(known.is_none().then_some(None));
-            return vec![SightId::new(known.unwrap_or(self.sights.len() - 1) as u32)];
+            // The label keeps reductions from leaving the step out.
+            let known = self.labels.iter().position(Option::is_none);
+            self.labels.extend(known.is_none().then_some(None));
+            return vec![LabelId::new(known.unwrap_or(self.labels.len() - 1) as u32)];
         }
-        let mut sights = Vec::new();
+        let mut labels = Vec::new();
         for number in 0..self.claims.len() {
-            let next = SightId::new(self.sights.len() as u32);
-            let Some(sight) = self.claims[number].sight(&seen, next) else { continue };
-            if sight == next {
-                self.sights.push(Some(number));
-                self.add_rules(sight);
+            let next = LabelId::new(self.labels.len() as u32);
+            let Some(label) = self.claims[number].label(&seen, next) else { continue };
+            if label == next {
+                self.labels.push(Some(number));
+                self.add_rules(label);
             }
-            sights.push(sight);
+            labels.push(label);
         }
-        sights
+        labels
     }
 
     fn is_fair(&self, action: &Message) -> bool {
@@ -297,7 +299,7 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
 
     fn has_enough(&self, states: u64) -> bool {
         let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
-        let starts_again = self.wants_more && self.patience.is_over(states);
+        let starts_again = self.lacks_marks && self.restart_schedule.is_over(states);
         is_over || self.observations.fault.is_some() || starts_again
     }
 

@@ -1,7 +1,7 @@
 //! Observations: the values of classes that processes send as additional messages.
 //!
 //! `evc_lower::observe` numbers these messages after the declared ones. An observer takes them out
-//! of what a step sends.
+//! of the messages that a step sends.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -101,7 +101,7 @@ impl Observations {
         seen
     }
 
-    /// Why a claim is not evaluated that reads all observed classes, if one of them has faulted.
+    /// The observed fault, if there is one, as the reason why a claim is not evaluated.
     pub(crate) fn obstacle(&self) -> Option<Refused> {
         self.fault.as_ref().map(|found| Refused::new(&found.fault))
     }
@@ -113,7 +113,7 @@ impl Observations {
 
     /// The messages that have occurred.
     pub(crate) fn occurring(&self) -> Occurring {
-        let messages = self.heard.iter().map(|msg| told(msg, &self.schema)).collect();
+        let messages = self.heard.iter().map(|msg| reference_message(msg, &self.schema)).collect();
         let to_liars = self.to_liars.iter();
         let to_liars = to_liars.flat_map(|(to, all)| all.iter().map(|msg| (*to, msg.clone())));
         let addressed = self.addressed.clone();
@@ -148,12 +148,13 @@ impl Occurring {
 }
 
 /// A message as the definition of the language represents it.
-pub(crate) fn told(msg: &Message, schema: &Messages) -> Msg {
+pub(crate) fn reference_message(msg: &Message, schema: &Messages) -> Msg {
     Msg { header: schema.header(msg).clone(), body: schema.body(msg), authentic: false }
 }
 
 /// A message to an external location, as the definition of the language represents it.
 pub(crate) fn output(send: &Send<Message>, schema: &Messages) -> Output {
-    let msg = Msg { authentic: schema.authentic(&send.msg), ..told(&send.msg, schema) };
+    let msg =
+        Msg { authentic: schema.authentic(&send.msg), ..reference_message(&send.msg, schema) };
     Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
 }

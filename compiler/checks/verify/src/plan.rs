@@ -17,10 +17,10 @@ use crate::evidence::Evidence;
 use crate::findings::{Conclusion, Ending, Findings, Searched, Status};
 use crate::honest::HonestRuns;
 use crate::instances::Instances;
+use crate::large_search::{LARGE_STATES, LargeSearchMeter};
 use crate::mixed::Portfolio;
 use crate::monitor::Application;
 use crate::observations::Occurring;
-use crate::probing::{LARGE_STATES, Probing};
 use crate::refinement::Refinement;
 use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
@@ -30,8 +30,8 @@ use crate::task::{Engines, Task};
 use crate::unreached::Unreached;
 use crate::{causal, convergence, forgetting, growth, hypotheses, liveness, mixed, random_runs};
 
-/// The number of states of a trial with liars. The trial finds most values that occur. It also
-/// finds shortest counterexamples, which a search in transactions does not.
+/// The number of states of a trial with liars: a short first search. The trial finds most values
+/// that occur. It also finds shortest counterexamples, which a search in transactions does not.
 const TRIAL_WITH_LIARS: u64 = 100_000;
 
 /// The number of states of a trial for a refinement. Visiting this many states is faster than
@@ -39,7 +39,7 @@ const TRIAL_WITH_LIARS: u64 = 100_000;
 const TRIAL_OF_REFINEMENT: u64 = 10_000;
 
 /// How often a search in transactions is corrected before it gives way to one in single steps.
-const MISLED_MAX: usize = 8;
+const CORRECTIONS_MAX: usize = 8;
 
 /// Why refinements and convergences are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
@@ -74,7 +74,8 @@ pub fn verify(
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
         if scope.bounds.mixing.is_alone() {
-            plan.findings = mixed::alone(&mut plan.whole, plan.liars.take(), &judged, &mut *meter)?;
+            plan.findings =
+                mixed::without_search(&mut plan.whole, plan.liars.take(), &judged, &mut *meter)?;
             plan.confirm()?;
         } else {
             plan.search(&mut *meter)?;
@@ -89,7 +90,7 @@ pub fn verify(
     })
 }
 
-/// The liars of a deployment, who know which differences its claims can observe.
+/// The liars of a deployment. They get the observations of the claims, to tell which lies differ.
 fn liars<'a>(
     task: &Task<'_>,
     deployment: &'a Deployment,
@@ -132,7 +133,7 @@ struct Plan<'a> {
     portfolio: Option<Portfolio>,
     /// The claims that may apply to a run, although no search knows such a run.
     applications: BTreeMap<Claim, Application>,
-    kept: Kept,
+    shared: Shared,
 }
 
 /// How often the liars have got new values from each source.
@@ -146,14 +147,14 @@ struct NewLies {
 
 /// The data that the rounds for one question share.
 #[derive(Default)]
-struct Kept {
+struct Shared {
     refinement: Option<Refinement>,
     safety: Option<Safety>,
     liveness: Option<Searched>,
     /// The coverage of the trial that has given way to the current round.
     trial: Option<Coverage>,
-    /// How often a reduction was wrong.
-    misled: usize,
+    /// How often a reduction was corrected.
+    corrections: usize,
 }
 
 impl<'a> Plan<'a> {
@@ -173,7 +174,7 @@ impl<'a> Plan<'a> {
             occurring: Occurring::default(),
             growth: None,
             applications: BTreeMap::new(),
-            kept: Kept::default(),
+            shared: Shared::default(),
         };
         plan.begin(Reason::First)?;
         Ok(plan)
@@ -203,7 +204,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether mixed runs have made further searches pointless.
-    fn is_overtaken(&self) -> bool {
+    fn is_decided_by_mixed_runs(&self) -> bool {
         self.portfolio.as_ref().is_some_and(Portfolio::is_decisive)
     }
 
@@ -218,7 +219,7 @@ impl<'a> Plan<'a> {
         let claims = self.instances.claims();
         self.findings = Findings::new(&claims);
         self.occurring = Occurring::default();
-        self.kept = Kept::default();
+        self.shared = Shared::default();
         self.applications.clear();
         self.whole.recordings.take();
         let reference = self.task().reference.clone();
@@ -243,7 +244,9 @@ impl<'a> Plan<'a> {
     /// The first round for a question.
     fn round(&self, question: Question, claims: Vec<Claim>) -> Round {
         let bounds = &self.task().bounds;
-        let method = bounds.route.map_or(Method::Reduced, |(way, seed)| Method::Route(way, seed));
+        let method = bounds
+            .route
+            .map_or(Method::Reduced, |(strategy, seed)| Method::Strategy(strategy, seed));
         let trial = match question {
             Question::Safety if bounds.route.is_some() => None,
             Question::Safety | Question::Refinement if self.liars.is_some() => {
@@ -261,7 +264,7 @@ impl<'a> Plan<'a> {
         let findings = &self.findings;
         match round.question {
             Question::Values => true,
-            _ if findings.found.is_some() || self.is_overtaken() => false,
+            _ if findings.found.is_some() || self.is_decided_by_mixed_runs() => false,
             Question::Refinement | Question::Causal | Question::Forgetting => true,
             Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
             Question::Liveness | Question::Convergence => !round.claims.is_empty(),
@@ -275,10 +278,12 @@ impl<'a> Plan<'a> {
     /// Takes a round. If the round was a search for violations, returns how it has ended.
     fn take(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
-        let Kept { refinement, safety, liveness, .. } = &mut self.kept;
-        let is_first_look = matches!(round.question, Question::Safety | Question::Refinement);
-        let portfolio = self.portfolio.as_mut().filter(|_| is_first_look).zip(Some(&self.whole));
-        let meter = &mut Probing { meter: plain, task, growth: &mut self.growth, portfolio };
+        let Shared { refinement, safety, liveness, .. } = &mut self.shared;
+        let is_first_question = matches!(round.question, Question::Safety | Question::Refinement);
+        let portfolio =
+            self.portfolio.as_mut().filter(|_| is_first_question).zip(Some(&self.whole));
+        let meter =
+            &mut LargeSearchMeter { meter: plain, task, growth: &mut self.growth, portfolio };
         Ok(Some(match round.question {
             Question::Refinement | Question::Convergence if task.forgets() => {
                 Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
@@ -296,7 +301,7 @@ impl<'a> Plan<'a> {
             Question::Forgetting => forgetting::round(task, round, meter)?,
             Question::Causal => causal::round(task, round, meter)?.into(),
             Question::Zeno => {
-                self.findings.miss(task.standstill(meter)?);
+                self.findings.miss(task.zeno_limit(meter)?);
                 return Ok(None);
             }
             Question::Values => return self.close(plain).map(|()| None),
@@ -306,13 +311,13 @@ impl<'a> Plan<'a> {
         }))
     }
 
-    /// Decides what follows a search.
+    /// Records the result of a search, and adds the rounds that it makes necessary.
     fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
         let mut searched = match ending {
-            Ending::Again(Reason::Apart) => {
+            Ending::Again(Reason::OneClaimEach) => {
                 let alone = |claim: &Claim| Round { claims: vec![*claim], ..round.clone() };
                 for round in round.claims.iter().rev().map(alone) {
-                    self.repeat(round, Reason::Apart);
+                    self.repeat(round, Reason::OneClaimEach);
                 }
                 return Ok(());
             }
@@ -332,7 +337,7 @@ impl<'a> Plan<'a> {
             if self.has_new_lies(true)? {
                 return self.begin(Reason::NewValues);
             }
-            self.kept.trial = Some(searched.coverage);
+            self.shared.trial = Some(searched.coverage);
             self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
             return Ok(());
         }
@@ -345,10 +350,10 @@ impl<'a> Plan<'a> {
         meter.end(&searched.coverage);
         if searched.limit.is_some() && searched.found.is_none() {
             // The limit may have come before this round got as far as its trial.
-            let trial = self.kept.trial.filter(|trial| trial.states > searched.coverage.states);
+            let trial = self.shared.trial.filter(|trial| trial.states > searched.coverage.states);
             searched.coverage = trial.unwrap_or(searched.coverage);
         }
-        self.kept = Kept::default();
+        self.shared = Shared::default();
         self.pass_on(&searched);
         for (claim, _) in &searched.claims {
             self.applications.remove(claim);
@@ -371,7 +376,7 @@ impl<'a> Plan<'a> {
             claims: faulting.into_iter().map(evidence).collect(),
             ..Searched::default()
         };
-        self.kept = Kept::default();
+        self.shared = Shared::default();
         self.pass_on(&searched);
         self.findings.record(searched);
         let again = self.round(round.question, round.claims);
@@ -381,17 +386,19 @@ impl<'a> Plan<'a> {
     /// Adds the round that repeats another one.
     fn repeat(&mut self, round: Round, reason: Reason) {
         let has_transactions = self.task().has_transactions();
-        self.kept.misled += usize::from(reason == Reason::Misled);
+        self.shared.corrections += usize::from(reason == Reason::Corrected);
         let method = match (reason, round.method) {
             (Reason::ManyStates, _) if has_transactions => Method::Transactions,
-            (Reason::Misled, Method::Transactions) if self.kept.misled >= MISLED_MAX => {
+            (Reason::Corrected, Method::Transactions)
+                if self.shared.corrections >= CORRECTIONS_MAX =>
+            {
                 Method::Reduced
             }
             (Reason::ManyStates | Reason::NoTransactions, _) => Method::Reduced,
             (Reason::Shorter, _) => Method::AllOrders,
-            (Reason::AnyRun, _) => Method::Route(Strategy::Swarm, 0),
+            (Reason::AnyRun, _) => Method::Strategy(Strategy::Swarm, 0),
             // The search for a run to another violation is over.
-            (Reason::NewResiduals | Reason::Refuted, Method::AllOrders | Method::Route(..)) => {
+            (Reason::NewResiduals | Reason::Refuted, Method::AllOrders | Method::Strategy(..)) => {
                 self.round(round.question, Vec::new()).method
             }
             (_, method) => method,
@@ -422,7 +429,7 @@ impl<'a> Plan<'a> {
 
     /// Begins again if liars or instances have new values. Otherwise completes the findings.
     fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
-        let is_settled = self.is_overtaken() && self.findings.found.is_none();
+        let is_settled = self.is_decided_by_mixed_runs() && self.findings.found.is_none();
         let has_new_instances =
             !is_settled && self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
         if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
@@ -497,7 +504,7 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    /// Adds what grows to the findings, if the system was too large for the limits.
+    /// Adds the report on growth to the findings, if the system was too large for the limits.
     fn explain_limit(&mut self, meter: &mut dyn Meter) -> Outcome {
         let Conclusion::Cut(limit, _) = self.findings.conclusion() else { return Ok(()) };
         if !matches!(limit, Limit::Endless | Limit::Standstill) {
@@ -532,7 +539,7 @@ impl<'a> Plan<'a> {
     fn is_over(&self) -> bool {
         self.findings.found.is_some()
             || self.findings.limit.is_some()
-            || self.is_overtaken()
+            || self.is_decided_by_mixed_runs()
             || self.whole.supervisor.is_over()
     }
 }

@@ -19,9 +19,9 @@ use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, V
 use crate::error::{Outcome, input};
 use crate::history::History;
 use crate::interpreted::Interpreted;
-use crate::ledger::{Ledger, Recorder};
 use crate::observed_fault::FaultClassifier;
 use crate::sent::{Sent, quoted};
+use crate::step_log::{Recorder, StepLog};
 
 /// The treatment of messages that no process handles, because the node has no process, or its
 /// process has halted.
@@ -70,7 +70,8 @@ pub struct EnginePair {
     /// the interpreter sends.
     declared: usize,
     /// Whether the two programs are only compared. The interpreter then makes no observations, so
-    /// both processes must show the same state, and a fault of both is a step like any other.
+    /// both processes must show the same state, and a step in which both fault counts as an
+    /// agreement.
     is_comparison: bool,
     known: Mutex<Known>,
 }
@@ -306,8 +307,8 @@ impl DifferentialProcess {
     }
 
     /// The same process, whose steps at a location are recorded from its initial state on.
-    pub(crate) fn recorded(self, loc: Loc, ledger: &Arc<Ledger>) -> Self {
-        Self { recorder: Some(Recorder::new(loc, ledger)), ..self }
+    pub(crate) fn recorded(self, loc: Loc, step_log: &Arc<StepLog>) -> Self {
+        Self { recorder: Some(Recorder::new(loc, step_log)), ..self }
     }
 
     /// The same process, which reports observed faults. It has to record its steps for that.
@@ -315,7 +316,7 @@ impl DifferentialProcess {
         Self { classifier: classifier.cloned(), ..self }
     }
 
-    /// The same process, which computes each step anew.
+    /// The same process, without memoization.
     pub(crate) fn without_cache(mut self) -> Self {
         if let Some(Interpreted::Memoized(memoized)) = &self.machine {
             self.machine = Some(Interpreted::Machine(memoized.machine().into()));

@@ -1,6 +1,6 @@
 //! The last round: random runs, against which verdicts are checked.
 //!
-//! A search judges claims by what it observes in single steps. Before a claim counts as verified,
+//! A search judges claims by its observations of single steps. Before a claim counts as verified,
 //! the definition of the language judges it on whole runs in the environment of its verdict. This
 //! check shares neither the translation of claims nor the reductions with the searches.
 
@@ -14,18 +14,18 @@ use evc_search::{Choice, Keeping, Network};
 use crate::counterexample::{End, Suspect};
 use crate::error::Outcome;
 use crate::findings::{Environment, Findings, Judgement, Status};
-use crate::replay::Stage;
+use crate::replay::GuidedSimulation;
 use crate::system::Setup;
 use crate::task::Task;
 
-/// The least and the greatest limit for the number of choices in a run.
+/// The range of the limit on the number of choices in a run.
 pub(crate) const LENGTHS: RangeInclusive<u64> = 4..=200;
 
-/// The limit of the first run, which shows how much work a choice is.
+/// The limit of the first run, which measures the cost of a choice.
 const FIRST_LENGTH: u64 = 16;
 
-/// The work for all runs together, in expressions that the definition evaluates: about a tenth of a
-/// second. Each run may take a quarter of what is left.
+/// The budget for all runs together, in expressions that the definition evaluates: about a tenth of
+/// a second. Each run may take a quarter of what is left.
 const WORK: u64 = 1_500_000;
 
 /// The work of simulating one choice.
@@ -116,10 +116,10 @@ pub(crate) fn random_run(
 ) -> Outcome<(Vec<Choice<Message>>, Run, bool)> {
     let lies = task.some_lies(LIES, rng);
     let setup = Setup { lies: lies.as_ref(), ..task.setup(network) };
-    let mut stage = Stage::new(&setup, &[])?;
+    let mut simulation = GuidedSimulation::new(&setup, &[])?;
     let mut choices = Vec::new();
     let is_complete = loop {
-        let mut possible = stage.choices();
+        let mut possible = simulation.choices();
         possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
         let may_end = possible.is_empty() || rng.below(2) == 0;
         let is_complete = may_end && !possible.iter().any(|choice| task.is_due(choice));
@@ -127,9 +127,9 @@ pub(crate) fn random_run(
             break is_complete;
         }
         let choice = possible.swap_remove(rng.below(possible.len() as u64) as usize);
-        stage.make(&choice, &[])?.expect("the state has this choice");
+        simulation.make(&choice, &[])?.expect("the state has this choice");
         choices.push(choice);
     };
-    let run = task.run(&stage.trace())?;
+    let run = task.run(&simulation.trace())?;
     Ok((choices, run, is_complete))
 }

@@ -1,5 +1,5 @@
-//! The claim that something never happens. A run that violates the claim shows how that thing
-//! happens.
+//! Reachability as a claim: the claim says that a goal is never reached, so its counterexample is a
+//! run to the goal.
 
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
@@ -8,7 +8,7 @@ use evc_hir::{
 };
 use evc_reference::Claim;
 
-/// Why a name does not stand for something that can happen.
+/// Why a name is not a goal.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoGoal {
     /// Nothing has the name.
@@ -16,7 +16,7 @@ pub enum NoGoal {
     Unknown {
         /// The name.
         name: String,
-        /// The names that could stand there.
+        /// The names of all goals.
         known: Vec<String>,
     },
     /// It is a property of all runs.
@@ -36,7 +36,7 @@ pub enum NoGoal {
 /// class never produces a value, or that a message is never received.
 ///
 /// # Errors
-/// If the name stands for something else.
+/// If the name is none of these.
 pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
     let happens = goal(hir, name)?;
     let proposition = negated(hir, happens);
@@ -59,7 +59,7 @@ fn negated(hir: &mut Hir, happens: Expr) -> Expr {
     Expr { kind, ty, span }
 }
 
-/// The proposition that the thing called `name` happens.
+/// The proposition that the goal `name` is reached.
 fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let base = name.strip_suffix("'base").unwrap_or(name);
     let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);

@@ -12,13 +12,13 @@ use crate::bounds::Bounds;
 use crate::local::{Effort, Local, within};
 use crate::monitor::ClaimMonitor;
 use crate::supervisor::Meter;
-use crate::task::{Observable, Unobserving};
+use crate::task::{Observable, ObservationFilter};
 
 /// The factor by which the limit of local transitions grows with each attempt.
 const STEPS_GROWTH: u64 = 4;
 
-/// The factor by which the number of states grows between attempts. It is the greater one, so the
-/// attempts take less and less of the time.
+/// The factor by which the number of states grows between attempts. It is greater than
+/// [`STEPS_GROWTH`], so the attempts take less and less of the time.
 const STATES_GROWTH: u64 = 7;
 
 /// The attempts during the rounds for one question.
@@ -75,14 +75,14 @@ impl Reanalysis {
     fn fits(
         &self,
         bounds: &Bounds,
-        Observable { system, observations, ledger, .. }: &Observable,
+        Observable { system, observations, step_log, .. }: &Observable,
         bytes: u64,
         meter: &mut dyn Meter,
     ) -> bool {
-        let mut blind = Unobserving::new(Some(observations.clone()));
+        let mut filter = ObservationFilter::new(Some(observations.clone()));
         let mut goes_on = within(bounds, bytes, meter);
         [LocalReachability::new, LocalReachability::exact].into_iter().any(|explore| {
-            ledger.attempt(|| explore(system, &mut blind, self.steps, &mut goes_on)).is_some()
+            step_log.attempt(|| explore(system, &mut filter, self.steps, &mut goes_on)).is_some()
         })
     }
 

@@ -38,7 +38,7 @@ impl Reductions {
             {
                 Orders::Saturated(saturation)
             }
-            Method::Reduced | Method::Route(..) => Orders::Reduced(self.ample.as_mut()),
+            Method::Reduced | Method::Strategy(..) => Orders::Reduced(self.ample.as_mut()),
             Method::AllOrders => Orders::All,
             Method::Transactions => Orders::Transactions,
         };
@@ -49,9 +49,9 @@ impl Reductions {
 
     /// The remarks on them after a search that has visited so many states.
     pub(crate) fn remarks(&self, schema: &Messages, states: u64) -> Remarks {
-        let said = |symmetry| symmetry_report::said(symmetry, schema, states);
+        let describe = |symmetry| symmetry_report::describe(symmetry, schema, states);
         Remarks {
-            symmetry: self.symmetry.as_ref().and_then(said),
+            symmetry: self.symmetry.as_ref().and_then(describe),
             is_saturated: self.saturation.as_ref().is_some_and(Saturation::is_used),
             ..Remarks::default()
         }

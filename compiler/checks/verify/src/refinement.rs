@@ -19,8 +19,8 @@ use evc_interp::Message;
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Send};
 use evc_search::{
-    Ample, Automaton, Bisimulation, Endless, Faults, Limit, LocalReachability, Monitor, Observer,
-    Options, Progress, Report, SightId, Symmetry, Verdict, Visibility,
+    Ample, Automaton, Bisimulation, Faults, LabelId, Limit, LocalReachability, Monitor,
+    NoAutomaton, Observer, Options, Progress, Report, Symmetry, Verdict, Visibility,
 };
 
 use crate::bounds::ReductionKind;
@@ -43,10 +43,10 @@ use crate::task::{Observable, Task};
 const STATES_MAX: u64 = 4_000_000;
 
 /// The maximum number of steps for which the processes of a system are explored alone in a trial.
-const ALONE_MAX_OF_TRIAL: u64 = 4_000;
+const LOCAL_STEPS_OF_TRIAL: u64 = 4_000;
 
 /// The maximum memory for exploring processes alone, in bytes.
-const ALONE_BYTES_MAX: u64 = 512 << 20;
+const LOCAL_BYTES_MAX: u64 = 512 << 20;
 
 /// The data that the rounds share.
 pub(crate) struct Refinement {
@@ -55,23 +55,23 @@ pub(crate) struct Refinement {
     reductions: Reductions,
 }
 
-/// Sees the steps that a system takes in an automaton.
+/// The observer that maps the steps of a system to those of an automaton.
 struct Steps {
     reference: Reference,
     observations: Observations,
     /// The headers of the outputs that the claim observes.
     headers: BTreeSet<Header>,
-    /// The sights of the steps that the current search has computed.
-    occurring: BTreeSet<SightId>,
-    /// The distinct steps, indexed by sight, and the sight of each step.
+    /// The labels of the steps that the current search has computed.
+    occurring: BTreeSet<LabelId>,
+    /// The distinct steps, indexed by label, and the label of each step.
     seen: Vec<Seen>,
-    sights: BTreeMap<Seen, SightId>,
-    /// For each sight, the steps that it takes in a refined specification, or why they are unknown.
+    labels: BTreeMap<Seen, LabelId>,
+    /// For each label, the steps that it takes in a refined specification, or why they are unknown.
     taken: Vec<Result<Vec<RefinedStep>, Refused>>,
     /// `None` if the steps are only numbered.
     specification: Option<Specification>,
     rules: Monitor,
-    /// Why an automaton that is computed on demand cannot go on, if so.
+    /// The error, if an automaton that is computed on demand has failed.
     obstacle: Option<Refused>,
 }
 
@@ -100,9 +100,8 @@ impl Refinement {
 
     /// Whether processes are explored alone, to merge them or to find steps that commute.
     pub(crate) fn analyses(task: &Task<'_>) -> bool {
-        // There are three exceptions. A single process is the whole system. A crash undoes what a
-        // process has done. Processes that count as one can send different values, which liars
-        // could use.
+        // There are three exceptions. A single process is the whole system. A crash resets a
+        // process. Processes that count as one can send different values, which liars could use.
         (task.bounds.reductions.contains(&ReductionKind::Alike) || task.bounds.has_partial_order())
             && task.deployment.config.internal().nth(1).is_some()
             && task.bounds.network.crash == 0
@@ -124,7 +123,7 @@ impl Refinement {
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
-        if round.reason != Reason::Misled {
+        if round.reason != Reason::Corrected {
             search.reductions = search.reduce(task, round, meter);
         }
         let Self { observable, steps, reductions } = search;
@@ -141,7 +140,7 @@ impl Refinement {
         let evidence = match verdict {
             Verdict::Incomplete(Limit::Misled) => {
                 steps.forget();
-                return Ok(Ending::Again(Reason::Misled));
+                return Ok(Ending::Again(Reason::Corrected));
             }
             _ if let Some(obstacle) = steps.obstacle() => Evidence::Unknown(obstacle),
             Verdict::Verified if let Some(fault) = &fault => Evidence::Unknown(fault.clone()),
@@ -232,9 +231,9 @@ impl Refinement {
         let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
         let mut reductions = Reductions::default();
         if Self::analyses(task)
-            && let Some(reachability) = self.alone(task, round, &mut steps, meter)
+            && let Some(reachability) = self.local_reachability(task, round, &mut steps, meter)
         {
-            // Each sight takes other steps, so none stands for another.
+            // Each label takes other steps, so none stands for another.
             let visibility = vec![Visibility::Global; steps.seen.len()];
             let merges = bounds.reductions.contains(&ReductionKind::Alike);
             reductions.quotient =
@@ -259,7 +258,7 @@ impl Refinement {
     }
 
     /// The local reachability of the processes, unless it takes too much effort.
-    fn alone(
+    fn local_reachability(
         &self,
         Task { bounds, .. }: &Task<'_>,
         round: &Round,
@@ -267,14 +266,14 @@ impl Refinement {
         meter: &mut dyn Meter,
     ) -> Option<Rc<LocalReachability<DifferentialProcess>>> {
         let steps_max = bounds.local_max.unwrap_or(bounds.thresholds.refinement_steps);
-        let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(ALONE_MAX_OF_TRIAL));
-        let bytes_max = bounds.local_max.map_or(ALONE_BYTES_MAX, |_| u64::MAX);
-        let Observable { system, ledger, .. } = &self.observable;
+        let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(LOCAL_STEPS_OF_TRIAL));
+        let bytes_max = bounds.local_max.map_or(LOCAL_BYTES_MAX, |_| u64::MAX);
+        let Observable { system, step_log, .. } = &self.observable;
         let mut goes_on = within(bounds, bytes_max, meter);
         let analyses = [LocalReachability::new, LocalReachability::exact];
-        let reachability = analyses
-            .into_iter()
-            .find_map(|explore| ledger.attempt(|| explore(system, steps, steps_max, &mut goes_on)));
+        let reachability = analyses.into_iter().find_map(|explore| {
+            step_log.attempt(|| explore(system, steps, steps_max, &mut goes_on))
+        });
         reachability.map(Rc::new)
     }
 }
@@ -288,7 +287,7 @@ impl Steps {
             occurring: BTreeSet::new(),
             taken: Vec::new(),
             seen: Vec::new(),
-            sights: BTreeMap::new(),
+            labels: BTreeMap::new(),
             specification: None,
             rules: Monitor::default(),
             obstacle: None,
@@ -301,12 +300,12 @@ impl Steps {
         self.observations.fault = None;
     }
 
-    /// The steps that the occurring sights take in a refined specification.
+    /// The steps that the occurring labels take in a refined specification.
     fn taken(&self) -> impl Iterator<Item = &Result<Vec<RefinedStep>, Refused>> {
-        self.occurring.iter().map(|sight| &self.taken[sight.index()])
+        self.occurring.iter().map(|label| &self.taken[label.index()])
     }
 
-    /// Why the automaton cannot go on, if so.
+    /// The error, if the automaton has failed.
     fn obstacle(&self) -> Option<Refused> {
         match &self.specification {
             Some(Specification::Single(..)) => {
@@ -324,7 +323,7 @@ impl Steps {
         }
     }
 
-    /// Whether the claim says something of the steps so far.
+    /// Whether the claim applies to the steps so far.
     fn apply(&self) -> bool {
         match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
@@ -332,8 +331,8 @@ impl Steps {
         }
     }
 
-    /// The sight of a step that has none yet.
-    fn add(&mut self, seen: Seen) -> SightId {
+    /// The label of a step that has none yet.
+    fn add(&mut self, seen: Seen) -> LabelId {
         if let Some(Specification::Single(index, _) | Specification::Distributed(index, _)) =
             &self.specification
         {
@@ -343,51 +342,51 @@ impl Steps {
             let number = |step: &RefinedStep| numbers.get(&step.msg).copied();
             self.rules.take(match self.taken.last().expect("it was just added") {
                 Ok(steps) => steps.iter().map(number).collect(),
-                // The search ends there, and the obstacle takes the place of the violation.
+                // The search ends there, and the obstacle is reported instead of a violation.
                 Err(_) => vec![None],
             });
         }
-        let sight = SightId::new(self.seen.len() as u32);
+        let label = LabelId::new(self.seen.len() as u32);
         self.seen.push(seen.clone());
-        self.sights.insert(seen, sight);
-        sight
+        self.labels.insert(seen, label);
+        label
     }
 }
 
 impl Observer<DifferentialProcess> for Steps {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
-        // The sight of an observed fault takes no steps, but keeps processes apart.
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
+        // The label of an observed fault takes no steps, but keeps processes apart.
         let is_reported = has_report(sends);
         let mut seen = self.observations.take(loc, msg, sends);
         seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
         if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
-        let sight = self.sights.get(&seen).copied().unwrap_or_else(|| self.add(seen));
-        self.occurring.insert(sight);
-        vec![sight]
+        let label = self.labels.get(&seen).copied().unwrap_or_else(|| self.add(seen));
+        self.occurring.insert(label);
+        vec![label]
     }
 
-    fn extend(&mut self, stage: u32, sight: SightId) {
-        if self.rules.knows_step(stage, sight) {
+    fn extend(&mut self, stage: u32, label: LabelId) {
+        if self.rules.knows_step(stage, label) {
             return;
         }
-        let seen = &self.seen[sight.index()];
+        let seen = &self.seen[label.index()];
         let after = match &mut self.specification {
             Some(Specification::Distributed(_, processes)) => {
-                let taken = self.taken[sight.index()].as_ref().map_err(Refused::clone);
+                let taken = self.taken[label.index()].as_ref().map_err(Refused::clone);
                 taken.and_then(|steps| processes.after(stage, steps))
             }
             Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
             Some(Specification::Single(..)) | None => panic!("its monitor is not lazy"),
         };
-        // The search ends at a step that is refused, and the obstacle takes the place of the
+        // The search ends at a step that is refused, and the obstacle is reported instead of a
         // violation.
         let after = after.unwrap_or_else(|reason| {
             self.obstacle = Some(reason);
             None
         });
-        self.rules.add_step(stage, sight, after);
+        self.rules.add_step(stage, label, after);
     }
 
     fn rules(&self) -> &Monitor {
@@ -411,7 +410,7 @@ fn explore(
     let options =
         Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
     let mut progress = |progress: &Progress| meter.watch(progress);
-    let explored = evc_search::alone(loc, process, &options, &mut progress);
+    let explored = evc_search::explore_process(loc, process, &options, &mut progress);
     // Without merging, each state of a system that forgets something would be paired with many
     // equivalent states of the refined specification.
     let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
@@ -419,8 +418,8 @@ fn explore(
         Ok((automaton, actions)) => {
             Ok((if merges { automaton.merged() } else { automaton }, actions))
         }
-        Err(Endless::Fault(fault)) => Err(Refused::new(fault)),
-        Err(Endless::Limit(_, states)) => {
+        Err(NoAutomaton::Fault(fault)) => Err(Refused::new(fault)),
+        Err(NoAutomaton::Limit(_, states)) => {
             Err(Refused::new(format!("a limit ended the search of `{loc}` after {states} states")))
         }
     })

@@ -100,49 +100,50 @@ impl Setup<'_> {
         choices: &[Choice<Message>],
         copies: &[usize],
     ) -> Outcome<Replayed> {
-        let mut stage = Stage::new(self, copies)?;
-        choices.iter().for_each(|choice| stage.reserve(choice));
-        let mut journal = Journal::new(stage.world.states(), self.deployment.remembered());
+        let mut simulation = GuidedSimulation::new(self, copies)?;
+        choices.iter().for_each(|choice| simulation.reserve(choice));
+        let mut journal = Journal::new(simulation.world.states(), self.deployment.remembered());
         let is_timed = self.network.delays == Delays::Timed;
         let mut made = Vec::new();
         let mut first_steps = Vec::new();
         for (at, choice) in choices.iter().enumerate() {
-            let choice = &stage.unmerged(choice);
-            let Some(first) = stage.make(choice, &choices[at + 1..])? else { continue };
+            let choice = &simulation.unmerged(choice);
+            let Some(first) = simulation.make(choice, &choices[at + 1..])? else { continue };
             made.push(choice.clone());
             first_steps.push(first as u64);
-            for step in &stage.steps[first..] {
+            for step in &simulation.steps[first..] {
                 match step {
                     Step::Event(record) => {
                         let time_ms = is_timed.then_some(record.time_ms);
-                        journal.enter(record.loc, stage.variables(record.loc), time_ms);
+                        journal.enter(record.loc, simulation.variables(record.loc), time_ms);
                     }
                     Step::Incident(incident) => {
                         if let Happening::Recovered(loc, _) = incident.happening {
-                            journal.begin_anew(loc, stage.variables(loc));
+                            journal.begin_anew(loc, simulation.variables(loc));
                         }
                     }
                 }
             }
         }
-        let turns: Vec<_> = stage.state.in_flight().map(|(flight, _)| flight.turn).collect();
+        let turns: Vec<_> = simulation.state.in_flight().map(|(flight, _)| flight.turn).collect();
         Ok(Replayed {
-            trace: stage.trace(),
+            trace: simulation.trace(),
             journal,
             choices: made,
             first_steps,
-            next: stage.choices(),
+            next: simulation.choices(),
             waits: turns.iter().any(|turn| matches!(turn, DeliveryConstraint::Later(_))),
-            copies: stage.copies,
+            copies: simulation.copies,
         })
     }
 }
 
-/// A simulated world that follows given choices, with the system that says which are possible.
-pub(crate) struct Stage<'a> {
+/// A guided simulation: the simulator follows given choices, and the searched system says which are
+/// possible.
+pub(crate) struct GuidedSimulation<'a> {
     setup: Setup<'a>,
     /// The messages that processes have sent, if there are lies.
-    said: BTreeSet<Message>,
+    sent_messages: BTreeSet<Message>,
     system: System<DifferentialProcess>,
     state: State<DifferentialProcess>,
     world: World<Interpreted, Messages>,
@@ -165,8 +166,8 @@ pub(crate) struct Stage<'a> {
     copies: Vec<CopyChoice>,
 }
 
-impl<'a> Stage<'a> {
-    /// The world before any step. `copies` is as for [`Setup::replay_with`].
+impl<'a> GuidedSimulation<'a> {
+    /// The simulation before any step. `copies` is as for [`Setup::replay_with`].
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
         let Setup { deployment, program, network, .. } = *setup;
         let config = &deployment.config;
@@ -183,9 +184,9 @@ impl<'a> Stage<'a> {
             world.post_after(delay_ms, to, msg);
         }
         let (system, _) = setup.system(None)?;
-        let mut stage = Self {
+        let mut simulation = Self {
             setup: *setup,
-            said: BTreeSet::new(),
+            sent_messages: BTreeSet::new(),
             state: system.initial().clone(),
             system,
             world,
@@ -198,8 +199,8 @@ impl<'a> Stage<'a> {
             wanted: copies,
             copies: Vec::new(),
         };
-        stage.compare();
-        Ok(stage)
+        simulation.compare();
+        Ok(simulation)
     }
 
     /// The choices that are possible next, without the actions that have just faulted.
@@ -212,7 +213,7 @@ impl<'a> Stage<'a> {
         choices
     }
 
-    /// The place of an action among those that a node offers in the simulator; `None` if it has
+    /// The index of an action among those that a node offers in the simulator; `None` if it has
     /// faulted in this state. The system goes on offering such an action, which has no effect.
     fn offered(&self, loc: Loc, action: &Message) -> Option<usize> {
         let schema = self.world.schema();
@@ -224,8 +225,8 @@ impl<'a> Stage<'a> {
         offer.map(|offer| offer.place)
     }
 
-    /// The choice that one of a search stands for. If the search has merged equal messages, it may
-    /// deliver or lose as a duplicate what is still due here.
+    /// The choice here that corresponds to a choice of a search. A search that merges equal
+    /// messages may treat a message as delivered before, although a copy is still due here.
     fn unmerged(&self, choice: &Choice<Message>) -> Choice<Message> {
         let due = |flight: &Flight<Message>| {
             let due = Flight { turn: DeliveryConstraint::Free, ..flight.clone() };
@@ -295,10 +296,10 @@ impl<'a> Stage<'a> {
         let Some(taken) = self.system.take(&self.state, choice) else { return Ok(None) };
         let mut steps = Vec::new();
         if let Choice::Lie(lie) = choice {
-            steps.push(self.tell(lie)?);
+            steps.push(self.send_lie(lie)?);
         }
-        for told in self.told(choice, later) {
-            steps.push(self.world.choose(told).map_err(input)?);
+        for choice in self.simulator_choices(choice, later) {
+            steps.push(self.world.choose(choice).map_err(input)?);
         }
         for step in &steps {
             if let Step::Event(record) = step {
@@ -311,7 +312,7 @@ impl<'a> Stage<'a> {
             assert!(is_made, "the world has every action that a process offers and can take");
         }
         if self.setup.lies.is_some() {
-            self.said.extend(taken.sends.into_iter().map(|send| send.msg));
+            self.sent_messages.extend(taken.sends.into_iter().map(|send| send.msg));
         }
         self.state = taken.state;
         self.compare();
@@ -320,12 +321,12 @@ impl<'a> Stage<'a> {
         Ok(Some(first))
     }
 
-    /// Lets a liar say something. A lie can stand for other lies, and perhaps only one of them is
-    /// possible in this run: liars can only pass on what an honest process has signed.
-    fn tell(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
+    /// Sends a lie. A lie can represent several messages, and perhaps only one of them is possible
+    /// in this run: liars cannot forge signatures, so they can only replay signed messages.
+    fn send_lie(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
         let is_meant =
             |msg: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, msg));
-        let heard: Vec<Message> = self.said.iter().filter(is_meant).cloned().collect();
+        let heard: Vec<Message> = self.sent_messages.iter().filter(is_meant).cloned().collect();
         let sent = heard.iter().chain([&lie.msg]).find_map(|msg| self.sent(lie.to, msg));
         let step = match sent {
             Some(honest) => self.world.choose(trace::Choice::Deliver(honest)),
@@ -338,7 +339,11 @@ impl<'a> Stage<'a> {
     }
 
     /// The simulator's choices for a choice of the system.
-    fn told(&mut self, choice: &Choice<Message>, later: &[Choice<Message>]) -> Vec<trace::Choice> {
+    fn simulator_choices(
+        &mut self,
+        choice: &Choice<Message>,
+        later: &[Choice<Message>],
+    ) -> Vec<trace::Choice> {
         match choice {
             Choice::Deliver(flight) if flight.turn.is_request() => {
                 vec![trace::Choice::Deliver(self.request(flight))]

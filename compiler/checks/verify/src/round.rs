@@ -15,8 +15,8 @@ pub struct Round {
     pub(crate) claims: Vec<Claim>,
     pub(crate) reason: Reason,
     pub(crate) method: Method,
-    /// The number of states after which it gives way to a round that suits large systems, if there
-    /// is such a round.
+    /// The limit of states, if it is a *trial*: a short search that a round for large systems
+    /// replaces at this limit.
     pub(crate) trial: Option<u64>,
     /// The number of equal messages that have to arrive in a complete run, if duplicates or lies
     /// can stand for further ones.
@@ -57,12 +57,12 @@ pub(crate) enum Reason {
     NewResiduals,
     /// The last round has found a run that is complete only because it has merged equal messages.
     MoreCopies,
-    /// The last round was a trial, and reached its number of states.
+    /// The last round was a trial, and has reached its limit of states.
     ManyStates,
     /// The local analysis has succeeded during the last round, with a higher limit.
     Analysed,
-    /// A reduction of the last round was wrong or missing, and is corrected.
-    Misled,
+    /// A reduction of the last round was unsound or missing, and is corrected.
+    Corrected,
     /// Transactions could not give the result.
     NoTransactions,
     /// A reduced search has found a violation, which may have a shorter run.
@@ -74,7 +74,7 @@ pub(crate) enum Reason {
     /// A class that only claims observe has faulted. These claims are left out from now on.
     ObservedFault,
     /// The claims of the last round cannot be observed together, so each gets a round.
-    Apart,
+    OneClaimEach,
 }
 
 /// The order in which a round visits states, and the orders of steps that it explores.
@@ -84,10 +84,10 @@ pub(crate) enum Method {
     Reduced,
     /// Breadth first, with all orders of steps.
     AllOrders,
-    /// Breadth first, in steps that other nodes notice.
+    /// Breadth first, with the internal steps of each node merged into transactions.
     Transactions,
     /// Along single runs, with that seed.
-    Route(Strategy, u64),
+    Strategy(Strategy, u64),
 }
 
 impl Round {
@@ -106,7 +106,9 @@ impl fmt::Display for Round {
             Question::Liveness => "liveness properties",
             Question::Convergence => "convergences",
             Question::Causal => "one property, with the causes of events",
-            Question::Forgetting => "faults and properties, without what may be forgotten",
+            Question::Forgetting => {
+                "faults and properties, without the data that `[verify.forget]` drops"
+            }
             Question::Zeno => "runs in which no time passes",
             Question::Values => "whether new values need another search",
             Question::RandomRuns => "random runs",
@@ -121,13 +123,13 @@ impl fmt::Display for Round {
             Reason::MoreCopies => "; again, with more copies of equal messages",
             Reason::ManyStates => "; again, with the reductions for large systems",
             Reason::Analysed => "; again, with more local transitions",
-            Reason::Misled => "; again, with a corrected reduction",
+            Reason::Corrected => "; again, with a corrected reduction",
             Reason::NoTransactions => "; again, in single steps",
             Reason::Shorter => "; again, for a shortest counterexample",
             Reason::AnyRun => "; again, for any counterexample",
             Reason::Refuted => "; again, without a property that needs the causes of events",
             Reason::ObservedFault => "; again, without a property whose class faults",
-            Reason::Apart => "; again, for one property at a time",
+            Reason::OneClaimEach => "; again, for one property at a time",
         })
     }
 }

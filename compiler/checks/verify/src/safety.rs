@@ -1,6 +1,6 @@
 //! The rounds that look for a step that faults, or violates a claim whatever follows.
 //!
-//! Most specifications need only one round. If a new sequence of sights violates a claim, the
+//! Most specifications need only one round. If a new sequence of labels violates a claim, the
 //! search may lack the marks to detect it; then it ends early, so that the next round finds the
 //! violation soon.
 
@@ -79,7 +79,7 @@ impl Safety {
         let is_liveness = round.question == Question::Liveness;
         let (mut monitor, observable) = match is_liveness {
             true => ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?,
-            false => ClaimMonitor::new(task, &round.claims, Goal::Alarm, bounds.network)?,
+            false => ClaimMonitor::new(task, &round.claims, Goal::BadPrefix, bounds.network)?,
         };
         if is_liveness {
             return Ok(Self::analysed(observable, monitor, None));
@@ -106,7 +106,7 @@ impl Safety {
     /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
     fn reduce(&mut self, bounds: &Bounds, round: &Round, meter: &mut dyn Meter) {
         let Self { observable, monitor, local, reductions, .. } = self;
-        // A crash undoes what a process has done, so nothing commutes with it.
+        // A crash resets a process, so no step commutes with it.
         if let Some(local) = local.as_ref().filter(|_| bounds.network.crash == 0) {
             let merges = bounds.reductions.contains(&ReductionKind::Alike);
             reductions.quotient = merges.then(|| local.quotient(monitor));
@@ -167,14 +167,14 @@ impl Safety {
 
     /// Searches once.
     fn search(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
-        // A violation that is known keeps its numbers of marks.
+        // A known violation refers to marks by their numbers, so these must not change.
         if self.pending.is_none() {
             self.monitor.prepare();
         }
         let options = round.options(&task.bounds);
         let Self { observable, monitor, reanalysis, .. } = self;
         let system = &observable.system;
-        // A new beginning would forget a known violation.
+        // A restart would forget a known violation.
         let may_begin_again = round.method == Method::Reduced && self.nearest.is_none();
         let mut progress = |progress: &Progress| {
             meter.watch(progress)?;
@@ -185,7 +185,7 @@ impl Safety {
         };
         let reduction = self.reductions.of(round.method);
         let report = match round.method {
-            Method::Route(strategy, seed) => evc_search::explore_with(
+            Method::Strategy(strategy, seed) => evc_search::explore_with(
                 system,
                 monitor,
                 reduction,
@@ -206,7 +206,7 @@ impl Safety {
             return Ok(Ending::Without(faulting));
         }
         let report = match (&report.verdict, round.method) {
-            (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Misled)),
+            (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Corrected)),
             (Verdict::Incomplete(Limit::Reduced) | Verdict::Unshown(..), Method::Transactions) => {
                 return Ok(Ending::Again(Reason::NoTransactions));
             }
@@ -220,7 +220,7 @@ impl Safety {
             }
             _ => self.with_pending(report)?,
         };
-        let is_last = matches!(round.method, Method::Route(..)) || round.trial.is_some();
+        let is_last = matches!(round.method, Method::Strategy(..)) || round.trial.is_some();
         if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
         {
             self.pending = Some(report);
@@ -260,7 +260,7 @@ impl Safety {
             Verdict::Unshown(_, limit) | Verdict::Incomplete(limit @ Limit::Stopped) => {
                 Some(*limit)
             }
-            _ if self.monitor.wants_more => return Ok(Ending::Again(Reason::NewResiduals)),
+            _ if self.monitor.lacks_marks => return Ok(Ending::Again(Reason::NewResiduals)),
             Verdict::Incomplete(limit) => Some(*limit),
             Verdict::Verified => None,
         };
@@ -283,9 +283,9 @@ impl Safety {
     fn report_unshown(&self, violation: Violation, searched: &mut Searched) {
         let fault: Option<Fault> = match violation {
             Violation::Fault(fault) => Some(fault),
-            Violation::BadTransition(alarm) => {
+            Violation::BadTransition(bad_transition) => {
                 let reason = "some run may violate it, and a limit ended the search for that run";
-                searched.claims[self.monitor.alarmed(alarm)].1 =
+                searched.claims[self.monitor.claim_of_transition(bad_transition)].1 =
                     Evidence::Unknown(Refused::new(reason));
                 None
             }
@@ -296,7 +296,7 @@ impl Safety {
         }
     }
 
-    /// Replays a run that seems to violate something.
+    /// Replays a candidate counterexample.
     fn confirm(
         &mut self,
         task: &Task<'_>,
@@ -305,8 +305,10 @@ impl Safety {
     ) -> Outcome<Ending> {
         let Counterexample { violation, choices, is_shortest } = run;
         let (number, end) = match violation {
-            Violation::BadTransition(alarm) => (Some(self.monitor.alarmed(*alarm)), End::Any),
-            Violation::Due(mark) => (Some(self.monitor.unkept(*mark)), End::Over),
+            Violation::BadTransition(bad_transition) => {
+                (Some(self.monitor.claim_of_transition(*bad_transition)), End::Any)
+            }
+            Violation::Due(mark) => (Some(self.monitor.claim_of_mark(*mark)), End::Over),
             Violation::Fault(_) => (None, End::Any),
             other => panic!("a search for claims finds no run in which {other}"),
         };
@@ -331,7 +333,7 @@ impl Safety {
         };
         let is_nearer =
             self.nearest.as_ref().is_none_or(|nearest| found.choices.len() < nearest.choices.len());
-        if *is_shortest && self.monitor.wants_more && is_nearer {
+        if *is_shortest && self.monitor.lacks_marks && is_nearer {
             // This round could not detect all violations, and one of them may be nearer.
             self.nearest = Some(found);
             return Ok(Ending::Again(Reason::NewResiduals));

@@ -31,7 +31,8 @@ const DUE: u32 = 16;
 /// The number of instances of a claim.
 const INSTANCES: usize = 64;
 
-/// The number of states of a search that has no reductions, because it follows causes or forgets.
+/// The number of states of a search that has no reductions, because it follows the causal order or
+/// uses `[verify.forget]`.
 const UNREDUCED_STATES: u64 = 300_000;
 
 /// The distance from the latest round beyond which `[verify.forget]` counts rounds as old.
@@ -48,7 +49,7 @@ const THRESHOLDS: Thresholds = Thresholds {
     saturation_states: 10_000,
 };
 
-/// What a user asks of a verification. `None` leaves a choice to the configuration.
+/// The options of a verification. `None` leaves a choice to the configuration.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
     /// The failures of links and nodes.
@@ -75,7 +76,7 @@ pub struct Settings {
     pub runs: Option<u32>,
 }
 
-/// What the machine offers to a search.
+/// The resources that the machine has for a search.
 #[derive(Clone)]
 pub struct Resources<'a> {
     /// The number of threads.

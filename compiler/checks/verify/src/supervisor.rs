@@ -57,9 +57,10 @@ pub trait Meter {
     /// Whether a person has been watching the progress for some time.
     fn is_slow(&self) -> bool;
 
-    /// Whether there is time to find out what grows, although the search may have reached a limit.
+    /// Whether there is time for the report on growth, although the search may have reached a
+    /// limit.
     fn may_linger(&mut self) -> bool;
 
-    /// Receives a sentence on what grows, while the search continues.
+    /// Receives a sentence of the report on growth, while the search continues.
     fn grows(&mut self, sentence: &str);
 }

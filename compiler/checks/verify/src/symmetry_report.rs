@@ -11,7 +11,7 @@ use crate::process::DifferentialProcess;
 const STATES_MANY: u64 = 1_000;
 
 /// Describes the symmetry that reduced a search, or for a large search why there was none.
-pub fn said(
+pub fn describe(
     symmetry: &Symmetry<DifferentialProcess>,
     schema: &Messages,
     states: u64,
@@ -24,16 +24,16 @@ pub fn said(
         groups.extend(messages.map(|group| group.iter().map(|msg| quoted(msg, schema)).collect()));
     }
     let mut groups = groups.iter().map(|group| joined(group));
-    let mut said: Vec<String> = Vec::new();
+    let mut parts: Vec<String> = Vec::new();
     if let Some(first) = groups.next() {
         let others = groups.map(|group| format!(", and so are {group}"));
-        said.push(format!("{first} are interchangeable{}", others.collect::<String>()));
+        parts.push(format!("{first} are interchangeable{}", others.collect::<String>()));
     }
-    let head = if said.is_empty() { "no symmetry" } else { "symmetry" };
+    let head = if parts.is_empty() { "no symmetry" } else { "symmetry" };
     if states >= STATES_MANY {
-        said.extend(symmetry.obstacle().map(|obstacle| why(&obstacle, schema)));
+        parts.extend(symmetry.obstacle().map(|obstacle| why(&obstacle, schema)));
     }
-    (!said.is_empty()).then(|| format!("{head}: {}", said.join("; ")))
+    (!parts.is_empty()).then(|| format!("{head}: {}", parts.join("; ")))
 }
 
 /// Describes why locations are not interchangeable.

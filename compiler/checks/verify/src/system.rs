@@ -10,11 +10,11 @@ use evc_search::{Client, Deadlines, Delays, Failures, Lies, Model, Network, Outp
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
-use crate::ledger::Ledger;
-use crate::memory::Memory;
 use crate::observed_fault::FaultClassifier;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
-use crate::upgrade::{Mixed, Shadow, Upgrade};
+use crate::program_cache::ProgramCache;
+use crate::step_log::StepLog;
+use crate::upgrade::{Shadow, Upgrade, UpgradingNode};
 
 /// The processes of a program at the nodes of a deployment, in an environment.
 #[derive(Clone, Copy)]
@@ -30,7 +30,7 @@ pub struct Setup<'a> {
     /// The messages that liars can send, if there are any.
     pub lies: Option<&'a Lies<Message>>,
     /// The caches that several searches share, if there are several.
-    pub memory: Option<&'a Memory>,
+    pub program_cache: Option<&'a ProgramCache>,
     /// The upgrade that the nodes go through, if any.
     pub upgrade: Option<Upgrading<'a>>,
 }
@@ -46,8 +46,8 @@ pub struct Upgrading<'a> {
 impl Upgrading<'_> {
     /// The nodes at some locations.
     pub(crate) fn nodes(self, locs: impl Iterator<Item = Loc>) -> Outcome<Vec<(Loc, Interpreted)>> {
-        let node = |loc| Mixed::at(self.upgrade, loc, self.shadow);
-        Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Mixed(node.into())))?)
+        let node = |loc| UpgradingNode::at(self.upgrade, loc, self.shadow);
+        Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Upgrading(node.into())))?)
     }
 }
 
@@ -64,26 +64,26 @@ impl Setup<'_> {
         self.recorded_system(generated, None, None)
     }
 
-    /// Like [`Self::system`], with processes that record their steps if there is a ledger, and
+    /// Like [`Self::system`], with processes that record their steps if there is a step log, and
     /// then report observed faults if there is a classifier.
     pub(crate) fn recorded_system(
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
-        ledger: Option<&Arc<Ledger>>,
+        step_log: Option<&Arc<StepLog>>,
         classifier: Option<&Arc<FaultClassifier>>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        self.prepared_system(generated, &|loc, node| match ledger {
-            Some(ledger) => node.recorded(loc, ledger).reporting(classifier),
+        self.prepared_system(generated, &|loc, node| match step_log {
+            Some(step_log) => node.recorded(loc, step_log).reporting(classifier),
             None => node,
         })
     }
 
-    /// Like [`Self::system`], with processes that remember nothing, for runs that rarely repeat a
+    /// Like [`Self::system`], with processes that memoize nothing, for runs that rarely repeat a
     /// state.
     pub(crate) fn walked_system(
         &self,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        Self { memory: None, ..*self }.prepared_system(None, &|_, node| node.without_cache())
+        Self { program_cache: None, ..*self }.prepared_system(None, &|_, node| node.without_cache())
     }
 
     fn prepared_system(
@@ -91,16 +91,16 @@ impl Setup<'_> {
         generated: Option<&(&Remote, Arc<EnginePair>)>,
         prepare: &dyn Fn(Loc, DifferentialProcess) -> DifferentialProcess,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
+        let Self { deployment, program, network, unhandled, lies, program_cache, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(deployment, program.schema())?;
         let create = || processes(program, deployment.config.internal(), generated, unhandled);
         let mixed = |(loc, node)| (loc, Some(DifferentialProcess::mixed(node, unhandled)));
-        let nodes = match (upgrade, memory.filter(|_| generated.is_none())) {
+        let nodes = match (upgrade, program_cache.filter(|_| generated.is_none())) {
             (Some(upgrade), _) => {
                 upgrade.nodes(deployment.config.internal())?.into_iter().map(mixed).collect()
             }
-            (None, Some(memory)) => memory.nodes(program, create)?,
+            (None, Some(program_cache)) => program_cache.nodes(program, create)?,
             (None, None) => create()?,
         };
         let prepared = |loc, node: DifferentialProcess| prepare(loc, node.within(&followed));

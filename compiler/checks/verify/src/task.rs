@@ -14,23 +14,23 @@ use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Send};
-use evc_search::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
+use evc_search::{Choice, LabelId, Lies, Limit, Monitor, Network, Observer, Progress, System};
 use evc_spec::Analysis;
 
 use crate::bounds::{Bounds, ReductionKind};
-use crate::confirmation::{Recording, Recordings, Subject};
+use crate::confirmation::{ProgramUnderTest, Recording, Recordings};
 use crate::error::{Outcome, VerifyError, input};
 use crate::fairness;
-use crate::ledger::Ledger;
 use crate::lowerings::{self, Lowerings};
-use crate::memory::Memory;
-use crate::observations::{Observations, SharedOutputs, told};
+use crate::observations::{Observations, SharedOutputs, reference_message};
 use crate::observed_fault::{FaultClassifier, has_report};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
+use crate::program_cache::ProgramCache;
 use crate::scope::Scope;
+use crate::step_log::StepLog;
 use crate::supervisor::{Meter, Supervisor};
 use crate::system::{Setup, Upgrading};
-use crate::upgrade::{Alone, Shadow, Upgrade};
+use crate::upgrade::{Shadow, StandaloneVersion, Upgrade};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
@@ -64,7 +64,7 @@ pub(crate) struct Task<'a> {
     /// of classes.
     pub(crate) observes_whole_values: bool,
     /// The caches that the searches with liars share.
-    memory: Option<Memory>,
+    program_cache: Option<ProgramCache>,
     /// The specification of the deployment with the observations that were needed so far.
     pub(crate) lowerings: Lowerings,
     /// The steps on which the verdicts so far depend.
@@ -85,7 +85,7 @@ pub(crate) struct Observable {
     pub(crate) system: System<DifferentialProcess>,
     pub(crate) observations: Observations,
     /// The steps that the processes have taken.
-    pub(crate) ledger: Arc<Ledger>,
+    pub(crate) step_log: Arc<StepLog>,
     /// The comparison of generated Rust with the interpreter.
     pair: Option<Arc<EnginePair>>,
     filter: Option<Arc<MessageFilter>>,
@@ -101,7 +101,7 @@ impl<'a> Task<'a> {
     ) -> Outcome<Self> {
         Ok(Self {
             plain: deployment.program(system)?,
-            memory: (!deployment.liars.is_empty()).then(Memory::default),
+            program_cache: (!deployment.liars.is_empty()).then(ProgramCache::default),
             parameters: deployment.analysis.hir.params.len(),
             observes_whole_values: false,
             lowerings: Lowerings::default(),
@@ -126,7 +126,7 @@ impl<'a> Task<'a> {
             deployment,
             bounds: self.bounds.clone(),
             // Its parameters have other values.
-            memory: None,
+            program_cache: None,
             lowerings: Lowerings::default(),
             recordings: Arc::clone(&self.recordings),
             outputs: self.outputs.clone(),
@@ -149,9 +149,9 @@ impl<'a> Task<'a> {
         Ok(Lowered { system, observed })
     }
 
-    /// Why something cannot be lowered: the first diagnostic.
+    /// Why a specification cannot be lowered: the first diagnostic.
     pub(crate) fn refusal(&self, found: Vec<Diagnostic>) -> Refused {
-        let first = found.into_iter().next().expect("what cannot be lowered has a diagnostic");
+        let first = found.into_iter().next().expect("a failed lowering has a diagnostic");
         Refused::at(&self.reference, first.primary.span, first.message)
     }
 
@@ -166,7 +166,8 @@ impl<'a> Task<'a> {
             Err(reason) => return Ok(Err(reason)),
         };
         match observable {
-            // Only an observed class has no initial state, or needs a constant without a value.
+            // The system can be installed without observations, so an observed class has caused the
+            // error.
             Err(VerifyError::DeploymentError(error))
                 if self.setup(network).system(None).is_ok() =>
             {
@@ -182,13 +183,13 @@ impl<'a> Task<'a> {
     /// The processes of a specification with observations on a network.
     fn observable(&self, lowered: &Lowered, network: Network) -> Outcome<Observable> {
         let Lowered { system, observed } = lowered;
-        let (program, ledger) = match &self.memory {
-            Some(memory) => memory.program(system, || self.compile(system))?,
+        let (program, step_log) = match &self.program_cache {
+            Some(program_cache) => program_cache.program(system, || self.compile(system))?,
             None => self.compile(system)?,
         };
         let declared = self.deployment.analysis.hir.messages.len();
         let mut external: BTreeSet<Loc> = self.deployment.config.external().collect();
-        // A message to a liar is no output.
+        // A message to a liar is not an output.
         external.retain(|loc| !self.deployment.liars.contains(loc));
         let observations = Observations {
             schema: program.schema(),
@@ -211,11 +212,11 @@ impl<'a> Task<'a> {
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
         let (system, filter) =
-            setup.recorded_system(generated.as_ref(), Some(&ledger), classifier)?;
-        let subjects = self.subjects(&program, observed, &system)?;
-        self.recordings.add(Recording { ledger: Arc::clone(&ledger), subjects });
+            setup.recorded_system(generated.as_ref(), Some(&step_log), classifier)?;
+        let programs = self.programs(&program, observed, &system)?;
+        self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });
         let pair = generated.map(|(_, pair)| pair);
-        Ok(Observable { system, observations, ledger, pair, filter })
+        Ok(Observable { system, observations, step_log, pair, filter })
     }
 
     /// The same processes for walks, in a program of their own. They record nothing.
@@ -238,49 +239,54 @@ impl<'a> Task<'a> {
         self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)))
     }
 
-    /// The program of a system, with an empty ledger for its steps.
-    pub(crate) fn compile(&self, system: &evc_ir::System) -> Outcome<(Program, Arc<Ledger>)> {
+    /// The program of a system, with an empty step log for its steps.
+    pub(crate) fn compile(&self, system: &evc_ir::System) -> Outcome<(Program, Arc<StepLog>)> {
         let program = self.deployment.counting_program(system)?;
         let versions = self.upgrade.into_iter().flat_map(|upgrade| upgrade.versions());
-        let ledger = Ledger::new(versions.map(|version| version.program).chain([&program]));
-        Ok((program, ledger))
+        let step_log = StepLog::new(versions.map(|version| version.program).chain([&program]));
+        Ok((program, step_log))
     }
 
     /// The steps of a run, as the program without observations takes them.
     pub(crate) fn record(&self, network: Network, run: &[Choice<Message>]) -> Outcome<Recording> {
-        let ledger = Ledger::new([]);
-        let (system, _) = self.setup(network).recorded_system(None, Some(&ledger), None)?;
+        let step_log = StepLog::new([]);
+        let (system, _) = self.setup(network).recorded_system(None, Some(&step_log), None)?;
         let mut state = system.initial().clone();
         for choice in run {
             state = system.take(&state, choice).expect("the run was replayed").state;
         }
-        Ok(Recording { ledger, subjects: self.subjects(&self.plain, &[], &system)? })
+        Ok(Recording { step_log, programs: self.programs(&self.plain, &[], &system)? })
     }
 
     /// The programs that the nodes of a system run, each with its definition.
-    fn subjects(
+    fn programs(
         &self,
         program: &Program,
         observed: &[Observed],
         system: &System<DifferentialProcess>,
-    ) -> Outcome<Vec<Subject>> {
+    ) -> Outcome<Vec<ProgramUnderTest>> {
         let nodes = || self.deployment.config.internal();
         let Some(upgrade) = self.upgrade else {
             let process = |loc| system.initial().process(loc)?.machine().cloned();
             let installed = nodes().map(|loc| (loc, process(loc))).collect();
-            return Ok(vec![Subject::new(program, &self.reference, installed).observing(observed)]);
+            return Ok(vec![
+                ProgramUnderTest::new(program, &self.reference, installed).observing(observed),
+            ]);
         };
-        let mut subjects = Vec::new();
-        for Alone { program, reference, numbering } in upgrade.versions() {
-            subjects
-                .push(Subject::install(program, reference, nodes())?.receiving(numbering.clone()));
+        let mut programs = Vec::new();
+        for StandaloneVersion { program, reference, numbering } in upgrade.versions() {
+            programs.push(
+                ProgramUnderTest::install(program, reference, nodes())?
+                    .receiving(numbering.clone()),
+            );
         }
         if !observed.is_empty() {
             let Analysis { hir, sources, .. } = &Shadow::text(&self.deployment.analysis);
             let shadow = Reference::new(hir, sources, &self.deployment.values).map_err(input)?;
-            subjects.push(Subject::install(program, &shadow, nodes())?.observing(observed));
+            programs
+                .push(ProgramUnderTest::install(program, &shadow, nodes())?.observing(observed));
         }
-        Ok(subjects)
+        Ok(programs)
     }
 
     /// The processes of the refined specification with that index at some locations, which record
@@ -292,7 +298,7 @@ impl<'a> Task<'a> {
         locs: impl Iterator<Item = Loc>,
     ) -> Outcome<Result<BTreeMap<Loc, Option<DifferentialProcess>>, Refused>> {
         let refinement = &self.deployment.analysis.hir.refinements[index];
-        let (program, ledger) = match evc_lower::lower(&text(refinement), &refinement.name) {
+        let (program, step_log) = match evc_lower::lower(&text(refinement), &refinement.name) {
             Ok(system) => self.compile(&system)?,
             Err(found) => return Ok(Err(self.refusal(found))),
         };
@@ -304,12 +310,12 @@ impl<'a> Task<'a> {
                 Err(fault) => return Ok(Err(Refused::new(fault))),
             };
             installed.insert(loc, process.as_ref().and_then(|process| process.machine().cloned()));
-            nodes.insert(loc, process.map(|process| process.recorded(loc, &ledger)));
+            nodes.insert(loc, process.map(|process| process.recorded(loc, &step_log)));
         }
         let defined = text(&self.reference.hir().refinements[index]);
         let reference = self.reference.refined(&defined).map_err(input)?;
-        let subjects = vec![Subject::new(&program, &reference, installed)];
-        self.recordings.add(Recording { ledger, subjects });
+        let programs = vec![ProgramUnderTest::new(&program, &reference, installed)];
+        self.recordings.add(Recording { step_log, programs });
         Ok(Ok(nodes))
     }
 
@@ -321,7 +327,7 @@ impl<'a> Task<'a> {
             network,
             unhandled: self.unhandled,
             lies: self.bounds.lies.as_deref(),
-            memory: self.memory.as_ref(),
+            program_cache: self.program_cache.as_ref(),
             upgrade: self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: None }),
         }
     }
@@ -329,7 +335,12 @@ impl<'a> Task<'a> {
     /// The first messages of the deployment, and the requests of its clients.
     pub(crate) fn messages(&self) -> Outcome<Vec<Msg>> {
         let schema = self.plain.schema();
-        Ok(self.deployment.inputs(&schema)?.iter().map(|(_, msg)| told(msg, &schema)).collect())
+        Ok(self
+            .deployment
+            .inputs(&schema)?
+            .iter()
+            .map(|(_, msg)| reference_message(msg, &schema))
+            .collect())
     }
 
     /// The values that occur before any step.
@@ -376,8 +387,8 @@ impl<'a> Task<'a> {
         }
     }
 
-    /// Whether large searches use transactions, which merge a node's unnoticed steps with its next
-    /// step. The other partial-order reductions do not support liars.
+    /// Whether large searches use transactions, which merge the internal steps of a node with its
+    /// next visible step. The other partial-order reductions do not support liars.
     pub(crate) fn has_transactions(&self) -> bool {
         let Self { bounds, deployment, .. } = self;
         bounds.lies.is_some()
@@ -388,19 +399,19 @@ impl<'a> Task<'a> {
             && (deployment.environment.cuts.is_empty() || !bounds.network.waits())
     }
 
-    /// Why the runs of the deployment are not complete, if so.
+    /// The reason, if the runs of the deployment are not complete.
     pub(crate) fn cuts_runs(&self) -> Option<Refused> {
         (!self.deployment.configuration.only.is_empty()).then(|| Refused::new(CUT_SHORT))
     }
 
     /// Why a search may miss runs although it visits every state: with timed delays, there may be
     /// runs in which no time passes.
-    pub(crate) fn standstill(&self, meter: &mut dyn Meter) -> Outcome<Option<Limit>> {
+    pub(crate) fn zeno_limit(&self, meter: &mut dyn Meter) -> Outcome<Option<Limit>> {
         let (system, _) = self.setup(self.bounds.network).system(None)?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| meter.watch(progress);
-        let mut blind = Unobserving::new(None);
-        Ok(match evc_search::has_zeno_run(&system, &mut blind, &options, &mut progress) {
+        let mut filter = ObservationFilter::new(None);
+        Ok(match evc_search::has_zeno_run(&system, &mut filter, &options, &mut progress) {
             Ok(stands) => stands.then_some(Limit::Standstill),
             Err(limit) => Some(meter.reason(limit)),
         })
@@ -439,13 +450,14 @@ impl Observable {
     }
 }
 
-/// Removes the observations from what processes send, if they make any.
-pub(crate) struct Unobserving {
+/// An observer that gives no labels. It only removes the observations from the messages of
+/// processes.
+pub(crate) struct ObservationFilter {
     observations: Option<Observations>,
     rules: Monitor,
 }
 
-impl Unobserving {
+impl ObservationFilter {
     pub(crate) fn new(observations: Option<Observations>) -> Self {
         Self { observations, rules: Monitor::default() }
     }
@@ -456,8 +468,8 @@ impl Unobserving {
     }
 }
 
-impl Observer<DifferentialProcess> for Unobserving {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+impl Observer<DifferentialProcess> for ObservationFilter {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
         if let Some(observations) = &mut self.observations {
             observations.take(loc, msg, sends);
         }

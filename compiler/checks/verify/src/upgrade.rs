@@ -1,12 +1,12 @@
 //! Upgrades: each node begins with an older version, and may turn to the new version at any moment.
 //!
-//! `mixed` is the process of such a node. It takes over the old state as real nodes do, with
+//! `node` is the process of such a node. It takes over the old state as real nodes do, with
 //! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only the
 //! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow. `claims` says
 //! which claims it can judge.
 
 mod claims;
-mod mixed;
+mod node;
 mod numbering;
 mod shadow;
 mod versions;
@@ -24,15 +24,15 @@ use evc_spec::Novelty;
 
 use crate::error::{Outcome, input};
 use claims::expressions;
-use mixed::Handled;
+use node::Handled;
 
-pub(crate) use mixed::Mixed;
+pub(crate) use node::UpgradingNode;
 pub(crate) use numbering::Numbering;
 pub(crate) use shadow::Shadow;
 pub use versions::Upgrade;
 
 /// A version that runs on its own, without a takeover.
-pub(crate) struct Alone<'u> {
+pub(crate) struct StandaloneVersion<'u> {
     pub(crate) program: &'u Program,
     pub(crate) reference: &'u Reference,
     pub(crate) numbering: &'u Numbering,
@@ -40,15 +40,15 @@ pub(crate) struct Alone<'u> {
 
 impl Upgrade {
     /// The old version and the new one.
-    pub(crate) fn versions(&self) -> [Alone<'_>; 2] {
-        [&self.old, &self.new].map(|version| Alone {
+    pub(crate) fn versions(&self) -> [StandaloneVersion<'_>; 2] {
+        [&self.old, &self.new].map(|version| StandaloneVersion {
             program: &version.program,
             reference: &version.reference,
             numbering: &version.numbering,
         })
     }
 
-    /// Why a claim cannot be judged while some nodes are old, if so.
+    /// The reason, if a claim cannot be judged while some nodes are old.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
         claims::obstacle(reference, &self.novelties, claim)
     }
@@ -72,7 +72,7 @@ impl Upgrade {
         let altered = altered.map(|(id, _)| *id).collect();
         let mut found = evc_reference::upgrade::Upgrade { changed, altered, ..Default::default() };
         let schema = self.schema();
-        let mut nodes: BTreeMap<Loc, Mixed> = BTreeMap::new();
+        let mut nodes: BTreeMap<Loc, UpgradingNode> = BTreeMap::new();
         let mut crashed = BTreeSet::new();
         let mut incidents = trace.incidents().iter().peekable();
         for record in trace.records() {
@@ -95,7 +95,7 @@ impl Upgrade {
             };
             let node = match nodes.remove(&record.loc) {
                 Some(node) => node,
-                None => Mixed::at(self, record.loc, None).map_err(input)?,
+                None => UpgradingNode::at(self, record.loc, None).map_err(input)?,
             };
             let node = nodes.entry(record.loc).or_insert(node);
             let handled = node.handle(schema.mark(msg, record.signed), &mut Effects::new());

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use evc_runtime::{Loc, Process, Send};
-use evc_search::{BadTransition, Monitor, MonitorState, Observer, SightId};
+use evc_search::{BadTransition, LabelId, Monitor, MonitorState, Observer};
 
 /// The maximum number of different outputs in all runs together.
 const OUTPUTS_MAX: usize = 8;
 
-/// An observer with a sight and a mark for each different output.
+/// An observer with a label and a mark for each different output.
 pub struct Agreement<M> {
     external: BTreeSet<Loc>,
     outputs: Vec<M>,
@@ -19,12 +19,13 @@ pub struct Agreement<M> {
 impl<M> Agreement<M> {
     /// The observer of the messages to these locations.
     pub fn new(external: BTreeSet<Loc>) -> Self {
-        let sight = |output: usize| SightId::new(output as u32);
-        let mark = |output| MonitorState::new(None, [sight(output)].into(), BTreeSet::new());
+        let label = |output: usize| LabelId::new(output as u32);
+        let mark = |output| MonitorState::new(None, [label(output)].into(), BTreeSet::new());
         let mut monitor = Monitor::new((0..OUTPUTS_MAX).map(mark).collect());
         for earlier in 0..OUTPUTS_MAX {
             for later in (0..OUTPUTS_MAX).filter(|later| *later != earlier) {
-                monitor.alarm(BadTransition { after: Some(earlier), at: sight(later) });
+                monitor
+                    .add_bad_transition(BadTransition { after: Some(earlier), at: label(later) });
             }
         }
         Self { external, outputs: Vec::new(), monitor }
@@ -37,7 +38,7 @@ impl<M> Agreement<M> {
 }
 
 impl<P: Process> Observer<P> for Agreement<P::Msg> {
-    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<SightId> {
+    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
         let mut outputs = sends.iter().filter(|send| self.external.contains(&send.to));
         let Some(Send { msg, .. }) = outputs.next() else { return Vec::new() };
         assert!(outputs.next().is_none(), "a step has at most one output");
@@ -46,7 +47,7 @@ impl<P: Process> Observer<P> for Agreement<P::Msg> {
             self.outputs.len() - 1
         });
         assert!(number < OUTPUTS_MAX, "there is a mark for each output");
-        vec![SightId::new(number as u32)]
+        vec![LabelId::new(number as u32)]
     }
 
     fn rules(&self) -> &Monitor {

@@ -3,7 +3,7 @@
 //! Whether a run can continue for ever depends on the cycles of the graph, so every state is
 //! visited and every choice is taken. If every run ends, a property is fulfilled or violated by
 //! then, so orders of independent choices can be left out as in a [search](crate::watch): each
-//! omitted run has the same sights as an explored one, and each of its states has the same future
+//! omitted run has the same labels as an explored one, and each of its states has the same future
 //! as a state of the explored run (R. Gerth et al., "A Partial Order Approach to Branching Time
 //! Logic Model Checking", 1995).
 
@@ -11,10 +11,10 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, Id as _, NodeId, NodeState, component};
-use crate::liveness::convergence::{self, Standings, StateJudge};
+use crate::ids::{EventId, Id as _, NodeId, NodeState, component_at};
+use crate::liveness::convergence::{self, StateJudge, StateObservations};
 use crate::liveness::response::Keeping;
-use crate::liveness::runs::{Breach, StateGraph};
+use crate::liveness::runs::{StateGraph, ViolatingRun};
 use crate::model::{Links, Network, Stops};
 use crate::observer::Observer;
 use crate::reduce::ample::Ample;
@@ -54,7 +54,7 @@ impl<P: Process> LivenessCheck<P> {
     /// necessarily a shortest one. See [`LivenessCheck::is_reduced`].
     pub fn new(
         system: &System<P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         ample: Option<&mut Ample<P>>,
         options: &Options,
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
@@ -77,10 +77,10 @@ impl<P: Process> LivenessCheck<P> {
             rows,
             is_reduced,
         };
-        let ended = liveness.explore(&row, watcher, ample, options, progress);
+        let ended = liveness.explore(&row, observer, ample, options, progress);
         liveness.limit = ended.break_value();
         let left = options.memory_max_bytes.saturating_sub(liveness.bytes());
-        liveness.runs.product_bytes_max = left + liveness.later_bytes();
+        liveness.runs.product_bytes_max = left + liveness.reserved_bytes();
         liveness
     }
 
@@ -100,41 +100,41 @@ impl<P: Process> LivenessCheck<P> {
         self.coverage
     }
 
-    /// The shortest run that ends in a wrong state or returns to one infinitely often, if there is
-    /// such a run. The states of nodes that stop for good do not matter.
+    /// The shortest run that ends in an illegitimate state or returns to one infinitely often, if
+    /// there is such a run. The states of nodes that stop for good do not matter.
     pub fn divergence(
         &mut self,
         judge: &mut dyn StateJudge<P>,
         keeping: Keeping,
         stops: &Stops,
-    ) -> Option<Breach<P::Msg>> {
-        let standings = self.standings(judge);
+    ) -> Option<ViolatingRun<P::Msg>> {
+        let observations = self.observations(judge);
         self.runs.shortest(stops, |graph, work| {
-            let wrong = standings.wrong(judge, &graph.stopping);
-            convergence::broken(graph, &wrong, keeping, work)
+            let illegitimate = observations.illegitimate(judge, &graph.stopping);
+            convergence::violating_path(graph, &illegitimate, keeping, work)
         })
     }
 
     /// The observations in each state.
-    fn standings(&mut self, judge: &mut dyn StateJudge<P>) -> Standings {
+    fn observations(&mut self, judge: &mut dyn StateJudge<P>) -> StateObservations {
         let (known, collapsed) = self.expander.parts();
-        let mut standings = Standings::new(&self.runs.nodes);
+        let mut observations = StateObservations::new(&self.runs.nodes);
         for state in 0..self.rows.len() {
             let row = self.rows.get(state as u32);
             let process = |node: NodeId| {
-                let place = collapsed.place(node, component(row, node.column()));
-                NodeState::of(place).process()
+                let component = collapsed.component(node, component_at(row, node.column()));
+                NodeState::of(component).process()
             };
-            standings
+            observations
                 .enter(process, |loc, process| judge.observe(loc, known.known_process(process)?));
         }
-        standings
+        observations
     }
 
     fn explore(
         &mut self,
         first: &[u32],
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         mut ample: Option<&mut Ample<P>>,
         options: &Options,
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
@@ -156,9 +156,9 @@ impl<P: Process> LivenessCheck<P> {
                 self.coverage.depth_covered = depth;
             }
             let row = self.rows.get(state as u32);
-            self.expander.successors(row, watcher, &mut found);
+            self.expander.successors(row, observer, &mut found);
             if let Some(ample) = &mut ample {
-                ample.reduce(&mut self.expander, row, watcher, &mut found);
+                ample.reduce(&mut self.expander, row, observer, &mut found);
             }
             if let Some(limit) = self.limit_at(options, depth, &found) {
                 return ControlFlow::Break(limit);
@@ -174,7 +174,7 @@ impl<P: Process> LivenessCheck<P> {
                 });
                 progress.map_break(|()| Limit::Stopped)?;
             }
-            self.enter(&found, watcher);
+            self.enter(&found, observer);
             if self.rows.len() > level_end {
                 self.coverage.depth = depth + 1;
             }
@@ -183,15 +183,15 @@ impl<P: Process> LivenessCheck<P> {
     }
 
     /// Adds the successors of a state to the graph.
-    fn enter(&mut self, found: &Successors, watcher: &dyn Observer<P>) {
+    fn enter(&mut self, found: &Successors, observer: &dyn Observer<P>) {
         let mut transitions = Vec::with_capacity(found.events.len());
         for (row, event) in found.rows.chunks_exact(self.rows.width()).zip(&found.events) {
             transitions.push((event.number(), self.rows.number(row)));
             while self.runs.graph.events.len() <= event.index() {
                 let next = EventId::new(self.runs.graph.events.len() as u32);
-                let due = self.expander.due(next, watcher).map(|message| message.number());
-                let sights = self.expander.sights(next).to_vec();
-                self.runs.add_event(self.expander.choice(next), due, sights);
+                let due = self.expander.due(next, observer).map(|message| message.number());
+                let labels = self.expander.labels(next).to_vec();
+                self.runs.add_event(self.expander.choice(next), due, labels);
             }
         }
         self.coverage.transitions += transitions.len() as u64;
@@ -222,13 +222,13 @@ impl<P: Process> LivenessCheck<P> {
         }
     }
 
-    /// The memory in use, with what the search for violating runs needs for each state.
+    /// The memory in use, including the reserve for the search for violating runs.
     fn bytes(&self) -> u64 {
-        self.runs.graph.bytes() + self.expander.bytes() + self.rows.bytes() + self.later_bytes()
+        self.runs.graph.bytes() + self.expander.bytes() + self.rows.bytes() + self.reserved_bytes()
     }
 
-    /// The memory that is kept for the search for violating runs.
-    fn later_bytes(&self) -> u64 {
+    /// The memory that is reserved for the search for violating runs.
+    fn reserved_bytes(&self) -> u64 {
         self.rows.len() * 40
     }
 }

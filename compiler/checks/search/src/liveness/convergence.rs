@@ -1,7 +1,8 @@
-//! Convergence: whether from some time on, every state of a complete run is right.
+//! Convergence: whether from some time on, every state of a complete run is *legitimate*, as in
+//! self-stabilization (E. Dijkstra, 1974).
 //!
-//! A run violates that if it ends in a wrong state, or returns to wrong states for ever. A state is
-//! right or wrong by what is observed of its processes while nothing happens.
+//! A run violates that if it ends in an illegitimate state, or visits such states infinitely often.
+//! A [`StateJudge`] decides from the observations of the processes whether a state is legitimate.
 
 use std::collections::BTreeMap;
 
@@ -10,25 +11,25 @@ use evc_runtime::{Loc, Process};
 use crate::ids::{Id as _, NodeId, ProcessId};
 use crate::liveness::product::Product;
 use crate::liveness::response::fairness::SccMap;
-use crate::liveness::response::{Broken, Keeping, Open};
+use crate::liveness::response::{Keeping, Unfulfilled, ViolatingPath};
 use crate::liveness::state_graph::Graph;
 use crate::observer::Monitor;
 
 #[cfg(test)]
 mod tests;
 
-/// Says which states of a system are right.
+/// Says which states of a system are legitimate.
 pub trait StateJudge<P: Process> {
-    /// A number that identifies what is observed of a process at a node: equal observations have
-    /// the same number; `None` if the node does not matter.
+    /// A number that identifies the observation of a process at a node: equal observations have the
+    /// same number; `None` if the node does not matter.
     fn observe(&mut self, loc: Loc, process: &P) -> Option<u32>;
 
-    /// Whether a state with these observations is right.
-    fn is_right(&mut self, observed: &[(Loc, u32)]) -> bool;
+    /// Whether a state with these observations is legitimate.
+    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool;
 }
 
 /// The observations in each state.
-pub(super) struct Standings {
+pub(super) struct StateObservations {
     nodes: Vec<Loc>,
     /// The observations of the processes of each node.
     cache: BTreeMap<(NodeId, ProcessId), Option<u32>>,
@@ -38,7 +39,7 @@ pub(super) struct Standings {
     of: Vec<u32>,
 }
 
-impl Standings {
+impl StateObservations {
     pub(super) fn new(nodes: &[Loc]) -> Self {
         let known = BTreeMap::new();
         let all = BTreeMap::new();
@@ -62,52 +63,53 @@ impl Standings {
         of.push(*all.entry(observed.collect()).or_insert(next));
     }
 
-    /// For each state, whether it is wrong if the `stopped` nodes are ignored.
-    pub(super) fn wrong<P: Process>(
+    /// For each state, whether it is illegitimate if the `stopped` nodes are ignored.
+    pub(super) fn illegitimate<P: Process>(
         &self,
         judge: &mut dyn StateJudge<P>,
         stopped: &[NodeId],
     ) -> Vec<bool> {
-        let mut wrong = vec![false; self.all.len()];
+        let mut illegitimate = vec![false; self.all.len()];
         for (observed, number) in &self.all {
             let nodes = self.nodes.iter().zip(observed).enumerate();
             let nodes = nodes.filter(|(at, _)| !stopped.contains(&NodeId::new(*at as u32)));
             let observed: Vec<_> =
                 nodes.filter_map(|(_, (loc, observed))| Some((*loc, (*observed)?))).collect();
-            wrong[*number as usize] = !judge.is_right(&observed);
+            illegitimate[*number as usize] = !judge.is_legitimate(&observed);
         }
-        self.of.iter().map(|number| wrong[*number as usize]).collect()
+        self.of.iter().map(|number| illegitimate[*number as usize]).collect()
     }
 }
 
-/// The shortest complete run that ends in a wrong state, or returns to one for ever.
-pub(super) fn broken(
+/// The shortest complete run that ends in an illegitimate state, or returns to one for ever.
+pub(super) fn violating_path(
     graph: &Graph,
-    wrong: &[bool],
+    illegitimate: &[bool],
     keeping: Keeping,
     work: &mut usize,
-) -> Option<Broken> {
-    if !wrong.contains(&true) {
+) -> Option<ViolatingPath> {
+    if !illegitimate.contains(&true) {
         return None;
     }
-    let can_settle = can_settle(graph, wrong);
+    let can_settle = can_settle(graph, illegitimate);
     let product = Product::new(graph, &Monitor::default());
     let pairs: Vec<u32> = (0..product.pairs.len() as u32).collect();
-    let open = Open::new(graph);
-    let groups = SccMap::new(&open, 0..graph.len() as u32);
-    let could_keep = |state: u32| wrong[state as usize].then(|| can_settle[state as usize]);
-    open.broken(&product, &pairs, &groups, keeping, work, could_keep)
+    let open = Unfulfilled::new(graph);
+    let components = SccMap::new(&open, 0..graph.len() as u32);
+    let could_keep = |state: u32| illegitimate[state as usize].then(|| can_settle[state as usize]);
+    open.violating_path(&product, &pairs, &components, keeping, work, could_keep)
 }
 
-/// For each state, whether some complete run from there without lies has only right states from
-/// some time on, as far as the graph was explored.
-fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
-    let open = Open::without(graph, wrong).honest();
-    let groups =
-        SccMap::new(&open, (0..graph.len() as u32).filter(|state| !wrong[*state as usize]));
+/// For each state, whether some complete run from there without lies has only legitimate states
+/// from some time on, as far as the graph was explored.
+fn can_settle(graph: &Graph, illegitimate: &[bool]) -> Vec<bool> {
+    let open = Unfulfilled::without(graph, illegitimate).honest();
+    let components =
+        SccMap::new(&open, (0..graph.len() as u32).filter(|state| !illegitimate[*state as usize]));
     let stays = |state: u32| {
-        let is_right = !wrong[state as usize];
-        !graph.is_explored(state) || is_right && (open.is_over(state) || groups.is_fair(state))
+        let is_legitimate = !illegitimate[state as usize];
+        !graph.is_explored(state)
+            || is_legitimate && (open.is_over(state) || components.is_fair(state))
     };
     let states = 0..graph.len() as u32;
     let mut found: Vec<bool> = states.clone().map(stays).collect();

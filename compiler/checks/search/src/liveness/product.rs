@@ -30,8 +30,8 @@ impl Pair {
 pub(crate) struct Product {
     /// The pairs, nearest first.
     pub(crate) pairs: Vec<Pair>,
-    /// The nearest alarm: a pair, and an edge of its state. Pairs beyond it are left out.
-    pub(crate) alarm: Option<(u32, u32)>,
+    /// The nearest bad transition: a pair, and an edge of its state. Pairs beyond it are left out.
+    pub(crate) bad_transition: Option<(u32, u32)>,
     /// Whether pairs are left out because there is no memory for them.
     pub(crate) is_cut: bool,
     /// The maximum memory for the pairs, in bytes.
@@ -51,16 +51,20 @@ impl Product {
         let marks = rules.marks();
         let reached = vec![FixedBitSet::new(); marks.len() + 1];
         let mut product =
-            Self { pairs: Vec::new(), alarm: None, is_cut: false, bytes_max, reached };
+            Self { pairs: Vec::new(), bad_transition: None, is_cut: false, bytes_max, reached };
         let mut sources = marks.iter().flat_map(|mark| &mark.from).map(|(from, _)| *from);
         let needs_all = marks.is_empty()
             || sources.any(|from| from.is_none())
-            || rules.all_alarms().iter().any(|alarm| alarm.after.is_none());
+            || rules
+                .all_bad_transitions()
+                .iter()
+                .any(|bad_transition| bad_transition.after.is_none());
         let first = marks.iter().zip(1..).filter(|(mark, _)| mark.is_first);
         for mark in needs_all.then_some(0).into_iter().chain(first.map(|(_, number)| number)) {
             product.add(Pair { state: 0, mark, depth: 0, from: (0, 0) });
         }
-        // For each mark and event with sights, the marks after it; `None` if it is an alarm.
+        // For each mark and event with labels, the marks after it; `None` if it is a bad
+        // transition.
         let mut effects: Vec<Option<Vec<u32>>> = Vec::new();
         let mut effect_numbers = Pairs::new();
         let mut number = 0;
@@ -68,21 +72,23 @@ impl Product {
             for (edge_number, edge) in graph.edges(pair.state) {
                 let from = (number, edge_number);
                 let next = Pair { state: edge.to, depth: pair.depth + 1, from, ..pair };
-                let sights = &graph.events[edge.event].sights;
-                if sights.is_empty() {
+                let labels = &graph.events[edge.event].labels;
+                if labels.is_empty() {
                     product.add(next);
                     continue;
                 }
                 let key = (pair.mark, edge.event.number());
                 let effect = effect_numbers.get(key).unwrap_or_else(|| {
-                    let after = rules.after(pair.mark(), sights).into_iter();
+                    let after = rules.after(pair.mark(), labels).into_iter();
                     let after = after.map(|mark| mark.map_or(0, |mark| mark as u32 + 1));
-                    effects.push((!rules.is_alarm(pair.mark(), sights)).then(|| after.collect()));
+                    effects.push(
+                        (!rules.is_bad_transition(pair.mark(), labels)).then(|| after.collect()),
+                    );
                     effect_numbers.insert(key, effects.len() as u32 - 1);
                     effects.len() as u32 - 1
                 });
                 let Some(marks) = &effects[effect as usize] else {
-                    product.alarm = Some(from);
+                    product.bad_transition = Some(from);
                     return product;
                 };
                 marks.iter().for_each(|mark| product.add(Pair { mark: *mark, ..next }));

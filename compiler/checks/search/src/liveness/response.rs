@@ -1,6 +1,6 @@
 //! Response properties, and the runs that violate them.
 //!
-//! A response property says that after some sights, another sight occurs. In a monitor, it is a
+//! A response property says that after some labels, another label occurs. In a monitor, it is a
 //! [due](crate::Monitor::due) mark, and *open* as long as the mark is set. An open property proves
 //! nothing while more can happen, so only *complete* runs violate it: those that end with no
 //! message in flight, and infinite ones that deliver every message that can be delivered. As there
@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{EventId, IdVec, MessageId, SightId};
+use crate::ids::{EventId, IdVec, LabelId, MessageId};
 use crate::liveness::product::Product;
 use crate::liveness::state_graph::{Edge, Graph};
 use crate::observer::Monitor;
@@ -32,7 +32,7 @@ pub enum Keeping {
 
 /// A complete run that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Broken {
+pub(crate) struct ViolatingPath {
     /// The numbers of its edges.
     pub(crate) edges: Vec<u32>,
     /// The number of edges at the end that repeat for ever; 0 if the run ends.
@@ -41,9 +41,9 @@ pub(crate) struct Broken {
     pub(crate) could_keep: bool,
 }
 
-/// The number of edges that the search for shortest cycles reads before it settles for a cycle that
-/// may not be the shortest. Finding a shortest cycle takes time proportional to the states times
-/// the sets of delivered messages.
+/// The number of edges that the search for shortest cycles reads before it accepts a cycle that may
+/// not be the shortest. Finding a shortest cycle takes time proportional to the states times the
+/// sets of delivered messages.
 pub(crate) const WORK_MAX: usize = 400_000;
 
 /// No state and no edge has this number.
@@ -51,13 +51,13 @@ const NONE: u32 = u32::MAX;
 
 /// The shortest complete run in which a due mark stays set; infinite runs are measured up to the
 /// end of the first cycle. Once no `work` is left, the run is short, but perhaps not shortest.
-pub(crate) fn broken(
+pub(crate) fn violating_path(
     graph: &Graph,
     product: &Product,
     rules: &Monitor,
     keeping: Keeping,
     work: &mut usize,
-) -> Option<Broken> {
+) -> Option<ViolatingPath> {
     let mut pairs: BTreeMap<usize, Vec<u32>> =
         rules.all_due().iter().map(|mark| (*mark, Vec::new())).collect();
     for (pair, number) in product.pairs.iter().zip(0..) {
@@ -65,31 +65,31 @@ pub(crate) fn broken(
             numbers.push(number);
         }
     }
-    let mut best: Option<Broken> = None;
+    let mut best: Option<ViolatingPath> = None;
     for (mark, pairs) in pairs.into_iter().filter(|(_, pairs)| !pairs.is_empty()) {
         if best.is_some() && *work == 0 {
             break;
         }
-        let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.sights)).collect();
-        let open = Open { fulfils, ..Open::new(graph) };
+        let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.labels)).collect();
+        let open = Unfulfilled { fulfils, ..Unfulfilled::new(graph) };
         let roots = || pairs.iter().map(|pair| product.pairs[*pair as usize].state);
         let components = SccMap::new(&open, roots());
         let has_lies = graph.events.iter().any(|event| event.is_lie);
         let honest = has_lies.then(|| SccMap::new(&open.clone().honest(), roots()));
-        let could_keep = |state| Some(honest.as_ref().unwrap_or(&components).can_keep(state));
-        let found = open.broken(product, &pairs, &components, keeping, work, could_keep);
+        let could_keep = |state| Some(honest.as_ref().unwrap_or(&components).can_fulfil(state));
+        let found = open.violating_path(product, &pairs, &components, keeping, work, could_keep);
         best = best.into_iter().chain(found).min_by_key(|lasso| lasso.edges.len());
     }
     best
 }
 
-/// Whether an infinite run can have one of `sights` infinitely often. Unless nodes may stop, every
+/// Whether an infinite run can have one of `labels` infinitely often. Unless nodes may stop, every
 /// message that can be delivered has to be delivered in that run.
-pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
-    let is_seen = |edge: Edge| graph.events[edge.event].sights.iter().any(|at| sights.contains(at));
-    let open = Open::new(graph);
+pub(crate) fn repeats(graph: &Graph, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
+    let is_seen = |edge: Edge| graph.events[edge.event].labels.iter().any(|at| labels.contains(at));
+    let open = Unfulfilled::new(graph);
     // If nodes may stop, every cycle counts, so no component may be divided.
-    let open = Open { has_strong: open.has_strong && !may_stop, ..open };
+    let open = Unfulfilled { has_strong: open.has_strong && !may_stop, ..open };
     let components = SccMap::new(&open, 0..graph.len() as u32);
     let mut states = (0..graph.len() as u32).filter(|state| may_stop || components.is_fair(*state));
     states.any(|state| open.inside(&components, state).any(|(_, edge)| is_seen(edge)))
@@ -97,30 +97,30 @@ pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool)
 
 /// The part of the state graph in which a property is not fulfilled.
 #[derive(Clone)]
-pub(crate) struct Open<'a> {
+pub(crate) struct Unfulfilled<'a> {
     graph: &'a Graph,
     /// For each event, whether it fulfils the property.
     fulfils: IdVec<EventId, bool>,
     /// The states that runs must not enter, if there are such.
-    barred: &'a [bool],
+    excluded: &'a [bool],
     /// Whether lies are among its edges.
     has_lies: bool,
     /// Whether there are strongly fair arrivals.
     has_strong: bool,
 }
 
-impl<'a> Open<'a> {
+impl<'a> Unfulfilled<'a> {
     /// The whole graph.
     pub(super) fn new(graph: &'a Graph) -> Self {
         Self::without(graph, &[])
     }
 
     /// The graph without some states.
-    pub(super) fn without(graph: &'a Graph, barred: &'a [bool]) -> Self {
+    pub(super) fn without(graph: &'a Graph, excluded: &'a [bool]) -> Self {
         Self {
             graph,
             fulfils: graph.events.iter().map(|_| false).collect(),
-            barred,
+            excluded,
             has_lies: true,
             has_strong: graph.events.iter().any(|event| event.is_strong),
         }
@@ -141,16 +141,16 @@ impl<'a> Open<'a> {
     /// in which the property is open, nearest first. The run ends in a state, or returns to it for
     /// ever. `could_keep` says whether the property could be fulfilled from that state, or returns
     /// `None` if the state violates nothing.
-    pub(super) fn broken(
+    pub(super) fn violating_path(
         &self,
         product: &Product,
         pairs: &[u32],
-        groups: &SccMap,
+        components: &SccMap,
         keeping: Keeping,
         work: &mut usize,
         could_keep: impl Fn(u32) -> Option<bool>,
-    ) -> Option<Broken> {
-        let mut best: Option<Broken> = None;
+    ) -> Option<ViolatingPath> {
+        let mut best: Option<ViolatingPath> = None;
         for number in pairs {
             let pair = product.pairs[*number as usize];
             let longest = best.as_ref().map_or(usize::MAX, |best| best.edges.len());
@@ -161,26 +161,27 @@ impl<'a> Open<'a> {
             if keeping == Keeping::Possible && could_keep {
                 continue;
             }
-            let circle = if self.is_over(pair.state) {
+            let cycle = if self.is_over(pair.state) {
                 Some(Vec::new())
-            } else if groups.is_fair(pair.state) {
-                self.circle(groups, pair.state, longest - pair.depth as usize, work)
+            } else if components.is_fair(pair.state) {
+                self.cycle(components, pair.state, longest - pair.depth as usize, work)
             } else {
                 None
             };
-            if let Some(circle) = circle {
-                let repeated = circle.len();
-                let edges = [product.path(*number), circle].concat();
-                best = Some(Broken { edges, repeated, could_keep });
+            if let Some(cycle) = cycle {
+                let repeated = cycle.len();
+                let edges = [product.path(*number), cycle].concat();
+                best = Some(ViolatingPath { edges, repeated, could_keep });
             }
         }
         best
     }
 
-    /// Whether an edge fulfils the property, or leads to a barred state.
-    fn keeps(&self, edge: Edge) -> bool {
-        let is_barred = self.barred.get(edge.to as usize).is_some_and(|is_barred| *is_barred);
-        is_barred || self.fulfils[edge.event]
+    /// Whether an edge fulfils the property, or leads to an excluded state.
+    fn is_fulfilling(&self, edge: Edge) -> bool {
+        let is_excluded =
+            self.excluded.get(edge.to as usize).is_some_and(|is_excluded| *is_excluded);
+        is_excluded || self.fulfils[edge.event]
     }
 
     /// Whether a run that ends in a state is complete: no message is in flight.
@@ -189,13 +190,14 @@ impl<'a> Open<'a> {
     }
 
     /// The edges of a state that stay in its component and do not fulfil the property.
-    fn inside(&self, groups: &SccMap, state: u32) -> impl Iterator<Item = (u32, Edge)> {
-        let group = groups.of(state);
-        let is_inside = move |edge: Edge| groups.of(edge.to) == group && !self.keeps(edge);
+    fn inside(&self, components: &SccMap, state: u32) -> impl Iterator<Item = (u32, Edge)> {
+        let component = components.of(state);
+        let is_inside =
+            move |edge: Edge| components.of(edge.to) == component && !self.is_fulfilling(edge);
         self.graph.edges(state).filter(move |(_, edge)| self.has(*edge) && is_inside(*edge))
     }
 
-    /// The strongly fair arrivals that are possible in a state.
+    /// The strongly fair [arrivals](Graph::arrival) that are possible in a state.
     fn strong_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
         self.has_strong.then(|| self.graph.strong_arrivals(state)).into_iter().flatten()
     }

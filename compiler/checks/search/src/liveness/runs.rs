@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use evc_runtime::Loc;
 
-use crate::ids::{EventId, Id as _, IdVec, MessageId, NodeId, SightId};
+use crate::ids::{EventId, Id as _, IdVec, LabelId, MessageId, NodeId};
 use crate::liveness::product::Product;
-use crate::liveness::response::{self, Broken, Keeping};
+use crate::liveness::response::{self, Keeping, ViolatingPath};
 use crate::liveness::state_graph::{Edge, Event, Graph};
 use crate::model::Stops;
 use crate::observer::Monitor;
@@ -14,10 +14,10 @@ use crate::system::Choice;
 
 /// A run that violates a property although no message is delayed for ever.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Breach<M> {
+pub struct ViolatingRun<M> {
     /// The choices of the environment, in order.
     pub choices: Vec<Choice<M>>,
-    /// Whether the run is complete. Otherwise its last step is an alarm, whatever follows.
+    /// Whether the run is complete. Otherwise its last step is a bad transition, whatever follows.
     pub is_complete: bool,
     /// The number of choices at the end that repeat for ever; 0 if the run ends.
     pub repeated: usize,
@@ -27,7 +27,7 @@ pub struct Breach<M> {
     pub stopped: Vec<Loc>,
 }
 
-impl<M> Breach<M> {
+impl<M> ViolatingRun<M> {
     /// The run without steps, for a property that is violated whatever happens.
     pub fn before_any_step() -> Self {
         let choices = Vec::new();
@@ -41,7 +41,7 @@ pub struct StateGraph<M> {
     /// The choice of each event.
     choices: IdVec<EventId, Choice<M>>,
     pub(super) nodes: Vec<Loc>,
-    /// The remaining effort for finding shortest cycles.
+    /// The remaining budget for finding shortest cycles.
     work: usize,
     /// The maximum memory for the product with a monitor, in bytes.
     pub(super) product_bytes_max: u64,
@@ -65,20 +65,20 @@ impl<M: Clone> StateGraph<M> {
         }
     }
 
-    /// Adds an event, which labels transitions, and returns its number. `due` identifies the
-    /// message or action if it has to happen eventually.
-    pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, sights: Vec<SightId>) -> u32 {
+    /// Adds an event, which many transitions can share, and returns its number. `due` identifies
+    /// the message or action if it has to happen eventually.
+    pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, labels: Vec<LabelId>) -> u32 {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
         let is_lie = matches!(choice, Choice::Lie(_));
         let arrival = due.map(MessageId::new);
-        self.graph.events.push(Event { arrival, is_strong: false, node, sights, is_lie });
+        self.graph.events.push(Event { arrival, is_strong: false, node, labels, is_lie });
         self.choices.push(choice).number()
     }
 
     /// Makes some of the events strongly fair: a complete run has such an event if it is due in
     /// infinitely many of its states. Call this after the last event is added.
-    pub fn strengthen(&mut self, is_strong: impl Fn(&Choice<M>) -> bool) {
+    pub fn set_strong_fairness(&mut self, is_strong: impl Fn(&Choice<M>) -> bool) {
         for (event, choice) in self.choices.entries() {
             self.graph.events[event].is_strong = is_strong(choice);
         }
@@ -92,56 +92,56 @@ impl<M: Clone> StateGraph<M> {
         self.graph.resize(states);
     }
 
-    /// Whether the effort or the memory for shortest runs is used up, so that violating runs found
+    /// Whether the budget or the memory for shortest runs is used up, so that violating runs found
     /// from now on are short, but perhaps not shortest.
-    pub fn is_tired(&self) -> bool {
+    pub fn is_budget_spent(&self) -> bool {
         self.work == 0 || self.is_cut
     }
 
-    /// Whether an infinite run can have one of `sights` infinitely often. `may_stop` says whether
+    /// Whether an infinite run can have one of `labels` infinitely often. `may_stop` says whether
     /// nodes may stop.
-    pub fn repeats(&mut self, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
+    pub fn repeats(&mut self, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
         self.graph.stopping.clear();
-        !sights.is_empty() && response::repeats(&self.graph, sights, may_stop)
+        !labels.is_empty() && response::repeats(&self.graph, labels, may_stop)
     }
 
-    /// The shortest run that has an alarm of a monitor, or is complete while a due mark stays set.
-    /// Nodes may stop for good as the monitor [allows](Monitor::let_stop): from some time on,
-    /// nothing happens there.
-    pub fn breach(&mut self, rules: &Monitor, keeping: Keeping) -> Option<Breach<M>> {
+    /// The shortest run that has a bad transition of a monitor, or is complete while a due mark
+    /// stays set. Nodes may stop for good as the monitor [allows](Monitor::let_stop): from some
+    /// time on, nothing happens there.
+    pub fn violating_run(&mut self, rules: &Monitor, keeping: Keeping) -> Option<ViolatingRun<M>> {
         let product = Product::within(&self.graph, rules, self.product_bytes_max);
         self.is_cut |= product.is_cut;
-        let alarm = product.alarm.map(|(pair, edge)| {
+        let bad_transition = product.bad_transition.map(|(pair, edge)| {
             let edges = [product.path(pair), vec![edge]].concat();
-            let broken = Broken { edges, repeated: 0, could_keep: false };
-            Breach { is_complete: false, ..self.run(&broken, &[]) }
+            let violating_path = ViolatingPath { edges, repeated: 0, could_keep: false };
+            ViolatingRun { is_complete: false, ..self.run(&violating_path, &[]) }
         });
         let complete = self.shortest(rules.stops(), |graph, work| {
-            response::broken(graph, &product, rules, keeping, work)
+            response::violating_path(graph, &product, rules, keeping, work)
         });
-        alarm.into_iter().chain(complete).min_by_key(|breach| breach.choices.len())
+        bad_transition.into_iter().chain(complete).min_by_key(|run| run.choices.len())
     }
 
-    /// The shortest violating run that `broken` finds for any set of nodes that may stop. Of
-    /// equally short runs, it returns the one in which the fewest nodes stop.
+    /// The shortest violating run that `violating_path` finds for any set of nodes that may stop.
+    /// Of equally short runs, it returns the one in which the fewest nodes stop.
     pub(super) fn shortest(
         &mut self,
         stops: &Stops,
-        mut broken: impl FnMut(&Graph, &mut usize) -> Option<Broken>,
-    ) -> Option<Breach<M>> {
+        mut violating_path: impl FnMut(&Graph, &mut usize) -> Option<ViolatingPath>,
+    ) -> Option<ViolatingRun<M>> {
         let mut all = Vec::new();
         let nodes = self.nodes.iter().zip(0..).filter(|(loc, _)| stops.includes(**loc));
         let nodes: Vec<NodeId> = nodes.map(|(_, number)| NodeId::new(number)).collect();
         for count in 0..=nodes.len().min(stops.count as usize) {
             choose(&nodes, count, &mut Vec::new(), &mut all);
         }
-        let mut best: Option<Breach<M>> = None;
+        let mut best: Option<ViolatingRun<M>> = None;
         for mut stopping in all {
             stopping.sort_unstable();
             self.graph.stopping = stopping;
-            let found = broken(&self.graph, &mut self.work);
+            let found = violating_path(&self.graph, &mut self.work);
             let found = found.map(|found| self.run(&found, &self.graph.stopping));
-            best = best.into_iter().chain(found).min_by_key(|breach| breach.choices.len());
+            best = best.into_iter().chain(found).min_by_key(|run| run.choices.len());
             if best.is_some() && self.work == 0 {
                 break;
             }
@@ -150,13 +150,13 @@ impl<M: Clone> StateGraph<M> {
     }
 
     /// The run of a path.
-    fn run(&self, broken: &Broken, stopping: &[NodeId]) -> Breach<M> {
+    fn run(&self, violating_path: &ViolatingPath, stopping: &[NodeId]) -> ViolatingRun<M> {
         let choice = |edge: &u32| self.choices[self.graph.edge(*edge).event].clone();
-        Breach {
-            choices: broken.edges.iter().map(choice).collect(),
+        ViolatingRun {
+            choices: violating_path.edges.iter().map(choice).collect(),
             is_complete: true,
-            repeated: broken.repeated,
-            could_keep: broken.could_keep,
+            repeated: violating_path.repeated,
+            could_keep: violating_path.could_keep,
             stopped: stopping.iter().map(|node| self.nodes[node.index()]).collect(),
         }
     }

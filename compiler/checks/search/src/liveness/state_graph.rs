@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use crate::ids::{EventId, IdVec, MessageId, NodeId, SightId};
+use crate::ids::{EventId, IdVec, LabelId, MessageId, NodeId};
 
 /// A transition from one state to another.
 #[derive(Clone, Copy, Debug)]
@@ -15,18 +15,18 @@ pub(crate) struct Edge {
     pub(crate) event: EventId,
 }
 
-/// The label of an edge.
+/// The data that all edges with the same choice and labels share.
 #[derive(Clone, Debug)]
 pub(crate) struct Event {
-    /// The message that is delivered, if one in flight is. Fairness: a delivery cannot be postponed
-    /// for ever; all other choices are up to the environment.
+    /// The *arrival*: the message or fair action of the event, if fairness forbids postponing it
+    /// for ever. The environment need not make any other choice.
     pub(crate) arrival: Option<MessageId>,
     /// Whether the arrival is strongly fair: it happens even if it is possible only now and then.
     pub(crate) is_strong: bool,
     /// The node at which it happens.
     pub(crate) node: NodeId,
-    /// The sights of the event.
-    pub(crate) sights: Vec<SightId>,
+    /// The labels of the event.
+    pub(crate) labels: Vec<LabelId>,
     /// Whether it is a lie. A property does not stay possible because a liar could fulfil it.
     pub(crate) is_lie: bool,
 }

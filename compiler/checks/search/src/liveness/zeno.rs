@@ -2,7 +2,7 @@
 //!
 //! With timed delays, time passes when nothing else can happen. If nodes send each other messages
 //! without a delay for ever, time never passes, and delayed messages are never delivered. A search
-//! that finds no violation then has not seen everything.
+//! that finds no violation has then missed the runs in which these arrive.
 
 use std::ops::ControlFlow;
 
@@ -35,7 +35,7 @@ struct Steps {
 /// If a limit ends the search before the answer is known.
 pub fn has_zeno_run<P: Process>(
     system: &System<P>,
-    watcher: &mut dyn Observer<P>,
+    observer: &mut dyn Observer<P>,
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<bool, Limit> {
@@ -43,8 +43,8 @@ pub fn has_zeno_run<P: Process>(
     let mut rows = StateTable::new(first.len());
     let mut steps = Steps::default();
     let mut all = Successors::default();
-    let mut soon = Successors::default();
-    soon.is_hasty = true;
+    let mut instant = Successors::default();
+    instant.omits_waiting = true;
     rows.number(&first);
     let mut transitions = 0;
     for state in 0.. {
@@ -52,13 +52,13 @@ pub fn has_zeno_run<P: Process>(
             break;
         }
         let row = rows.get(state as u32).to_vec();
-        expander.successors(&row, watcher, &mut all);
-        expander.successors(&row, watcher, &mut soon);
+        expander.successors(&row, observer, &mut all);
+        expander.successors(&row, observer, &mut instant);
         for next in all.rows.chunks_exact(row.len()) {
             rows.number(next);
         }
-        let next = |next| rows.find(next).expect("these are some of all that it leads to");
-        steps.to.extend(soon.rows.chunks_exact(row.len()).map(next));
+        let next = |next| rows.find(next).expect("they are among all successors");
+        steps.to.extend(instant.rows.chunks_exact(row.len()).map(next));
         steps.ends.push(steps.to.len());
         transitions += all.events.len() as u64;
         let known = (steps.to.capacity() + steps.ends.capacity() * 2) * size_of::<u32>();
@@ -82,23 +82,23 @@ pub fn has_zeno_run<P: Process>(
             }
         }
     }
-    Ok(steps.returns().into_iter().any(|state| expander.waits(rows.get(state))))
+    Ok(steps.back_edge_targets().into_iter().any(|state| expander.waits(rows.get(state))))
 }
 
 impl Steps {
     /// At least one state of each cycle: the targets of the back edges of a depth-first search.
-    fn returns(&self) -> Vec<u32> {
+    fn back_edge_targets(&self) -> Vec<u32> {
         let start =
             |state: u32| (state as usize).checked_sub(1).map_or(0, |before| self.ends[before]);
         let mut is_new = vec![true; self.ends.len()];
         let mut is_open = vec![false; self.ends.len()];
-        let mut way = Vec::new();
+        let mut stack = Vec::new();
         let mut found = Vec::new();
         for first in 0..self.ends.len() as u32 {
             if is_new[first as usize] {
-                way.push((first, start(first)));
+                stack.push((first, start(first)));
             }
-            while let Some((state, next)) = way.pop() {
+            while let Some((state, next)) = stack.pop() {
                 is_new[state as usize] = false;
                 let is_last = next == self.ends[state as usize];
                 is_open[state as usize] = !is_last;
@@ -106,11 +106,11 @@ impl Steps {
                     continue;
                 }
                 let to = self.to[next];
-                way.push((state, next + 1));
+                stack.push((state, next + 1));
                 if is_open[to as usize] {
                     found.push(to);
                 } else if is_new[to as usize] {
-                    way.push((to, start(to)));
+                    stack.push((to, start(to)));
                 }
             }
         }

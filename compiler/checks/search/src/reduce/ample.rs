@@ -4,13 +4,13 @@
 //! every run can then be reordered so that this message comes first, and the other choices need not
 //! be explored now (persistent sets, P. Godefroid, "Partial-Order Methods for the Verification of
 //! Concurrent Systems", 1996). Independence is computed from the [`LocalReachability`], which
-//! contains everything that a process can do, and needs no declarations.
+//! contains all steps that a process can take, and needs no declarations.
 //!
 //! - Messages *commute* at a node if, in each state of its process, both orders lead to the same
-//!   state, with the same sends and the same sights.
-//! - What *may still arrive* in a state are the messages in flight and all that can result from
-//!   them. Actions count as messages: they can result from whatever makes a process offer them. An
-//!   action that another message or action withdraws does not commute with it.
+//!   state, with the same sends and the same labels.
+//! - The messages that *may still arrive* in a state are those in flight and all that can result
+//!   from them. Actions count as messages: they result from the steps after which a process offers
+//!   them. An action that another message or action withdraws does not commute with it.
 //! - With FIFO links, two messages do not commute if both make the node send over the same link.
 //!   The first message of a link stays first, and the messages after it follow in every run.
 //! - If a reduced set of choices leads back to a state that the search has left, the search
@@ -23,7 +23,7 @@ use std::rc::Rc;
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
-use crate::ids::{Id, IdVec, MessageId, NodeId, ProcessId, SightId};
+use crate::ids::{Id, IdVec, LabelId, MessageId, NodeId, ProcessId};
 use crate::model::{Delays, Links, Network};
 use crate::observer::{Observer, Visibility};
 use crate::reduce::bisimulation::Bisimulation;
@@ -31,7 +31,7 @@ use crate::reduce::reachability::LocalReachability;
 use crate::space::collapse::{CollapsedStates, Successors, keep};
 use crate::space::expand::StateExpander;
 use crate::space::steps::{Outcome, TransitionCache};
-use crate::threads::at_once;
+use crate::threads::in_parallel;
 use selection::{Buffers, Dependencies, Selection, Unknown};
 
 mod selection;
@@ -51,15 +51,15 @@ pub struct Ample<P: Process> {
     quotient: Option<Rc<Bisimulation<P>>>,
     links: Links,
     dependencies: Dependencies,
-    /// For each sight of the local analysis, its visibility.
-    order: IdVec<SightId, Visibility>,
+    /// For each label of the local analysis, its visibility.
+    order: IdVec<LabelId, Visibility>,
     buffers: Buffers,
 }
 
 impl<P: Process> Ample<P> {
     /// Prepares the reduction. Returns `None` if there are too many messages, if there are liars,
     /// or if delays are timed: then all messages on their way must arrive before time passes.
-    /// `order` gives the visibility of each sight of the local analysis. With a quotient of the
+    /// `order` gives the visibility of each label of the local analysis. With a quotient of the
     /// same local analysis, more messages commute.
     pub fn new(
         reachability: &Rc<LocalReachability<P>>,
@@ -112,15 +112,15 @@ impl<P: Process> Ample<P> {
             && all.all(|(message, descendants)| !descendants.contains(message.index()))
     }
 
-    /// For the state of each row, the message or action whose choices are sufficient; `None` if all
-    /// choices are needed. Missing entries of the cache are computed in the order of the rows, so
-    /// their numbers do not depend on the number of threads.
-    pub(crate) fn enough(
+    /// For the state of each row, the message or action whose choices are an ample set; `None` if
+    /// all choices are needed. Missing entries of the cache are computed in the order of the rows,
+    /// so their numbers do not depend on the number of threads.
+    pub(crate) fn ample_messages(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
         rows: &[Cow<'_, [u32]>],
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         threads: usize,
     ) -> Vec<Option<MessageId>> {
         self.number_messages(cache);
@@ -128,14 +128,14 @@ impl<P: Process> Ample<P> {
         let dependencies = &self.dependencies;
         let mut selections: Vec<Selection> = vec![Ok(None); rows.len()];
         let parts = rows.chunks(PART).zip(selections.chunks_mut(PART));
-        at_once(threads.min(parts.len()), parts, |(rows, selections)| {
+        in_parallel(threads.min(parts.len()), parts, |(rows, selections)| {
             let mut buffers = Buffers::default();
             for (row, selection) in rows.iter().zip(selections) {
                 *selection = dependencies.select(&choices, collapsed, row, &mut buffers);
             }
         });
         let complete = |(row, selection): (&Cow<'_, [u32]>, Selection)| {
-            selection.unwrap_or_else(|_| self.select(cache, collapsed, row, watcher))
+            selection.unwrap_or_else(|_| self.select(cache, collapsed, row, observer))
         };
         rows.iter().zip(selections).map(complete).collect()
     }
@@ -145,11 +145,11 @@ impl<P: Process> Ample<P> {
         &mut self,
         expander: &mut StateExpander<'_, P>,
         row: &[u32],
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         found: &mut Successors,
     ) {
         let (known, collapsed) = expander.parts();
-        if let Some(only) = self.select(known, collapsed, row, watcher) {
+        if let Some(only) = self.select(known, collapsed, row, observer) {
             keep(found, 0, row.len(), collapsed, only);
         }
     }
@@ -160,13 +160,13 @@ impl<P: Process> Ample<P> {
         cache: &mut TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
         row: &[u32],
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Option<MessageId> {
         loop {
             self.number_messages(cache);
             match self.dependencies.select(&cache.choices(), collapsed, row, &mut self.buffers) {
                 Ok(selected) => return selected,
-                Err(Unknown::Cache(entry)) => cache.compute(entry, watcher),
+                Err(Unknown::Cache(entry)) => cache.compute(entry, observer),
                 Err(Unknown::Conflicts(message)) => {
                     self.dependencies.conflicts[message] = Some(self.find_conflicts(message));
                 }
@@ -191,7 +191,12 @@ impl<P: Process> Ample<P> {
         let mut conflicts = FixedBitSet::with_capacity(self.dependencies.descendants.len());
         for process in processes {
             let Some(outcome) = outcome(&self.reachability, *process, message) else { continue };
-            if outcome.effect.sights.iter().any(|sight| self.worth(*sight) == Visibility::Global) {
+            if outcome
+                .effect
+                .labels
+                .iter()
+                .any(|label| self.visibility(*label) == Visibility::Global)
+            {
                 return None;
             }
         }
@@ -207,7 +212,7 @@ impl<P: Process> Ample<P> {
     fn commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
         let after = |process, message| outcome(&self.reachability, process, message);
         let (Some(a), Some(b)) = (after(process, one), after(process, other)) else {
-            // They are never both there.
+            // The process never has both to choose from.
             return true;
         };
         let (Some(ab), Some(ba)) = (after(a.process, other), after(b.process, one)) else {
@@ -240,17 +245,19 @@ impl<P: Process> Ample<P> {
     fn same(&self, message: MessageId, process: ProcessId) -> ProcessId {
         let node = self.reachability.cache.destination(message);
         match &self.quotient {
-            Some(quotient) => quotient.same(node, process).expect("it is in the same soup"),
+            Some(quotient) => {
+                quotient.same(node, process).expect("both come from one local analysis")
+            }
             None => process,
         }
     }
 
-    /// The visibility of a sight.
-    fn worth(&self, sight: SightId) -> Visibility {
-        self.order[sight]
+    /// The visibility of a label.
+    fn visibility(&self, label: LabelId) -> Visibility {
+        self.order[label]
     }
 
-    /// Whether two steps send the same messages and have the same visible sights.
+    /// Whether two steps send the same messages and have the same visible labels.
     fn is_alike(&self, one: &Outcome, other: &Outcome) -> bool {
         let sorted = |outcome: &Outcome| {
             let mut flights = outcome.effect.flights.clone();
@@ -259,9 +266,9 @@ impl<P: Process> Ample<P> {
             }
             flights
         };
-        let seen = |outcome: &Outcome| -> Vec<SightId> {
-            let sights = outcome.effect.sights.iter().copied();
-            sights.filter(|sight| self.worth(*sight) != Visibility::Unseen).collect()
+        let seen = |outcome: &Outcome| -> Vec<LabelId> {
+            let labels = outcome.effect.labels.iter().copied();
+            labels.filter(|label| self.visibility(*label) != Visibility::Unseen).collect()
         };
         sorted(one) == sorted(other)
             && one.effect.outputs == other.effect.outputs
@@ -269,7 +276,7 @@ impl<P: Process> Ample<P> {
     }
 
     fn is_ordered(&self, outcome: &Outcome) -> bool {
-        outcome.effect.sights.iter().any(|sight| self.worth(*sight) >= Visibility::Local)
+        outcome.effect.labels.iter().any(|label| self.visibility(*label) >= Visibility::Local)
     }
 }
 

@@ -1,11 +1,11 @@
 //! Bisimulation: processes with the same future behaviour, and messages without further effect.
 //!
-//! A process often stores what will never matter again, such as who voted in a round that is over,
-//! or in which order. Two processes of a node are *alike* (bisimilar) if they do the same with
-//! every possible message and are alike after it. One of them represents all, so states that differ
-//! only in such details become one. A message is *idle* if its receiver ignores it, now and in all
-//! later states; whether it is still in flight then does not matter. On a FIFO link it delays other
-//! messages, so removing it makes runs shorter but adds no behaviour.
+//! A process often stores data that will never matter again, such as who voted in a round that is
+//! over, or in which order. Two processes of a node are *bisimilar* if they react in the same way
+//! to every possible message, and are bisimilar after it. One of them represents all, so states
+//! that differ only in such details become one. A message is *idle* if its receiver ignores it, now
+//! and in all later states; whether it is still in flight then does not matter. On a FIFO link it
+//! delays other messages, so removing it makes runs shorter but adds no behaviour.
 //!
 //! Both are computed from the [`LocalReachability`]; dead variables need no declaration. Partition
 //! refinement splits classes whose members behave differently until no such class is left (P.
@@ -18,7 +18,7 @@ use std::rc::Rc;
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
-use crate::ids::{IdVec, MessageId, NodeId, OutputId, ProcessId, SightId};
+use crate::ids::{IdVec, LabelId, MessageId, NodeId, OutputId, ProcessId};
 use crate::lies::Fact;
 use crate::model::Links;
 use crate::observer::Visibility;
@@ -31,11 +31,11 @@ const NEVER: u32 = u32::MAX;
 /// The bisimulation quotient of all processes, and the idle messages.
 pub struct Bisimulation<P: Process> {
     reachability: Rc<LocalReachability<P>>,
-    nodes: IdVec<NodeId, Alike>,
+    nodes: IdVec<NodeId, Classes>,
 }
 
-/// The processes of a node.
-struct Alike {
+/// The bisimulation classes of the processes of a node.
+struct Classes {
     /// For each process, the index of its representative.
     same: Vec<usize>,
     /// For each representative, the indices of its idle messages.
@@ -43,14 +43,15 @@ struct Alike {
 }
 
 impl<P: Process> Bisimulation<P> {
-    /// Computes the quotient. `worth` gives the visibility of each sight of the local analysis.
-    pub fn new(reachability: &Rc<LocalReachability<P>>, worth: &[Visibility]) -> Self {
-        let worth = worth.iter().copied().collect();
-        let mut shown = BTreeMap::new();
+    /// Computes the quotient. `visibility` gives the visibility of each label of the local
+    /// analysis.
+    pub fn new(reachability: &Rc<LocalReachability<P>>, visibility: &[Visibility]) -> Self {
+        let visibility = visibility.iter().copied().collect();
+        let mut behaviours = BTreeMap::new();
         let node = |node| {
-            let table = Table::new(reachability, node, &worth, &mut shown);
+            let table = Table::new(reachability, node, &visibility, &mut behaviours);
             let same = table.classes();
-            Alike { idle: table.idle(&same), same }
+            Classes { idle: table.idle(&same), same }
         };
         Self {
             reachability: reachability.clone(),
@@ -61,7 +62,7 @@ impl<P: Process> Bisimulation<P> {
     /// The number of distinct processes, and the number of classes.
     pub fn sizes(&self) -> (usize, usize) {
         let differs =
-            |node: &Alike| node.same.iter().enumerate().filter(|(at, s)| at == *s).count();
+            |node: &Classes| node.same.iter().enumerate().filter(|(at, s)| at == *s).count();
         let all = self.nodes.iter().map(|node| node.same.len()).sum();
         (all, self.nodes.iter().map(differs).sum())
     }
@@ -69,7 +70,7 @@ impl<P: Process> Bisimulation<P> {
     /// The representative of a process; `None` if the local analysis does not contain this process
     /// at the node.
     pub(crate) fn same(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
-        let same = self.nodes[node].same[self.reachability.processes[node].place(process)?];
+        let same = self.nodes[node].same[self.reachability.processes[node].position(process)?];
         Some(self.reachability.processes[node].all[same])
     }
 }
@@ -83,14 +84,14 @@ impl<P: Process> Equivalence<P> for Bisimulation<P> {
         self.reachability.cache.same_pending(cache, pending)
     }
 
-    fn settled(&self, node: NodeId, process: ProcessId) -> Option<P> {
+    fn representative(&self, node: NodeId, process: ProcessId) -> Option<P> {
         self.reachability.cache.process_of(self.same(node, process)?)
     }
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {
         let classes = &self.nodes[node];
-        let process = self.reachability.processes[node].place(process);
-        let both = process.zip(self.reachability.messages[node].place(message));
+        let process = self.reachability.processes[node].position(process);
+        let both = process.zip(self.reachability.messages[node].position(message));
         both.is_some_and(|(process, at)| classes.idle[classes.same[process]].contains(at))
     }
 }
@@ -110,23 +111,23 @@ struct Table {
 #[derive(Clone, Copy)]
 struct Step {
     /// The number of its visible behaviour.
-    shown: u32,
+    behaviour: u32,
     /// Whether it has no visible effect.
     is_silent: bool,
     /// The index of the process after the step.
     next: usize,
 }
 
-/// The visible behaviour of a step: whether it faults, its messages, its outputs, what liars learn,
-/// and its visible sights.
-type Shown = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<SightId>);
+/// The visible behaviour of a step: whether it faults, its messages, its outputs, the facts that
+/// liars learn, and its visible labels.
+type Behaviour = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<LabelId>);
 
 impl Table {
     fn new<P: Process>(
         reachability: &LocalReachability<P>,
         node: NodeId,
-        worth: &IdVec<SightId, Visibility>,
-        shown: &mut BTreeMap<Shown, u32>,
+        visibility: &IdVec<LabelId, Visibility>,
+        behaviours: &mut BTreeMap<Behaviour, u32>,
     ) -> Self {
         let processes = &reachability.processes[node].all;
         let messages = &reachability.messages[node].all;
@@ -136,19 +137,19 @@ impl Table {
             for message in messages {
                 let step = reachability.cache.step_known(*process, *message);
                 let Some(outcome) = step.map(|step| reachability.cache.outcome(step)) else {
-                    steps.push(Step { shown: NEVER, is_silent: true, next: at });
+                    steps.push(Step { behaviour: NEVER, is_silent: true, next: at });
                     continue;
                 };
-                let seen = see(outcome, worth, links);
-                let number = shown.len() as u32;
+                let seen = behaviour_of(outcome, visibility, links);
+                let number = behaviours.len() as u32;
                 steps.push(Step {
                     is_silent: is_silent(&seen),
-                    shown: *shown.entry(seen).or_insert(number),
+                    behaviour: *behaviours.entry(seen).or_insert(number),
                     next: reachability.next(node, outcome),
                 });
             }
         }
-        // The initial process of a node that boots may have no actions, and none like it.
+        // The actions of a process that has still to boot may not have been determined.
         let kind = |process: &ProcessId| {
             (reachability.cache.listens(*process), reachability.offer_fault(*process))
         };
@@ -167,8 +168,8 @@ impl Table {
             let mut finer = Vec::with_capacity(classes.len());
             for (at, class) in classes.iter().enumerate() {
                 let mut row = vec![*class];
-                for Step { shown, next, .. } in self.row(at) {
-                    row.push(*shown as usize);
+                for Step { behaviour, next, .. } in self.row(at) {
+                    row.push(*behaviour as usize);
                     row.push(classes[*next]);
                 }
                 finer.push(*firsts.entry(row).or_insert(at));
@@ -196,7 +197,8 @@ impl Table {
             is_done = true;
             for at in (0..same.len()).rev().filter(|at| stands(*at)) {
                 let mut bits = idle[at].clone();
-                for Step { next, .. } in self.row(at).iter().filter(|step| step.shown != NEVER) {
+                for Step { next, .. } in self.row(at).iter().filter(|step| step.behaviour != NEVER)
+                {
                     bits.intersect_with(&idle[same[*next]]);
                 }
                 if idle[at] != bits {
@@ -213,19 +215,23 @@ impl Table {
     }
 }
 
-fn is_silent((faults, flights, outputs, facts, sights): &Shown) -> bool {
+fn is_silent((faults, flights, outputs, facts, labels): &Behaviour) -> bool {
     let is_unseen = flights.is_empty() && outputs.is_empty() && facts.is_empty();
-    !faults && is_unseen && sights.is_empty()
+    !faults && is_unseen && labels.is_empty()
 }
 
-fn see(outcome: &Outcome, worth: &IdVec<SightId, Visibility>, links: Links) -> Shown {
+fn behaviour_of(
+    outcome: &Outcome,
+    visibility: &IdVec<LabelId, Visibility>,
+    links: Links,
+) -> Behaviour {
     let mut flights = outcome.effect.flights.clone();
     if links == Links::Unordered {
         flights.sort_unstable();
     }
-    let sights = outcome.effect.sights.iter().copied();
-    let sights = sights.filter(|sight| worth[*sight] != Visibility::Unseen).collect();
+    let labels = outcome.effect.labels.iter().copied();
+    let labels = labels.filter(|label| visibility[*label] != Visibility::Unseen).collect();
     let outputs = outcome.effect.outputs.clone();
     let facts = outcome.effect.facts.clone();
-    (outcome.effect.fault.is_some(), flights, outputs, facts, sights)
+    (outcome.effect.fault.is_some(), flights, outputs, facts, labels)
 }

@@ -1,36 +1,37 @@
-//! Computes which sights always occur before others.
+//! Computes which labels always occur before others.
 //!
 //! If every way in which a process can get into a state, or a message can be sent, includes an
-//! event, then that event has always happened before. So a claim that one thing never occurs
+//! event, then that event has always happened before. So a claim that one event never occurs
 //! without another before it can often be proved on the [`LocalReachability`], without exploring
 //! orders of messages. This is a data-flow analysis that computes the greatest solution, starting
-//! with all sights (G. Kildall, "A unified approach to global program optimization", 1973).
+//! with all labels (G. Kildall, "A unified approach to global program optimization", 1973).
 
 use std::collections::BTreeSet;
 
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
-use crate::ids::{IdVec, MessageId, NodeId, SightId};
+use crate::ids::{IdVec, LabelId, MessageId, NodeId};
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::Outcome;
 
-/// Each offence is a sight with the sights that excuse it. Returns the sights that only occur after
-/// a sight that excuses them: at the same location, or at an event that led to the message being
-/// sent.
-pub fn excused<P: Process>(
+/// Each requirement is a label, with the labels of which one has to precede it. Returns the labels
+/// whose requirement is always met: by an earlier event at the same location, or by an event that
+/// has led to the sending of the handled message.
+pub fn always_preceded<P: Process>(
     reachability: &LocalReachability<P>,
-    offences: &[(SightId, &BTreeSet<SightId>)],
-) -> BTreeSet<SightId> {
-    PrecedenceAnalysis::new(reachability, offences).excused()
+    requirements: &[(LabelId, &BTreeSet<LabelId>)],
+) -> BTreeSet<LabelId> {
+    PrecedenceAnalysis::new(reachability, requirements).always_preceded()
 }
 
-/// The excused offences, by index.
-type Excused = FixedBitSet;
+/// The requirements that are met, by index.
+type Met = FixedBitSet;
 
-/// A point for which the analysis records what has always happened before.
+/// A program point, for which the analysis records the requirements that are met on all paths to
+/// it.
 #[derive(Clone, Copy)]
-enum Place {
+enum Point {
     /// A node reaches its process with that index.
     Process(NodeId, usize),
     /// A message is sent.
@@ -40,23 +41,23 @@ enum Place {
 /// The events that always precede a state of a process, or the sending of a message.
 pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
     reachability: &'s LocalReachability<P>,
-    /// Sights, each with those that excuse it.
-    offences: &'s [(SightId, &'s BTreeSet<SightId>)],
+    /// Labels, each with those of which one has to precede it.
+    requirements: &'s [(LabelId, &'s BTreeSet<LabelId>)],
     /// For each node, the sets of its processes.
-    processes: IdVec<NodeId, Vec<Excused>>,
+    processes: IdVec<NodeId, Vec<Met>>,
     /// For each message, its set.
-    messages: IdVec<MessageId, Excused>,
+    messages: IdVec<MessageId, Met>,
 }
 
 impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
     pub(crate) fn new(
         reachability: &'s LocalReachability<P>,
-        offences: &'s [(SightId, &'s BTreeSet<SightId>)],
+        requirements: &'s [(LabelId, &'s BTreeSet<LabelId>)],
     ) -> Self {
-        let none = FixedBitSet::with_capacity(offences.len());
+        let none = FixedBitSet::with_capacity(requirements.len());
         let mut all = none.clone();
         all.insert_range(..);
-        let mut processes: IdVec<NodeId, Vec<Excused>> = IdVec::new();
+        let mut processes: IdVec<NodeId, Vec<Met>> = IdVec::new();
         for rows in reachability.processes.iter() {
             let mut pasts = vec![all.clone(); rows.all.len()];
             pasts[0].clone_from(&none);
@@ -67,57 +68,57 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
         for message in &reachability.origins {
             messages[*message].clone_from(&none);
         }
-        let mut past = Self { reachability, offences, processes, messages };
+        let mut past = Self { reachability, requirements, processes, messages };
         while past.follow() {}
         past
     }
 
-    /// The sights that never occur without an earlier one that excuses them.
-    pub(crate) fn excused(&self) -> BTreeSet<SightId> {
-        let mut excused: BTreeSet<SightId> =
-            self.offences.iter().map(|(sight, _)| *sight).collect();
+    /// The labels whose requirement is met at each of their steps.
+    pub(crate) fn always_preceded(&self) -> BTreeSet<LabelId> {
+        let mut always_preceded: BTreeSet<LabelId> =
+            self.requirements.iter().map(|(label, _)| *label).collect();
         self.each_step(&mut |_, outcome, before| {
-            for (at, (sight, _)) in self.offences.iter().enumerate() {
-                if outcome.effect.sights.contains(sight) && !before.contains(at) {
-                    excused.remove(sight);
+            for (at, (label, _)) in self.requirements.iter().enumerate() {
+                if outcome.effect.labels.contains(label) && !before.contains(at) {
+                    always_preceded.remove(label);
                 }
             }
         });
-        excused
+        always_preceded
     }
 
     /// Propagates the sets along all steps. Returns whether any set changed.
     fn follow(&mut self) -> bool {
-        let mut news: Vec<(Place, Excused)> = Vec::new();
+        let mut news: Vec<(Point, Met)> = Vec::new();
         self.each_step(&mut |node, outcome, before| {
             let mut after = before.clone();
-            for (at, (_, excuses)) in self.offences.iter().enumerate() {
-                if outcome.effect.sights.iter().any(|sight| excuses.contains(sight)) {
+            for (at, (_, predecessors)) in self.requirements.iter().enumerate() {
+                if outcome.effect.labels.iter().any(|label| predecessors.contains(label)) {
                     after.insert(at);
                 }
             }
-            let place = self.reachability.next(node, outcome);
-            if !self.processes[node][place].is_subset(&after) {
-                news.push((Place::Process(node, place), after.clone()));
+            let point = self.reachability.next(node, outcome);
+            if !self.processes[node][point].is_subset(&after) {
+                news.push((Point::Process(node, point), after.clone()));
             }
             for sent in &outcome.effect.flights {
                 if !self.messages[*sent].is_subset(&after) {
-                    news.push((Place::Message(*sent), after.clone()));
+                    news.push((Point::Message(*sent), after.clone()));
                 }
             }
         });
-        for (place, after) in &news {
-            let past = match *place {
-                Place::Process(node, process) => &mut self.processes[node][process],
-                Place::Message(message) => &mut self.messages[message],
+        for (point, after) in &news {
+            let past = match *point {
+                Point::Process(node, process) => &mut self.processes[node][process],
+                Point::Message(message) => &mut self.messages[message],
             };
             past.intersect_with(after);
         }
         !news.is_empty()
     }
 
-    /// Calls `look` for each possible step with the set of what has always happened before it.
-    fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Excused)) {
+    /// Calls `look` for each possible step with the requirements that are always met before it.
+    fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Met)) {
         for (node, rows) in self.reachability.processes.entries() {
             for (process, past) in rows.all.iter().zip(&self.processes[node]) {
                 for message in &self.reachability.messages[node].all {

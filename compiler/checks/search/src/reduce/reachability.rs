@@ -3,9 +3,9 @@
 //!
 //! If every message that was ever sent may arrive at any time and any number of times, each process
 //! can be explored alone: its reachable states depend on the set of messages, not on the states of
-//! other processes. This includes everything that can happen in any network, so what does not go
-//! wrong here never does. It is also small: the states of a system are combinations of the states
-//! of its processes, while here the numbers of states of the processes only add up.
+//! other processes. The result includes all steps on any network, so a property that holds here
+//! holds in every run. It is also small: the states of a system are combinations of the states of
+//! its processes, while here the numbers of states of the processes only add up.
 //!
 //! With these messages, some processes have infinitely many states, for example one that counts
 //! requests, or one that starts something whenever it sends itself a message. In an
@@ -58,7 +58,7 @@ impl<I: Copy + Ord> Members<I> {
     }
 
     /// The index of a process or message, if it is a member.
-    pub(crate) fn place(&self, number: I) -> Option<usize> {
+    pub(crate) fn position(&self, number: I) -> Option<usize> {
         self.positions.get(&number).copied()
     }
 }
@@ -82,7 +82,7 @@ impl Rows {
     }
 }
 
-/// Everything that each process can do on its own.
+/// The result of the local analysis: all states and steps of each process on its own.
 pub struct LocalReachability<P: Process> {
     pub(crate) cache: TransitionCache<'static, P>,
     /// For each node, its reachable processes; the initial one is first.
@@ -94,7 +94,7 @@ pub struct LocalReachability<P: Process> {
     /// Whether a process offers actions, or cannot determine them.
     pub(crate) has_actions: bool,
     /// For each node, the messages that arrive any number of times.
-    common: IdVec<NodeId, Members<MessageId>>,
+    unlimited: IdVec<NodeId, Members<MessageId>>,
     rows: IdVec<NodeId, Rows>,
     is_exact: bool,
     /// The total length of the rows for which steps were looked up. Cached steps cost little, but
@@ -111,11 +111,11 @@ impl<P: Process> LocalReachability<P> {
     /// before each step with the memory in use, asks to stop.
     pub fn new(
         system: &System<P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        Self::stirred(system, watcher, steps_max, false, goes_on)
+        Self::explore(system, observer, steps_max, false, goes_on)
     }
 
     /// Like [`LocalReachability::new`], but messages to self and initial messages arrive only as
@@ -123,18 +123,18 @@ impl<P: Process> LocalReachability<P> {
     /// nodes may crash.
     pub fn exact(
         system: &System<P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
         // A node that restarts has lost its messages to itself.
         let is_simple = !system.network.forgets();
-        is_simple.then(|| Self::stirred(system, watcher, steps_max, true, goes_on))?
+        is_simple.then(|| Self::explore(system, observer, steps_max, true, goes_on))?
     }
 
-    fn stirred(
+    fn explore(
         system: &System<P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         steps_max: u64,
         is_exact: bool,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
@@ -145,7 +145,7 @@ impl<P: Process> LocalReachability<P> {
             processes: nodes().map(|_| Members::new()).collect(),
             messages: nodes().map(|_| Members::new()).collect(),
             origins: nodes().map(MessageId::boot).collect(),
-            common: nodes().map(|_| Members::new()).collect(),
+            unlimited: nodes().map(|_| Members::new()).collect(),
             rows: nodes().map(|_| Rows::default()).collect(),
             has_actions: false,
             cache,
@@ -163,21 +163,21 @@ impl<P: Process> LocalReachability<P> {
             if is_exact && system.network.duplicate == 0 && !reachability.cache.keeps(*flight) {
                 (0..*count).for_each(|_| put(&mut first[to], *flight));
             } else {
-                reachability.common[to].add(*flight);
+                reachability.unlimited[to].add(*flight);
             }
         }
         for node in first.ids() {
             for lie in reachability.cache.lies_to(node).collect::<Vec<_>>() {
                 reachability.origins.insert(lie);
-                reachability.common[node].add(lie);
+                reachability.unlimited[node].add(lie);
             }
         }
         first.entries().for_each(|(node, row)| reachability.reach(node, row.clone()));
         // For each node, how many of its rows have been combined with how many messages.
-        let mut met: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
-        while met != reachability.sizes() {
+        let mut combined: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
+        while combined != reachability.sizes() {
             for node in first.ids() {
-                met[node] = reachability.saturate(node, met[node], watcher, goes_on)?;
+                combined[node] = reachability.saturate(node, combined[node], observer, goes_on)?;
             }
         }
         Some(reachability)
@@ -203,7 +203,7 @@ impl<P: Process> LocalReachability<P> {
             rows: rows.all.len(),
             messages: to.all.len(),
         };
-        self.rows.iter().zip(self.common.iter()).map(size).collect()
+        self.rows.iter().zip(self.unlimited.iter()).map(size).collect()
     }
 
     /// Adds a reachable row of a node.
@@ -216,36 +216,36 @@ impl<P: Process> LocalReachability<P> {
     fn saturate(
         &mut self,
         node: NodeId,
-        met: Counts,
-        watcher: &mut dyn Observer<P>,
+        combined: Counts,
+        observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Counts> {
         let count = self.rows[node].all.len();
-        let to = self.common[node].all.clone();
+        let to = self.unlimited[node].all.clone();
         // A process that counts gets one new row in each call, so the old ones must cost nothing.
-        let first_row = if to.len() == met.messages { met.rows } else { 0 };
+        let first_row = if to.len() == combined.messages { combined.rows } else { 0 };
         for at in first_row..count {
             let row = self.rows[node].all[at].clone();
             let state = NodeState::of(&row);
             if state.boots() {
-                if at >= met.rows {
+                if at >= combined.rows {
                     let mut booted = row.clone();
                     booted[0] = NodeState::new(state.process(), false).number();
-                    self.step(node, booted, MessageId::boot(node), watcher, goes_on)?;
+                    self.step(node, booted, MessageId::boot(node), observer, goes_on)?;
                 }
                 continue;
             }
-            if at >= met.rows {
-                self.act(node, &row, watcher, goes_on)?;
+            if at >= combined.rows {
+                self.act(node, &row, observer, goes_on)?;
             }
-            for (place, message) in messages(&row).enumerate().filter(|_| at >= met.rows) {
+            for (position, message) in messages(&row).enumerate().filter(|_| at >= combined.rows) {
                 let mut without = row.clone();
-                without.remove(place + 1);
-                self.step(node, without, message, watcher, goes_on)?;
+                without.remove(position + 1);
+                self.step(node, without, message, observer, goes_on)?;
             }
-            let first = if at < met.rows { met.messages } else { 0 };
+            let first = if at < combined.rows { combined.messages } else { 0 };
             for message in to.iter().skip(first) {
-                self.step(node, row.clone(), *message, watcher, goes_on)?;
+                self.step(node, row.clone(), *message, observer, goes_on)?;
             }
         }
         Some(Counts { rows: count, messages: to.len() })
@@ -256,7 +256,7 @@ impl<P: Process> LocalReachability<P> {
         &mut self,
         node: NodeId,
         row: &Row,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
         let offers = self.cache.offers(node, NodeState::of(row).process());
@@ -264,7 +264,7 @@ impl<P: Process> LocalReachability<P> {
         self.faults += u64::from(offers.fault.is_some());
         for action in &offers.actions {
             self.origins.insert(*action);
-            self.step(node, row.clone(), *action, watcher, goes_on)?;
+            self.step(node, row.clone(), *action, observer, goes_on)?;
         }
         Some(())
     }
@@ -275,7 +275,7 @@ impl<P: Process> LocalReachability<P> {
         node: NodeId,
         mut row: Row,
         message: MessageId,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
         let process = NodeState::of(&row).process();
@@ -287,7 +287,9 @@ impl<P: Process> LocalReachability<P> {
         if is_new && goes_on(self.cache.bytes()).is_break() {
             return None;
         }
-        let Some(number) = self.cache.alone(process, message, watcher) else { return Some(()) };
+        let Some(number) = self.cache.step_outcome(process, message, observer) else {
+            return Some(());
+        };
         self.messages[node].add(message);
         let outcome = self.cache.outcome(number);
         self.steps += u64::from(is_new);
@@ -300,7 +302,7 @@ impl<P: Process> LocalReachability<P> {
             if to == node && self.is_exact {
                 put(&mut row, sent);
             } else {
-                self.common[to].add(sent);
+                self.unlimited[to].add(sent);
             }
         }
         if !self.cache.takes(after) {
@@ -312,13 +314,14 @@ impl<P: Process> LocalReachability<P> {
 
     /// The index of the process after a step among the reachable processes of the node.
     pub(crate) fn next(&self, node: NodeId, outcome: &Outcome) -> usize {
-        let place = self.processes[node].place(outcome.process);
-        place.expect("a soup has all that processes can come to")
+        let position = self.processes[node].position(outcome.process);
+        position.expect("the analysis has every reachable process")
     }
 
-    /// The alarms that can occur if only the sights of one node count, in an order that its process
-    /// allows on its own. Unless the analysis is exact, the process may restart at any time.
-    pub fn alarms(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
+    /// The bad transitions that can occur if only the labels of one node count, in an order that
+    /// its process allows on its own. Unless the analysis is exact, the process may restart at any
+    /// time.
+    pub fn bad_transitions(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
         let mut found = BTreeSet::new();
         for (node, rows) in self.processes.entries() {
             let mut marks = vec![rules.initial(); rows.all.len()];
@@ -327,7 +330,7 @@ impl<P: Process> LocalReachability<P> {
                 is_done = true;
                 for (at, process) in rows.all.iter().enumerate() {
                     let before = marks[at].clone();
-                    // Past sights still count after a restart.
+                    // Past labels still count after a restart.
                     is_done &= self.is_exact || !join(&mut marks[0], &before);
                     for message in &self.messages[node].all {
                         let step = self.cache.step_known(*process, *message);
@@ -335,9 +338,9 @@ impl<P: Process> LocalReachability<P> {
                             continue;
                         };
                         let mut after = before.clone();
-                        for sight in &outcome.effect.sights {
-                            found.extend(rules.alarms(*sight, &before));
-                            rules.follow(*sight, &mut after);
+                        for label in &outcome.effect.labels {
+                            found.extend(rules.bad_transitions(*label, &before));
+                            rules.follow(*label, &mut after);
                         }
                         is_done &= !join(&mut marks[self.next(node, outcome)], &after);
                     }

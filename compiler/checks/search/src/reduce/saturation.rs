@@ -3,8 +3,8 @@
 //! If timers repeat messages, most states differ only in which of these are in flight. A state
 //! *covers* another if both have the same processes, budgets, outputs and stage, and it has all
 //! messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
-//! everywhere!", 2001). A step is *quiet* if it does not fault, raises no alarm, and changes
-//! neither the marks of its state nor the stage. There are two rules for quiet steps:
+//! everywhere!", 2001). A step is *invisible* if it does not fault, is no bad transition, and
+//! changes neither the marks of its state nor the stage. There are two rules for invisible steps:
 //!
 //! 1. A step to a state that its source covers is left out.
 //! 2. A step to another state that covers its source is the only one that is taken.
@@ -28,11 +28,11 @@
 //! visited state covers each reachable one, with its marks. A state that gets new marks is explored
 //! again, and the rules are then applied with the new marks.
 //!
-//! So the search finds a fault, an alarm or a refusal if there is one. It also computes the same
-//! process steps, in the same stages, as a search without the rules, and its paths are runs. Thus
-//! nothing changes that is gathered from steps: whether claims apply, which values, messages and
-//! handlers occur, and which steps the definition confirms. Only distances change, so a shortest
-//! run to a violation needs another search.
+//! So the search finds a fault, a bad transition or a refusal if there is one. It also computes the
+//! same process steps, in the same stages, as a search without the rules, and its paths are runs.
+//! So the results that are gathered from steps stay the same: whether claims apply, which values,
+//! messages and handlers occur, and which steps the definition confirms. Only distances change, so
+//! a shortest run to a violation needs another search.
 //!
 //! # Where it is off
 //!
@@ -47,7 +47,7 @@ use std::cmp::Ordering;
 
 use evc_runtime::Process;
 
-use crate::ids::{NodeState, SightId, component};
+use crate::ids::{LabelId, NodeState, component_at};
 use crate::model::{Delays, Links, Network};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::system::System;
@@ -126,13 +126,13 @@ impl Saturation {
 }
 
 /// Applies the rules to the successors of the state `row`, which begin at `start`. `is_ignored`
-/// says whether a step with some sights leaves the marks and the stage of that state as they are.
+/// says whether a step with some labels leaves the marks and the stage of that state as they are.
 pub(crate) fn saturate(
     found: &mut Successors,
     start: usize,
     row: &[u32],
     collapsed: &CollapsedStates,
-    is_ignored: impl Fn(&[SightId]) -> bool,
+    is_ignored: impl Fn(&[LabelId]) -> bool,
 ) -> Pruning {
     let width = row.len();
     let end = found.events.len();
@@ -141,13 +141,14 @@ pub(crate) fn saturate(
     for at in start..end {
         let event = collapsed.event(found.events[at]);
         let after = &found.rows[at * width..][..width];
-        let is_quiet = |_: &Ordering| !event.faults && is_ignored(collapsed.sights(event));
-        let order = compare(after, row, collapsed).filter(is_quiet);
+        let is_invisible = |_: &Ordering| !event.faults && is_ignored(collapsed.labels(event));
+        let order = compare(after, row, collapsed).filter(is_invisible);
         match order {
             Some(Ordering::Less | Ordering::Equal) => continue,
             Some(Ordering::Greater) => {
                 let mut nodes = collapsed.nodes_of(after);
-                piles_up = nodes.any(|(node, it)| collapsed.place(node, it).len() > MESSAGES_MAX);
+                piles_up =
+                    nodes.any(|(node, it)| collapsed.component(node, it).len() > MESSAGES_MAX);
                 kept = start;
             }
             None => {}
@@ -172,12 +173,14 @@ pub(crate) fn saturate(
 fn compare(one: &[u32], other: &[u32], collapsed: &CollapsedStates) -> Option<Ordering> {
     let mut order = Ordering::Equal;
     let mut nodes = 0;
-    for (node, place) in collapsed.nodes_of(one) {
+    for (node, component) in collapsed.nodes_of(one) {
         nodes += 1;
-        let other = component(other, node.column());
-        if place != other {
-            let own =
-                compare_components(collapsed.place(node, place), collapsed.place(node, other));
+        let other = component_at(other, node.column());
+        if component != other {
+            let own = compare_components(
+                collapsed.component(node, component),
+                collapsed.component(node, other),
+            );
             order = own.filter(|own| order.is_eq() || order == *own)?;
         }
     }

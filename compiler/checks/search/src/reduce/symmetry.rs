@@ -17,7 +17,7 @@ use crate::model::Outputs;
 use crate::observer::Observer;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::symmetry::automorphism::Automorphism;
-use crate::reduce::symmetry::orbits::{Flaw, Orbits};
+use crate::reduce::symmetry::orbits::{Orbits, Rejection};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::expand::StateExpander;
 use crate::space::packed::PackedState;
@@ -82,13 +82,13 @@ impl<P: Process> Symmetry<P> {
     pub fn new(
         system: &System<P>,
         quotient: Option<&Bisimulation<P>>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Self {
         let (mut cache, initial) = TransitionCache::new(system);
         quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
         cache.keep_actions();
-        let things = things(&cache, &initial);
+        let elements = elements(&cache, &initial);
         let mut symmetry = Self {
             orbits: Orbits::default(),
             locs: system.initial().nodes.iter().map(|node| node.loc).collect(),
@@ -96,17 +96,17 @@ impl<P: Process> Symmetry<P> {
             obstacles: BTreeMap::new(),
         };
         let is_free = system.outputs == Outputs::Forgotten && !system.has_lies();
-        let tried = is_free.then(|| with_first_steps(cache, &initial, watcher, goes_on)).flatten();
+        let tried = is_free.then(|| with_first_steps(cache, &initial, observer, goes_on)).flatten();
         if let Some(mut cache) = tried {
-            symmetry.orbits.automorphisms = automorphisms(&things);
+            symmetry.orbits.automorphisms = automorphisms(&elements);
             symmetry
                 .orbits
                 .automorphisms
                 .iter_mut()
                 .for_each(|automorphism| automorphism.begin(&initial));
-            symmetry.orbits.follow(FIRST_STEPS, &mut cache, watcher);
-            symmetry.orbits.choose(USED_MAX, things.ids());
-            symmetry.orbits.follow(usize::MAX, &mut cache, watcher);
+            symmetry.orbits.follow(FIRST_STEPS, &mut cache, observer);
+            symmetry.orbits.choose(USED_MAX, elements.ids());
+            symmetry.orbits.follow(usize::MAX, &mut cache, observer);
             symmetry.note(&cache);
         }
         symmetry
@@ -118,10 +118,10 @@ impl<P: Process> Symmetry<P> {
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> bool {
         let count = self.orbits.automorphisms.len();
-        self.orbits.learn(cache, collapsed, watcher);
+        self.orbits.learn(cache, collapsed, observer);
         self.note(cache);
         self.orbits.automorphisms.len() == count
     }
@@ -129,21 +129,21 @@ impl<P: Process> Symmetry<P> {
     /// Records why automorphisms were rejected.
     fn note(&mut self, cache: &TransitionCache<'_, P>) {
         let loc = |node: NodeId| self.locs[node];
-        for (automorphism, flaw) in self.orbits.lost() {
+        for (automorphism, rejection) in self.orbits.rejected() {
             let moved = self.locs.ids().find(|node| automorphism.node(*node) != *node);
             // An automorphism that only exchanges messages says nothing about locations.
             let Some(moved) = moved.map(|node| (node, automorphism.node(node))) else { continue };
-            let obstacle = || match flaw {
-                Flaw::Step(step) => {
+            let obstacle = || match rejection {
+                Rejection::Step(step) => {
                     let (_, message) = cache.made(step);
                     let node = cache.destination(message);
                     let other = cache.message(automorphism.message(message)?);
                     let other = (loc(automorphism.node(node)), other);
                     Some(Obstacle::Step { one: (loc(node), cache.message(message)), other })
                 }
-                Flaw::Message => Some(Obstacle::Network),
-                Flaw::Beginning => Some(Obstacle::Beginning(loc(moved.0), loc(moved.1))),
-                Flaw::Monitor => Some(Obstacle::Monitor(loc(moved.0), loc(moved.1))),
+                Rejection::Message => Some(Obstacle::Network),
+                Rejection::Beginning => Some(Obstacle::Beginning(loc(moved.0), loc(moved.1))),
+                Rejection::Monitor => Some(Obstacle::Monitor(loc(moved.0), loc(moved.1))),
             };
             // One message that two nodes handle differently is the clearest reason.
             let known = self.obstacles.get(&moved);
@@ -165,19 +165,19 @@ impl<P: Process> Symmetry<P> {
         self.groups(self.locs.len(), &self.messages)
     }
 
-    /// The groups of interchangeable things: nodes, which their boot messages stand for, or initial
-    /// messages. Their messages are numbered from `first` on.
-    fn groups<T: Clone>(&self, first: usize, things: &[T]) -> Vec<Vec<T>> {
+    /// The groups of interchangeable elements: nodes, which their boot messages stand for, or
+    /// initial messages. Their messages are numbered from `first` on.
+    fn groups<T: Clone>(&self, first: usize, elements: &[T]) -> Vec<Vec<T>> {
         let images = |at: usize| -> BTreeSet<MessageId> {
             let message = MessageId::new(at as u32);
             let images =
                 self.orbits.automorphisms.iter().map(|automorphism| automorphism.first()[message]);
             images.chain([message]).collect()
         };
-        let groups: BTreeSet<_> = (first..first + things.len()).map(images).collect();
-        let thing = |message: MessageId| things[message.index() - first].clone();
+        let groups: BTreeSet<_> = (first..first + elements.len()).map(images).collect();
+        let element = |message: MessageId| elements[message.index() - first].clone();
         let groups = groups.into_iter().filter(|group| group.len() > 1);
-        groups.map(|group| group.into_iter().map(thing).collect()).collect()
+        groups.map(|group| group.into_iter().map(element).collect()).collect()
     }
 
     /// An obstacle, if not all locations are interchangeable.
@@ -201,7 +201,7 @@ impl<P: Process> Symmetry<P> {
 fn with_first_steps<'s, P: Process>(
     cache: TransitionCache<'s, P>,
     initial: &PackedState,
-    watcher: &mut dyn Observer<P>,
+    observer: &mut dyn Observer<P>,
     goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
 ) -> Option<TransitionCache<'s, P>> {
     let (mut expander, first) = StateExpander::of(cache, initial);
@@ -216,7 +216,7 @@ fn with_first_steps<'s, P: Process>(
             return None;
         }
         let row = rows.get(state).to_vec();
-        expander.successors(&row, watcher, &mut found);
+        expander.successors(&row, observer, &mut found);
         for row in found.rows.chunks_exact(first.len().max(1)) {
             rows.number(row);
         }
@@ -224,9 +224,10 @@ fn with_first_steps<'s, P: Process>(
     Some(expander.into_known())
 }
 
-/// A node or an initial message, with what distinguishes it from others.
+/// An element that permutations move: a node or an initial message, with its distinguishing
+/// attributes.
 #[derive(PartialEq)]
-enum Thing {
+enum Element {
     /// A node, with the counts of its distinct messages, and how it restarts if it may crash. A
     /// fixed one is exchanged with no other.
     Node { boots: bool, is_fixed: bool, messages: Vec<u32>, recovery: Option<Recovery> },
@@ -235,10 +236,10 @@ enum Thing {
 }
 
 /// The nodes, which their boot messages stand for, and the initial messages.
-fn things<P: Process>(
+fn elements<P: Process>(
     cache: &TransitionCache<'_, P>,
     initial: &PackedState,
-) -> IdVec<MessageId, Thing> {
+) -> IdVec<MessageId, Element> {
     let node = |(at, node): (NodeId, &NodeState)| {
         let flights = initial.flights.iter().filter(|(flight, _)| cache.destination(*flight) == at);
         let mut messages: Vec<u32> = flights.map(|(_, count)| *count).collect();
@@ -247,7 +248,7 @@ fn things<P: Process>(
         let loc = cache.loc(at);
         let is_on_cut = initial.nodes.ids().any(|other| system.may_cut(loc, cache.loc(other)));
         let crashes = system.network.crash > 0 && cache.may_crash(at);
-        Thing::Node {
+        Element::Node {
             boots: node.boots(),
             // Exchanging a node that handles no messages would change nothing.
             is_fixed: is_on_cut || !cache.listens(node.process()),
@@ -255,7 +256,7 @@ fn things<P: Process>(
             recovery: crashes.then(|| system.recovery(loc)),
         }
     };
-    let message = |(flight, count): &(MessageId, u32)| Thing::Message {
+    let message = |(flight, count): &(MessageId, u32)| Element::Message {
         to: cache.destination(*flight),
         count: *count,
         turn: cache.turn(*flight),
@@ -266,10 +267,10 @@ fn things<P: Process>(
 
 /// All permutations of nodes and messages that map each to a similar one. If there are too many
 /// permutations, the last nodes and messages stay fixed.
-fn automorphisms(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
-    for moving in (0..=things.len()).rev() {
+fn automorphisms(elements: &IdVec<MessageId, Element>) -> Vec<Automorphism> {
+    for moving in (0..=elements.len()).rev() {
         let mut found = Vec::new();
-        if permute(things, moving, &mut IdVec::new(), &mut found) {
+        if permute(elements, moving, &mut IdVec::new(), &mut found) {
             let moves = |first: &IdVec<MessageId, _>| {
                 first.entries().any(|(message, image)| message != *image)
             };
@@ -282,37 +283,37 @@ fn automorphisms(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
 /// Appends all permutations that start with `begun`. Returns whether their number is within the
 /// limit.
 fn permute(
-    things: &IdVec<MessageId, Thing>,
+    elements: &IdVec<MessageId, Element>,
     moving: usize,
     begun: &mut IdVec<MessageId, MessageId>,
     found: &mut Vec<IdVec<MessageId, MessageId>>,
 ) -> bool {
     let message = MessageId::new(begun.len() as u32);
-    let Some(thing) = things.get(message) else {
+    let Some(element) = elements.get(message) else {
         found.push(begun.clone());
         return found.len() <= TRIED_MAX;
     };
-    let is_alike = |image: MessageId, other: &Thing| match (thing, other) {
-        (Thing::Node { is_fixed: true, .. }, _) => image == message,
+    let is_alike = |image: MessageId, other: &Element| match (element, other) {
+        (Element::Node { is_fixed: true, .. }, _) => image == message,
         (
-            Thing::Message { to, count, turn },
-            Thing::Message { to: other, count: others, turn: same },
+            Element::Message { to, count, turn },
+            Element::Message { to: other, count: others, turn: same },
         ) => {
             count == others
                 && turn == same
                 && begun[MessageId::boot(*to)] == MessageId::boot(*other)
         }
-        _ => thing == other,
+        _ => element == other,
     };
-    let fits = |(image, other): &(MessageId, &Thing)| {
+    let fits = |(image, other): &(MessageId, &Element)| {
         let moves = message.index() < moving && image.index() < moving;
         let is_free = (moves || *image == message) && begun.iter().all(|known| known != image);
         is_free && is_alike(*image, other)
     };
-    let images: Vec<MessageId> = things.entries().filter(fits).map(|(image, _)| image).collect();
+    let images: Vec<MessageId> = elements.entries().filter(fits).map(|(image, _)| image).collect();
     images.into_iter().all(|image| {
         begun.push(image);
-        let goes_on = permute(things, moving, begun, found);
+        let goes_on = permute(elements, moving, begun, found);
         begun.pop();
         goes_on
     })

@@ -7,8 +7,8 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, Id as _, MessageId, NodeId, SightId};
-use crate::observer::{Blind, Monitor, Observer};
+use crate::ids::{EventId, Id as _, LabelId, MessageId, NodeId};
+use crate::observer::{Monitor, NullObserver, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
@@ -20,9 +20,9 @@ pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
 use crate::search::witness::{Goal, WitnessSearch};
-use crate::search::workers::{self, ExpansionContext, SuccessorBatch, Wrong};
+use crate::search::workers::{self, BadStep, ExpansionContext, SuccessorBatch};
 use crate::space::actions::Actions;
-use crate::space::collapse::{CollapsedStates, Lack};
+use crate::space::collapse::{CollapsedStates, MissingEntry};
 use crate::space::hash_index::hash;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
@@ -43,7 +43,7 @@ const BATCH: usize = 1 << 15;
 const THREADS_MAX: usize = 1 << 10;
 
 /// The number of components whose actions are computed together.
-const LEAPS: usize = 1 << 12;
+const ACTION_BATCH: usize = 1 << 12;
 
 /// The maximum number of steps for which partial-order reduction postpones a choice.
 const POSTPONED_MAX: u32 = 100;
@@ -93,14 +93,14 @@ pub fn explore<P: Process<Msg: Sync> + Sync>(
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<Report<P::Msg>, Unrepeatable> {
-    let mut blind = Blind(Monitor::default());
-    let mut search = Search::new(system, None, invariants, options, &mut blind, progress);
+    let mut null_observer = NullObserver(Monitor::default());
+    let mut search = Search::new(system, None, invariants, options, &mut null_observer, progress);
     let end = search.run();
     search.report(end)
 }
 
-/// Like [`explore`], but checks what an observer sees: an [alarm](crate::BadTransition) of its
-/// monitor is a violation. With a `reduction`, redundant states are left out.
+/// Like [`explore`], but checks what an observer sees: an [bad transition](crate::BadTransition) of
+/// its monitor is a violation. With a `reduction`, redundant states are left out.
 ///
 /// This is one search. Its report says whether another one is needed. After [`Limit::Misled`],
 /// search again with the same reduction. After [`Limit::Reduced`], or a run that need not be the
@@ -119,7 +119,7 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     let mut search = Search::new(system, quotient, &[], options, observer, progress);
     match orders {
         Orders::All => {
-            search.cache.hinder();
+            search.cache.keep_idle_messages();
             search.reduce(None, symmetry);
         }
         Orders::Reduced(ample) => search.reduce(ample, symmetry),
@@ -156,7 +156,7 @@ pub(super) struct Search<'a, P: Process> {
     first: StateId,
     invariants: &'a [Invariant<P>],
     options: &'a Options,
-    watcher: &'a mut dyn Observer<P>,
+    observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
     saturation: Option<&'a mut Saturation>,
@@ -169,7 +169,8 @@ pub(super) struct Search<'a, P: Process> {
     done: usize,
     /// The number of states in each shard before the current depth, and including it.
     bounds: ([u32; SHARDS], [u32; SHARDS]),
-    /// The results of each thread; the last entry is for states that missed cache entries.
+    /// The results of each thread; the last entry is for the states that were deferred for a
+    /// missing cache entry.
     successor_batches: Vec<SuccessorBatch>,
     /// The number of states in the next batch.
     size: usize,
@@ -188,7 +189,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         quotient: Option<&'a Bisimulation<P>>,
         invariants: &'a [Invariant<P>],
         options: &'a Options,
-        watcher: &'a mut dyn Observer<P>,
+        observer: &'a mut dyn Observer<P>,
         progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> Self {
         let (mut cache, initial) = TransitionCache::new(system);
@@ -198,12 +199,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         cache.share(threads);
         let mut search = Self {
             cache,
-            visited: Visited::new(collapsed.width(), watcher.rules().initial().len()),
+            visited: Visited::new(collapsed.width(), observer.rules().initial().len()),
             collapsed,
             first: 0,
             invariants,
             options,
-            watcher,
+            observer,
             ample: None,
             symmetry: None,
             saturation: None,
@@ -228,7 +229,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Adds the initial state.
     fn begin(&mut self, row: &[u32]) {
         let marks =
-            if self.witness_search.is_some() { vec![] } else { self.watcher.rules().initial() };
+            if self.witness_search.is_some() { vec![] } else { self.observer.rules().initial() };
         if self.states_max() > 0 {
             self.visited.add(Reached { row, hash: hash(row), from: 0, marks: &marks });
             self.first = self.visited.find(row).expect("it was added");
@@ -253,7 +254,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let mut initial = PackedState::default();
         self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
         symmetry.orbits.begin(&initial);
-        while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher) {
+        while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
             symmetry.orbits.begin(&initial);
         }
         self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
@@ -262,20 +263,20 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// Whether the observer has added rules for sights that transactions ignore.
+    /// Whether the observer has added rules for labels that transactions ignore.
     fn are_transactions_outdated(&mut self) -> bool {
         // A witness search has rules of its own.
         let transactions = self.transactions.as_mut().filter(|_| self.witness_search.is_none());
-        transactions.is_some_and(|known| known.are_outdated(self.watcher.rules()))
+        transactions.is_some_and(|known| known.are_outdated(self.observer.rules()))
     }
 
-    /// Whether the search misses something, because nodes can do too much unnoticed.
+    /// Whether the search misses states, because a node has too many internal steps.
     fn has_many_transactions(&self) -> bool {
         self.transactions.as_ref().is_some_and(Transactions::are_too_many)
     }
 
-    /// Starts again from the initial state, to reach a violation.
-    fn pursue(&mut self, goal: Goal) {
+    /// Starts a witness search for a violation, from the initial state.
+    fn begin_witness_search(&mut self, goal: Goal) {
         if !self.has_begun() {
             return;
         }
@@ -287,7 +288,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.ample = None;
         self.symmetry = None;
         self.saturation = None;
-        self.witness_search = Some(WitnessSearch::new(goal, self.watcher.rules()));
+        self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
         let nodes = self.cache.nodes();
         self.transactions = self.transactions.take().map(|_| Transactions::new(nodes));
         self.bounds = ([0; SHARDS], [0; SHARDS]);
@@ -302,7 +303,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         if !self.has_begun() {
             return ControlFlow::Break(End::Limit(Limit::States(0)));
         }
-        self.judge(&[0; SHARDS])?;
+        self.check_invariants(&[0; SHARDS])?;
         for depth in 0.. {
             self.begin_level();
             if self.level.is_empty() {
@@ -354,7 +355,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Reports the progress from time to time, and ends the search if the observer asks to.
     fn watch(&mut self, depth: u32) -> ControlFlow<End> {
-        if self.witness_search.is_none() && self.watcher.has_enough(self.visited.len()) {
+        if self.witness_search.is_none() && self.observer.has_enough(self.visited.len()) {
             return ControlFlow::Break(End::Limit(Limit::Observer));
         }
         let is_due = |reported: u64| self.explored >= reported + PROGRESS_STATES;
@@ -370,7 +371,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             depth,
             waiting: (self.level.len() - self.done) as u64 + next,
             memory_bytes: self.visited.bytes() + self.other_bytes(),
-            observer_work: self.watcher.work(),
+            observer_work: self.observer.work(),
         };
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
@@ -386,15 +387,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         self.visited.begin(&sources);
-        self.leap(&sources)?;
-        let only = self.enough(&sources, depth);
+        self.compute_actions(&sources)?;
+        let only = self.ample_messages(&sources, depth);
         let saturates = self.saturation.as_deref().is_some_and(Saturation::applies);
-        let (late, successor_batches) =
-            self.successor_batches.split_last_mut().expect("one is for what is late");
-        let field = ExpansionContext {
+        let (deferred, successor_batches) =
+            self.successor_batches.split_last_mut().expect("the last is for deferred states");
+        let context = ExpansionContext {
             collapsed: &self.collapsed,
             visited: &self.visited,
-            rules: self.watcher.rules(),
+            rules: self.observer.rules(),
             faults: self.options.faults,
             level: &self.bounds,
             witness_search: self.witness_search.as_ref(),
@@ -402,17 +403,20 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             transactions: self.transactions.as_ref(),
             saturates,
         };
-        workers::explore(&sources, only.as_deref(), field, successor_batches);
-        late.clear();
-        match successor_batches.iter().position(|successor_batch| successor_batch.wrong.is_some()) {
+        workers::explore(&sources, only.as_deref(), context, successor_batches);
+        deferred.clear();
+        match successor_batches
+            .iter()
+            .position(|successor_batch| successor_batch.bad_step.is_some())
+        {
             // Results after a violation do not count.
             Some(at) => successor_batches.iter_mut().skip(at + 1).for_each(SuccessorBatch::clear),
-            None => self.explore_late(&sources, only.as_deref(), saturates)?,
+            None => self.explore_deferred(&sources, only.as_deref(), saturates)?,
         }
         let reached: usize = self.successor_batches.iter().map(SuccessorBatch::len).sum();
         if let Some(limit) = self.limit(reached) {
             if sources.len() == 1 {
-                return self.squeeze(depth, limit);
+                return self.fill_to_limit(depth, limit);
             }
             self.size = sources.len() / 2;
             return ControlFlow::Continue(());
@@ -420,8 +424,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let sizes = self.visited.sizes();
         workers::add(&mut self.visited, &self.successor_batches, self.options.threads);
         self.note_depth(&sizes, depth);
-        self.settle()?;
-        self.judge(&sizes)?;
+        self.finish_batch()?;
+        self.check_invariants(&sizes)?;
         self.done = end;
         self.explored += sources.len() as u64;
         self.size = (sources.len() * BATCH / reached.max(1)).clamp(FIRST, BATCH);
@@ -429,18 +433,25 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     /// Computes the actions of components that the search reaches for the first time.
-    fn leap(&mut self, sources: &[StateId]) -> ControlFlow<End> {
-        if !self.collapsed.has_leaps() {
+    fn compute_actions(&mut self, sources: &[StateId]) -> ControlFlow<End> {
+        if !self.collapsed.has_uncached_actions() {
             return ControlFlow::Continue(());
         }
         let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
         let rows = rows.iter().map(|row| &**row);
-        let components: Vec<_> = self.collapsed.leaping(rows, &self.cache).into_iter().collect();
-        for part in components.chunks(LEAPS) {
+        let components: Vec<_> =
+            self.collapsed.with_uncached_actions(rows, &self.cache).into_iter().collect();
+        for part in components.chunks(ACTION_BATCH) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
-            let steps = workers::leap(part, &actions, self.successor_batches.len() - 1);
+            let steps = workers::compute_actions(part, &actions, self.successor_batches.len() - 1);
             for (&(node, component), steps) in part.iter().zip(steps) {
-                self.collapsed.look(node, component, Some(steps), &mut self.cache, self.watcher);
+                self.collapsed.compute_transitions(
+                    node,
+                    component,
+                    Some(steps),
+                    &mut self.cache,
+                    self.observer,
+                );
             }
             self.check_memory()?;
         }
@@ -457,35 +468,39 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// With partial-order reduction, for each state the message whose choices are sufficient, or
+    /// With partial-order reduction, for each state the message whose choices are an ample set, or
     /// `None` if all are needed. On an infinite path on which no state repeats, a choice could be
     /// postponed for ever. So at some depths all choices are explored.
-    fn enough(&mut self, sources: &[StateId], depth: u32) -> Option<Vec<Option<MessageId>>> {
+    fn ample_messages(
+        &mut self,
+        sources: &[StateId],
+        depth: u32,
+    ) -> Option<Vec<Option<MessageId>>> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
         let threads = self.successor_batches.len() - 1;
-        Some(ample.enough(&mut self.cache, &self.collapsed, &rows, self.watcher, threads))
+        Some(ample.ample_messages(&mut self.cache, &self.collapsed, &rows, self.observer, threads))
     }
 
     /// Explores the states that missed cache entries, and computes these entries. They can be
     /// large, so it checks the memory limit each time.
-    fn explore_late(
+    fn explore_deferred(
         &mut self,
         sources: &[StateId],
         only: Option<&[Option<MessageId>]>,
         saturates: bool,
     ) -> ControlFlow<End> {
         let (batch, others) =
-            self.successor_batches.split_last_mut().expect("one is for what is late");
+            self.successor_batches.split_last_mut().expect("the last is for deferred states");
         let visited_bytes = self.visited.bytes();
-        for at in others.iter().flat_map(|successor_batch| &successor_batch.late) {
+        for at in others.iter().flat_map(|successor_batch| &successor_batch.deferred) {
             let source = sources[*at];
             let only = only.and_then(|only| only[*at]);
             loop {
-                let field = ExpansionContext {
+                let context = ExpansionContext {
                     collapsed: &self.collapsed,
                     visited: &self.visited,
-                    rules: self.watcher.rules(),
+                    rules: self.observer.rules(),
                     faults: self.options.faults,
                     level: &self.bounds,
                     witness_search: self.witness_search.as_ref(),
@@ -493,34 +508,34 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     transactions: self.transactions.as_ref(),
                     saturates,
                 };
-                let missing = batch.explore(source, field, only);
+                let missing = batch.explore(source, context, only);
                 if missing.is_empty() {
                     break;
                 }
-                let view = field.view(source);
+                let view = context.view(source);
                 for missing in missing {
                     match (missing.what, &mut self.transactions) {
-                        (Lack::Transactions, Some(transactions)) => {
+                        (MissingEntry::Transactions, Some(transactions)) => {
                             let witness_search = self.witness_search.as_ref();
                             let stage = || view.last().map_or(0, |stage| *stage as u32);
-                            let ignores = |rules: &Monitor, sights: &[SightId]| match witness_search
+                            let ignores = |rules: &Monitor, labels: &[LabelId]| match witness_search
                             {
                                 Some(witness_search) => {
-                                    witness_search.ignores(stage(), sights, rules)
+                                    witness_search.ignores(stage(), labels, rules)
                                 }
-                                None => rules.ignores(sights, &view),
+                                None => rules.ignores(labels, &view),
                             };
                             let node = NodeId::new(missing.column.number());
-                            let places = &mut self.collapsed;
+                            let collapsed = &mut self.collapsed;
                             let cache = &mut self.cache;
                             transactions.find(
                                 node,
-                                missing.place,
+                                missing.component,
                                 &view,
                                 &ignores,
-                                places,
+                                collapsed,
                                 cache,
-                                self.watcher,
+                                self.observer,
                             );
                             // This can take as long as exploring many states.
                             let progress =
@@ -528,8 +543,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                             (self.progress)(&progress)
                                 .map_break(|()| End::Limit(Limit::Stopped))?;
                         }
-                        (Lack::Stage(stage, sight), _) => self.watcher.extend(stage, sight),
-                        _ => self.collapsed.work_out(missing, &mut self.cache, self.watcher),
+                        (MissingEntry::Stage(stage, label), _) => {
+                            self.observer.extend(stage, label)
+                        }
+                        _ => self.collapsed.compute(missing, &mut self.cache, self.observer),
                     }
                     let bytes = visited_bytes + self.collapsed.bytes() + self.cache.bytes();
                     if bytes > self.options.memory_max_bytes {
@@ -538,12 +555,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     }
                 }
                 if let Some(symmetry) = &mut self.symmetry
-                    && !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher)
+                    && !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer)
                 {
                     return ControlFlow::Break(End::Limit(Limit::Misled));
                 }
             }
-            if batch.wrong.is_some() {
+            if batch.bad_step.is_some() {
                 break;
             }
         }
@@ -570,7 +587,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     /// Adds the successors of a single state until the limit of states is reached.
-    fn squeeze(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
+    fn fill_to_limit(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
         let sizes = self.visited.sizes();
         let size = self.visited.size();
@@ -588,13 +605,13 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         });
         self.note_depth(&sizes, depth);
         if fits {
-            self.settle()?;
-            self.judge(&sizes)?;
+            self.finish_batch()?;
+            self.check_invariants(&sizes)?;
             (self.done, self.explored) = (self.done + 1, self.explored + 1);
             return ControlFlow::Continue(());
         }
         self.coverage.transitions += taken;
-        self.judge(&sizes)?;
+        self.check_invariants(&sizes)?;
         ControlFlow::Break(End::Limit(limit))
     }
 
@@ -606,7 +623,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     /// Adds up the statistics of a batch, and ends the search if it found a violation.
-    fn settle(&mut self) -> ControlFlow<End> {
+    fn finish_batch(&mut self) -> ControlFlow<End> {
         for successor_batch in &self.successor_batches {
             self.coverage.transitions += successor_batch.tally.transitions;
             self.coverage.faults += successor_batch.tally.faults;
@@ -614,21 +631,22 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.is_pruned |= !successor_batch.reduced.is_empty();
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
-        let wrong = self.successor_batches.iter().find_map(|successor_batch| successor_batch.wrong);
+        let bad_step =
+            self.successor_batches.iter().find_map(|successor_batch| successor_batch.bad_step);
         let prunings = self.successor_batches.iter().map(|batch| batch.pruning);
         let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
         self.is_pruned |= pruning != Pruning::Nothing;
         let states = self.visited.len();
         let begins_again = self.saturation.as_mut().is_some_and(|it| it.record(pruning, states));
-        let (at, event, wrong) = match wrong {
-            Some(wrong) => wrong,
+        let (at, event, bad_step) = match bad_step {
+            Some(bad_step) => bad_step,
             None if begins_again => return ControlFlow::Break(End::Limit(Limit::Misled)),
             None => return ControlFlow::Continue(()),
         };
-        let violation = match wrong {
-            Wrong::BadTransition(alarm) => Violation::BadTransition(alarm),
-            Wrong::Refusal => Violation::Refusal,
-            Wrong::Fault => {
+        let violation = match bad_step {
+            BadStep::BadTransition(bad_transition) => Violation::BadTransition(bad_transition),
+            BadStep::Refusal => Violation::Refusal,
+            BadStep::Fault => {
                 let fault = self.collapsed.fault(event).expect("a step that faults has a fault");
                 Violation::Fault(fault.clone())
             }
@@ -637,7 +655,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     /// Checks the invariants in the new states.
-    fn judge(&mut self, sizes: &[u32; SHARDS]) -> ControlFlow<End> {
+    fn check_invariants(&mut self, sizes: &[u32; SHARDS]) -> ControlFlow<End> {
         if self.invariants.is_empty() {
             return ControlFlow::Continue(());
         }
@@ -680,7 +698,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             (*from..*to).map(move |number| visited::id(shard, number))
         });
         let is_new = |id: &StateId| {
-            let (shard, number) = visited::place(*id);
+            let (shard, number) = visited::locate(*id);
             // States explored before are here only because of new marks.
             number >= self.bounds.0[shard]
         };

@@ -19,7 +19,7 @@ pub fn shorten<C: Clone, E>(
     let mut left = choices;
     let mut size = left.len().div_ceil(2);
     while size > 0 {
-        // Start from the end: what depends on a part comes after it and has been tried before.
+        // Start from the end, so that the choices that depend on a part are tried before it.
         let mut end = left.len();
         let before = left.len();
         while end > 0 {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, NodeId, NodeState, SightId, component};
+use crate::ids::{EventId, LabelId, NodeId, NodeState, component_at};
 use crate::observer::Monitor;
 use crate::search::shard::StateId;
 use crate::search::visited::Visited;
@@ -41,7 +41,7 @@ impl<P: Process> Path<'_, '_, P> {
         let steps = ids.iter().zip(ids.iter().skip(1));
         let events = steps.map(|(from, to)| self.events(*from, *to)).collect::<Option<Vec<_>>>()?;
         let events = events.concat();
-        let mut row = self.place(&self.visited.row(self.first)).to_vec();
+        let mut row = self.without_stage(&self.visited.row(self.first)).to_vec();
         let mut choices = Vec::with_capacity(ids.len());
         for event in self.ordered(events, &row) {
             let after = self.after(&row, event)?;
@@ -65,7 +65,7 @@ impl<P: Process> Path<'_, '_, P> {
     }
 
     /// A row without the stage that a witness search appends.
-    fn place<'r>(&self, row: &'r [u32]) -> &'r [u32] {
+    fn without_stage<'r>(&self, row: &'r [u32]) -> &'r [u32] {
         if self.witness_search.is_some() { &row[..row.len() - 1] } else { row }
     }
 
@@ -77,13 +77,14 @@ impl<P: Process> Path<'_, '_, P> {
         let has_seen = |event: EventId| {
             let leads = |witness_search: &WitnessSearch| {
                 let mut after = Vec::new();
-                witness_search.after(stage(from), self.sights(event), self.rules, &mut after);
+                witness_search.after(stage(from), self.labels(event), self.rules, &mut after);
                 after.contains(&stage(to))
             };
             self.witness_search.is_none_or(leads)
         };
-        let is_it =
-            |row: &[u32], event: EventId| self.place(row) == self.place(to) && has_seen(event);
+        let is_it = |row: &[u32], event: EventId| {
+            self.without_stage(row) == self.without_stage(to) && has_seen(event)
+        };
         if self.has_transactions {
             let mut nodes = self.collapsed.nodes_of(from);
             return nodes.find_map(|(node, _)| self.within(node, from, is_it));
@@ -102,9 +103,9 @@ impl<P: Process> Path<'_, '_, P> {
         first: &[u32],
         is_last: impl Fn(&[u32], EventId) -> bool,
     ) -> Option<Vec<EventId>> {
-        let place = |row: &[u32]| component(row, node.column());
+        let component = |row: &[u32]| component_at(row, node.column());
         let mut passed = vec![(first.to_vec(), Vec::new())];
-        let mut seen = BTreeSet::from([place(first)]);
+        let mut seen = BTreeSet::from([component(first)]);
         let mut at = 0;
         while let Some((row, events)) = passed.get(at).cloned() {
             let mut found = Successors::default();
@@ -115,7 +116,7 @@ impl<P: Process> Path<'_, '_, P> {
                     return Some(events());
                 }
                 let is_inside = self.collapsed.stays_inside(self.collapsed.event(*event));
-                if is_inside && seen.insert(place(row)) {
+                if is_inside && seen.insert(component(row)) {
                     passed.push((row.to_vec(), events()));
                 }
             }
@@ -124,8 +125,8 @@ impl<P: Process> Path<'_, '_, P> {
         None
     }
 
-    fn sights(&self, event: EventId) -> &[SightId] {
-        self.collapsed.sights(self.collapsed.event(event))
+    fn labels(&self, event: EventId) -> &[LabelId] {
+        self.collapsed.labels(self.collapsed.event(event))
     }
 
     /// The state after an event.
@@ -163,7 +164,7 @@ impl<P: Process> Path<'_, '_, P> {
     /// Whether two events commute in a state.
     fn commute(&self, row: &[u32], one: EventId, other: EventId) -> bool {
         let both = |one, other| self.after(row, one).and_then(|row| self.after(&row, other));
-        let is_seen = !self.sights(one).is_empty() && !self.sights(other).is_empty();
+        let is_seen = !self.labels(one).is_empty() && !self.labels(other).is_empty();
         !is_seen && both(other, one).is_some_and(|after| Some(after) == both(one, other))
     }
 
@@ -173,8 +174,8 @@ impl<P: Process> Path<'_, '_, P> {
         let event = self.collapsed.event(number);
         let node = self.cache.destination(event.pending);
         let process = |row| {
-            let place = component(row, node.column());
-            NodeState::of(self.collapsed.place(node, place)).process()
+            let component = component_at(row, node.column());
+            NodeState::of(self.collapsed.component(node, component)).process()
         };
         let repeats = || {
             let result = self.collapsed.fault(number).map_or(Ok(process(after)), Err);

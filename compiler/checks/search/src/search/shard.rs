@@ -223,10 +223,10 @@ impl Shard {
         self.reduced.get(number as usize).is_some_and(|reduced| *reduced)
     }
 
-    /// The number of the state with a row, or the place of the index at which it would be added.
+    /// The number of the state with a row, or the slot of the index at which it would be added.
     #[inline(always)]
     pub(crate) fn search(&self, hash: u64, row: &[u32]) -> Result<u32, Vacancy> {
-        assert_eq!(row.len(), self.width, "all states have as many places");
+        assert_eq!(row.len(), self.width, "all states have as many components");
         self.slots.search(hash, |number| match self.in_memory(number) {
             Some(at) => are_equal(&self.rows[at * row.len()..][..row.len()], row),
             None => self.spilled.has_row(number as usize, row, hash),

@@ -2,8 +2,8 @@
 //!
 //! These searches follow one run at a time, so they reach deep states early. For each state they
 //! store the marks with which it was explored. A state is *open* as long as it has not been
-//! explored with every mark with which some run reaches it. If no state is open, everything was
-//! visited, and the verdict is as good as that of any other search.
+//! explored with every mark with which some run reaches it. If no state is open, all states were
+//! visited, and the search is exhaustive.
 //!
 //! - The depth-first search continues while it finds something new, and then goes back to the last
 //!   choice.
@@ -51,13 +51,13 @@ pub enum Strategy {
 const PROGRESS_STATES: u64 = 1024;
 
 /// The number of consecutive steps without anything new after which a random search ends.
-const VAIN_MAX: u64 = 1 << 16;
+const FRUITLESS_STEPS_MAX: u64 = 1 << 16;
 
 /// The maximum length of a random walk if the options do not limit the depth: some runs never end.
 const WALK_MAX: u32 = 4096;
 
 /// The number of states that a swarm explores depth first before it starts again.
-const DIVE: u64 = 2048;
+const DEPTH_FIRST_STATES: u64 = 2048;
 
 /// The factor by which successors with something unexplored are preferred.
 const OPEN_WEIGHT: u64 = 64;
@@ -71,16 +71,16 @@ const OPEN_WEIGHT: u64 = 64;
 /// uses no symmetry, because its paths have to be runs.
 pub fn explore_with<P: Process>(
     system: &System<P>,
-    watcher: &mut dyn Observer<P>,
+    observer: &mut dyn Observer<P>,
     Reduction { quotient, orders, .. }: Reduction<'_, P>,
-    route: Strategy,
+    strategy: Strategy,
     seed: u64,
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Report<P::Msg> {
     let (mut cache, initial) = TransitionCache::new(system);
     quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
-    cache.hinder();
+    cache.keep_idle_messages();
     let (expander, row) = StateExpander::of(cache, &initial);
     // Without cycles, no choice is postponed for ever.
     let ends =
@@ -90,7 +90,7 @@ pub fn explore_with<P: Process>(
         Orders::All | Orders::Saturated(_) | Orders::Transactions => None,
     };
     ample.iter_mut().for_each(|ample| ample.begin());
-    let mut marks = watcher.rules().initial();
+    let mut marks = observer.rules().initial();
     // An additional mark records that a state was explored at all.
     marks.push(1);
     let mut walker = Walker {
@@ -107,17 +107,17 @@ pub fn explore_with<P: Process>(
         path: Vec::new(),
         found: Successors::default(),
         rng: Rng::new(seed),
-        vain: 0,
-        looked: 0,
+        fruitless_steps: 0,
+        expansions: 0,
         coverage: Coverage::default(),
-        watcher,
+        observer,
         options,
         progress,
     };
-    let first = Step { state: 0, event: None, marks, next: 0, turn: 0, run: Some(0) };
-    walker.meet(&row, None, &first.marks);
-    let verdict = match walker.go(route, &first) {
-        ControlFlow::Continue(()) if !walker.watcher.rules().all_due().is_empty() => {
+    let first = Step { state: 0, event: None, marks, next: 0, offset: 0, run: Some(0) };
+    walker.reach(&row, None, &first.marks);
+    let verdict = match walker.go(strategy, &first) {
+        ControlFlow::Continue(()) if !walker.observer.rules().all_due().is_empty() => {
             Verdict::Incomplete(Limit::Endless)
         }
         ControlFlow::Continue(()) => Verdict::Verified,
@@ -151,7 +151,7 @@ struct Step {
     /// The number of successors that were tried.
     next: usize,
     /// The successor to begin with.
-    turn: u64,
+    offset: u64,
     /// The number of the run that ends here, if it has one.
     run: Option<u32>,
 }
@@ -180,17 +180,17 @@ struct Walker<'a, 's, P: Process> {
     found: Successors,
     rng: Rng,
     /// The number of consecutive steps that found nothing new.
-    vain: u64,
+    fruitless_steps: u64,
     /// The number of explorations; a state counts each time.
-    looked: u64,
+    expansions: u64,
     coverage: Coverage,
-    watcher: &'a mut dyn Observer<P>,
+    observer: &'a mut dyn Observer<P>,
     options: &'a Options,
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
 }
 
 impl<P: Process> Walker<'_, '_, P> {
-    fn go(&mut self, route: Strategy, first: &Step) -> ControlFlow<End> {
+    fn go(&mut self, strategy: Strategy, first: &Step) -> ControlFlow<End> {
         let longest = self.options.depth_max.unwrap_or(WALK_MAX);
         for round in 0_u64.. {
             self.path.clear();
@@ -198,23 +198,23 @@ impl<P: Process> Walker<'_, '_, P> {
             if round % 2 == 1 {
                 self.return_to_open()?;
             }
-            match route {
-                Strategy::Depth => self.dive(u64::MAX, false)?,
+            match strategy {
+                Strategy::Depth => self.depth_first(u64::MAX, false)?,
                 Strategy::Random => self.walk(longest)?,
                 Strategy::Swarm => {
                     let depth = self.coverage.depth.min(longest);
                     let length = self.rng.below(u64::from(depth) + 1) as u32;
                     self.walk(length)?;
-                    self.dive(DIVE, true)?;
+                    self.depth_first(DEPTH_FIRST_STATES, true)?;
                 }
             }
-            match (route, self.options.depth_max) {
+            match (strategy, self.options.depth_max) {
                 _ if self.open == 0 => break,
                 (Strategy::Depth, Some(max)) => {
                     return ControlFlow::Break(End::Limit(Limit::Depth(max)));
                 }
-                _ if self.vain > VAIN_MAX => {
-                    return ControlFlow::Break(End::Limit(Limit::Vain(VAIN_MAX)));
+                _ if self.fruitless_steps > FRUITLESS_STEPS_MAX => {
+                    return ControlFlow::Break(End::Limit(Limit::Vain(FRUITLESS_STEPS_MAX)));
                 }
                 _ => {}
             }
@@ -224,18 +224,18 @@ impl<P: Process> Walker<'_, '_, P> {
 
     /// Replays the run to a random open state.
     fn return_to_open(&mut self) -> ControlFlow<End> {
-        let mut way = Vec::new();
-        while way.is_empty() && !self.frontier.is_empty() {
+        let mut events_back = Vec::new();
+        while events_back.is_empty() && !self.frontier.is_empty() {
             let at = self.rng.below(self.frontier.len() as u64) as usize;
             let (state, mut run) = self.frontier.swap_remove(at);
             while self.is_open(state) && run > 0 {
                 let (before, event) = self.runs[run as usize - 1];
-                way.push(event);
+                events_back.push(event);
                 run = before;
             }
         }
-        for event in way.into_iter().rev() {
-            self.look()?;
+        for event in events_back.into_iter().rev() {
+            self.expand()?;
             let at = self.found.events.iter().position(|other| *other == event);
             let at = at.expect("an event that was possible in a state is possible again");
             if self.is_deep() {
@@ -248,22 +248,22 @@ impl<P: Process> Walker<'_, '_, P> {
 
     /// Explores depth first from the end of the path, for at most `states_max` states. If
     /// `is_random`, it begins with a random successor of each state.
-    fn dive(&mut self, states_max: u64, is_random: bool) -> ControlFlow<End> {
+    fn depth_first(&mut self, states_max: u64, is_random: bool) -> ControlFlow<End> {
         let base = self.path.len();
-        let end = self.looked.saturating_add(states_max);
-        while self.path.len() >= base && self.looked < end && self.open > 0 {
-            self.look()?;
+        let end = self.expansions.saturating_add(states_max);
+        while self.path.len() >= base && self.expansions < end && self.open > 0 {
+            self.expand()?;
             let is_deep = self.is_deep();
             let count = self.found.events.len();
             let next = (0..count).find_map(|_| {
                 let last = self.path.last_mut().filter(|last| last.next < count && !is_deep)?;
-                let at = (last.turn as usize + last.next) % count;
+                let at = (last.offset as usize + last.next) % count;
                 last.next += 1;
                 Some(self.step(at)).filter(|step| !self.is_explored(step))
             });
             match next {
                 Some(mut step) => {
-                    step.turn = if is_random { self.rng.below(1 << 16) } else { 0 };
+                    step.offset = if is_random { self.rng.below(1 << 16) } else { 0 };
                     self.enter(step);
                 }
                 None => {
@@ -277,21 +277,21 @@ impl<P: Process> Walker<'_, '_, P> {
     /// Takes up to `steps` random steps.
     fn walk(&mut self, steps: u32) -> ControlFlow<End> {
         for _ in 0..steps {
-            self.look()?;
+            self.expand()?;
             if self.is_deep() {
                 break;
             }
             let count = self.found.events.len();
-            let ways = (0..count).map(|at| self.step(at));
-            let ways: Vec<_> = ways.map(|step| (self.weight(&step), step)).collect();
-            let mut drawn = self.rng.below(ways.iter().map(|(weight, _)| weight).sum());
-            let way = ways.into_iter().find(|(weight, _)| {
+            let weighted = (0..count).map(|at| self.step(at));
+            let weighted: Vec<_> = weighted.map(|step| (self.weight(&step), step)).collect();
+            let mut drawn = self.rng.below(weighted.iter().map(|(weight, _)| weight).sum());
+            let chosen = weighted.into_iter().find(|(weight, _)| {
                 let is_drawn = drawn < *weight;
                 drawn = drawn.saturating_sub(*weight);
                 is_drawn
             });
             // There is no successor.
-            let Some((_, step)) = way else { break };
+            let Some((_, step)) = chosen else { break };
             let event = step.event.expect("an event leads to each successor");
             while self.taken.len() <= event.index() {
                 self.taken.push(0);
@@ -323,40 +323,40 @@ impl<P: Process> Walker<'_, '_, P> {
         let last = self.path.last().expect("a path has its first state");
         let width = self.rows.width();
         let state = self.rows.find(&self.found.rows[at * width..(at + 1) * width]);
-        let state = state.expect("what a state leads to was met when it was explored");
+        let state = state.expect("the successors of an explored state are stored");
         let event = self.found.events[at];
         let mut marks = last.marks.clone();
-        for sight in self.expander.sights(event) {
-            self.watcher.rules().follow(*sight, &mut marks);
+        for label in self.expander.labels(event) {
+            self.observer.rules().follow(*label, &mut marks);
         }
-        Step { state, event: Some(event), marks, next: 0, turn: 0, run: None }
+        Step { state, event: Some(event), marks, next: 0, offset: 0, run: None }
     }
 
     /// Computes the successors of the last state. If the state was not explored with all marks of
     /// the path, also checks for violations.
-    fn look(&mut self) -> ControlFlow<End> {
+    fn expand(&mut self) -> ControlFlow<End> {
         let last = self.path.last().expect("a path has its first state").clone();
         let row = self.rows.get(last.state).to_vec();
-        self.expander.successors(&row, self.watcher, &mut self.found);
+        self.expander.successors(&row, self.observer, &mut self.found);
         if let Some(ample) = &mut self.ample {
-            ample.reduce(&mut self.expander, &row, self.watcher, &mut self.found);
+            ample.reduce(&mut self.expander, &row, self.observer, &mut self.found);
         }
         if self.is_explored(&last) {
-            self.vain += u64::from(last.next == 0);
+            self.fruitless_steps += u64::from(last.next == 0);
             return ControlFlow::Continue(());
         }
-        self.vain = 0;
+        self.fruitless_steps = 0;
         self.stop()?;
         let is_new = self.explored[last.state as usize * self.words + self.words - 1] == 0;
-        self.looked += 1;
+        self.expansions += 1;
         let events = self.found.events.clone();
         let rows = self.found.rows.clone();
         self.coverage.quiescent += u64::from(is_new && events.is_empty());
         let arriving =
-            events.iter().filter(|event| self.expander.due(**event, self.watcher).is_some());
+            events.iter().filter(|event| self.expander.due(**event, self.observer).is_some());
         let nodes: BTreeSet<Loc> = arriving.map(|event| self.expander.node(*event)).collect();
-        if self.watcher.rules().stops().allow(&nodes)
-            && let Some(mark) = self.watcher.rules().first_due(&last.marks)
+        if self.observer.rules().stops().allow(&nodes)
+            && let Some(mark) = self.observer.rules().first_due(&last.marks)
         {
             return ControlFlow::Break(End::Violated(Violation::Due(mark), None));
         }
@@ -373,15 +373,15 @@ impl<P: Process> Walker<'_, '_, P> {
                 }
             }
             let mut marks = last.marks.clone();
-            for sight in self.expander.sights(*event) {
-                let rules = self.watcher.rules();
-                if let Some(alarm) = rules.alarms(*sight, &marks).next() {
-                    let violation = Violation::BadTransition(alarm);
+            for label in self.expander.labels(*event) {
+                let rules = self.observer.rules();
+                if let Some(bad_transition) = rules.bad_transitions(*label, &marks).next() {
+                    let violation = Violation::BadTransition(bad_transition);
                     return ControlFlow::Break(End::Violated(violation, Some(*event)));
                 }
-                rules.follow(*sight, &mut marks);
+                rules.follow(*label, &mut marks);
             }
-            self.meet(row, Some(*event), &marks);
+            self.reach(row, Some(*event), &marks);
         }
         self.note(last.state, &last.marks, true);
         ControlFlow::Continue(())
@@ -389,7 +389,7 @@ impl<P: Process> Walker<'_, '_, P> {
 
     /// Records that the path reaches a state with those marks by an event; no event leads to the
     /// initial state.
-    fn meet(&mut self, row: &[u32], event: Option<EventId>, marks: &[u64]) {
+    fn reach(&mut self, row: &[u32], event: Option<EventId>, marks: &[u64]) {
         let state = self.rows.number(row);
         let len = self.rows.len() as usize * self.words;
         self.needed.resize(len, 0);
@@ -465,16 +465,16 @@ impl<P: Process> Walker<'_, '_, P> {
             Some(Limit::States(states))
         } else if memory_bytes > self.options.memory_max_bytes {
             Some(Limit::Memory(self.options.memory_max_bytes))
-        } else if self.watcher.has_enough(states) {
+        } else if self.observer.has_enough(states) {
             Some(Limit::Observer)
-        } else if self.looked.is_multiple_of(PROGRESS_STATES) {
+        } else if self.expansions.is_multiple_of(PROGRESS_STATES) {
             let progress = Progress {
                 states,
                 transitions: self.coverage.transitions,
                 depth: self.path.len() as u32,
                 waiting: self.open,
                 memory_bytes,
-                observer_work: self.watcher.work(),
+                observer_work: self.observer.work(),
             };
             (self.progress)(&progress).is_break().then_some(Limit::Stopped)
         } else {

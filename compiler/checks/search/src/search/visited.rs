@@ -100,38 +100,38 @@ impl Visited {
     /// The row of a state.
     #[inline]
     pub(crate) fn row(&self, id: StateId) -> Cow<'_, [u32]> {
-        let (shard, number) = place(id);
+        let (shard, number) = locate(id);
         self.shards[shard].row(number)
     }
 
     /// The state from which a state was first reached; the initial state is its own parent.
     pub(crate) fn parent(&self, id: StateId) -> StateId {
-        let (shard, number) = place(id);
+        let (shard, number) = locate(id);
         self.shards[shard].parent(number)
     }
 
     /// The marks of a state.
     pub(crate) fn marks(&self, id: StateId) -> &[u64] {
-        let (shard, number) = place(id);
+        let (shard, number) = locate(id);
         self.shards[shard].marks(number)
     }
 
     /// Marks states as explored with their current marks.
     pub(crate) fn begin(&mut self, states: &[StateId]) {
-        for (shard, number) in states.iter().map(|id| place(*id)).filter(|_| self.words > 0) {
+        for (shard, number) in states.iter().map(|id| locate(*id)).filter(|_| self.words > 0) {
             self.shards[shard].begin(number);
         }
     }
 
     /// Records that only some choices of a state are taken.
     pub(crate) fn reduce(&mut self, id: StateId) {
-        let (shard, number) = place(id);
+        let (shard, number) = locate(id);
         self.shards[shard].reduce(number);
     }
 
     /// Whether only some choices of a state were taken.
     pub(crate) fn is_reduced(&self, id: StateId) -> bool {
-        let (shard, number) = place(id);
+        let (shard, number) = locate(id);
         self.shards[shard].is_reduced(number)
     }
 
@@ -173,6 +173,6 @@ pub(crate) fn id(shard: usize, number: u32) -> StateId {
 }
 
 /// The shard of a state, and its number there.
-pub(crate) fn place(id: StateId) -> (usize, u32) {
+pub(crate) fn locate(id: StateId) -> (usize, u32) {
     ((id as usize) % SHARDS, id >> SHARD_BITS)
 }

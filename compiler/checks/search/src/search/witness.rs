@@ -1,20 +1,20 @@
 //! Searches for a shortest run to a known violation.
 //!
 //! A search knows that some path to a state sets a mark, but not which path. So a second search
-//! starts at the initial state, and follows the marks that lead to the alarm, one at a time. This
-//! mark is the *stage*, which is appended to each row.
+//! starts at the initial state, and follows the marks that lead to the bad transition, one at a
+//! time. This mark is the *stage*, which is appended to each row.
 //!
 //! To check a refinement, the stage is the state of the refined specification.
 
 use std::collections::BTreeSet;
 
-use crate::ids::SightId;
+use crate::ids::LabelId;
 use crate::observer::{BadTransition, Monitor};
 
 /// The violation to be reached.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Goal {
-    /// This alarm.
+    /// This bad transition.
     BadTransition(BadTransition),
     /// A step that faults.
     Fault,
@@ -60,48 +60,49 @@ impl WitnessSearch {
     pub(crate) fn is_over(
         &self,
         stage: u32,
-        sights: &[SightId],
+        labels: &[LabelId],
         faults: bool,
         rules: &Monitor,
     ) -> bool {
         match self.goal {
-            Goal::BadTransition(alarm) => {
-                sights.contains(&alarm.at) && self.followed(stage).contains(&alarm.after)
+            Goal::BadTransition(bad_transition) => {
+                labels.contains(&bad_transition.at)
+                    && self.followed(stage).contains(&bad_transition.after)
             }
             Goal::Fault => faults,
-            Goal::Refusal => rules.refined(stage, sights).is_none(),
+            Goal::Refusal => rules.refined(stage, labels).is_none(),
         }
     }
 
-    /// Whether steps with these sights change nothing at a stage, wherever in a run they happen.
-    pub(crate) fn ignores(&self, stage: u32, sights: &[SightId], rules: &Monitor) -> bool {
+    /// Whether steps with these labels change nothing at a stage, wherever in a run they happen.
+    pub(crate) fn ignores(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
         if let Goal::Refusal = self.goal {
-            return sights.is_empty();
+            return labels.is_empty();
         }
         let mut marks = self.marks.iter().map(|mark| &rules.marks()[*mark]);
-        let ends = marks.any(|mark| sights.iter().any(|at| mark.until.contains(at)));
+        let ends = marks.any(|mark| labels.iter().any(|at| mark.until.contains(at)));
         let mut after = Vec::new();
-        self.after(stage, sights, rules, &mut after);
-        !ends && !self.is_over(stage, sights, false, rules) && after == [stage]
+        self.after(stage, labels, rules, &mut after);
+        !ends && !self.is_over(stage, labels, false, rules) && after == [stage]
     }
 
     /// Replaces `after` by the stages after an event.
     pub(crate) fn after(
         &self,
         stage: u32,
-        sights: &[SightId],
+        labels: &[LabelId],
         rules: &Monitor,
         after: &mut Vec<u32>,
     ) {
         after.clear();
         if let Goal::Refusal = self.goal {
-            return after.extend(rules.refined(stage, sights));
+            return after.extend(rules.refined(stage, labels));
         }
-        if sights.is_empty() {
+        if labels.is_empty() {
             return after.push(stage);
         }
         let followed = self.followed(stage);
-        let next = followed.iter().flat_map(|mark| rules.after(*mark, sights));
+        let next = followed.iter().flat_map(|mark| rules.after(*mark, labels));
         let next: BTreeSet<_> =
             next.filter(|mark| mark.is_none_or(|mark| self.marks.contains(&mark))).collect();
         let keeps_all = followed.iter().all(|mark| next.contains(mark));

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use evc_runtime::Process;
 
-use crate::ids::{ComponentId, EventId, MessageId, NodeId, NodeState, SightId};
+use crate::ids::{ComponentId, EventId, LabelId, MessageId, NodeId, NodeState};
 use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::saturation::{Pruning, saturate};
@@ -16,11 +16,11 @@ use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::search::partition::Partition;
 use crate::search::shard::{Batch, StateId, StateSize, append_marks};
-use crate::search::visited::{SHARDS, Visited, place};
+use crate::search::visited::{SHARDS, Visited, locate};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
-use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors, keep};
-use crate::threads::at_once;
+use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors, keep};
+use crate::threads::in_parallel;
 
 /// For fewer states, waking threads costs more than it saves.
 const SHARED_MIN: usize = 256;
@@ -56,9 +56,9 @@ impl ExpansionContext<'_> {
     }
 }
 
-/// A violation at an event.
+/// The kind of a violation that a step causes.
 #[derive(Clone, Copy)]
-pub(crate) enum Wrong {
+pub(crate) enum BadStep {
     Fault,
     BadTransition(BadTransition),
     Refusal,
@@ -82,16 +82,16 @@ pub(crate) struct SuccessorBatch {
     marks: Vec<u64>,
     partition: Partition,
     /// The indices in the batch of the states that missed cache entries.
-    pub(crate) late: Vec<usize>,
+    pub(crate) deferred: Vec<usize>,
     /// The states of which only some choices were taken.
     pub(crate) reduced: Vec<StateId>,
     /// The effect of saturation.
     pub(crate) pruning: Pruning,
     pub(crate) tally: Tally,
     /// The first violation: its state and event.
-    pub(crate) wrong: Option<(StateId, EventId, Wrong)>,
+    pub(crate) bad_step: Option<(StateId, EventId, BadStep)>,
     /// A buffer for a row, or for stages.
-    room: Vec<u32>,
+    buffer: Vec<u32>,
     /// A buffer for the marks after an event.
     followed: Vec<u64>,
 }
@@ -105,11 +105,11 @@ impl SuccessorBatch {
         self.from.clear();
         self.marks.clear();
         self.partition.clear();
-        self.late.clear();
+        self.deferred.clear();
         self.reduced.clear();
         self.pruning = Pruning::Nothing;
         self.tally = Tally::default();
-        self.wrong = None;
+        self.bad_step = None;
     }
 
     /// The number of successors.
@@ -142,48 +142,48 @@ impl SuccessorBatch {
     pub(crate) fn explore(
         &mut self,
         source: StateId,
-        field: ExpansionContext<'_>,
+        context: ExpansionContext<'_>,
         only: Option<MessageId>,
     ) -> Vec<Missing> {
-        let row = &*field.visited.row(source);
+        let row = &*context.visited.row(source);
         let width = row.len();
         let start = self.len();
-        match field.transactions {
-            None => field.collapsed.successors(row, &mut self.found),
+        match context.transactions {
+            None => context.collapsed.successors(row, &mut self.found),
             Some(known) => {
-                known.successors(field.collapsed, row, &field.view(source), &mut self.found)
+                known.successors(context.collapsed, row, &context.view(source), &mut self.found)
             }
         }
-        if field.rules.is_lazy() && self.found.missing.is_empty() {
-            self.find_missing_stages(row, start, field);
+        if context.rules.is_lazy() && self.found.missing.is_empty() {
+            self.find_missing_stages(row, start, context);
         }
         if !self.found.missing.is_empty() {
             self.found.rows.truncate(start * width);
             self.found.events.truncate(start);
             return std::mem::take(&mut self.found.missing);
         }
-        let (shard, number) = place(source);
-        let is_new = number >= field.level.0[shard];
+        let (shard, number) = locate(source);
+        let is_new = number >= context.level.0[shard];
         if let Some(only) = only {
-            let is_enough = |batch: &mut Self| !batch.comes_back(start, width, field, only);
-            if field.visited.is_reduced(source) || is_new && is_enough(self) {
-                keep(&mut self.found, start, width, field.collapsed, only);
+            let is_ample = |batch: &mut Self| !batch.comes_back(start, width, context, only);
+            if context.visited.is_reduced(source) || is_new && is_ample(self) {
+                keep(&mut self.found, start, width, context.collapsed, only);
                 self.reduced.push(source);
             }
         }
         let quiescent = u64::from(self.found.events.len() == start);
-        if field.saturates {
-            let is_ignored = |sights: &[SightId]| match field.witness_search {
-                Some(_) => field.rules.refined(row[width - 1], sights) == Some(row[width - 1]),
-                None => field.rules.ignores(sights, field.visited.marks(source)),
+        if context.saturates {
+            let is_ignored = |labels: &[LabelId]| match context.witness_search {
+                Some(_) => context.rules.refined(row[width - 1], labels) == Some(row[width - 1]),
+                None => context.rules.ignores(labels, context.visited.marks(source)),
             };
-            let pruning = saturate(&mut self.found, start, row, field.collapsed, is_ignored);
+            let pruning = saturate(&mut self.found, start, row, context.collapsed, is_ignored);
             self.pruning = self.pruning.max(pruning);
         }
-        match field.witness_search {
-            Some(witness_search) => self.follow(source, start, field, witness_search),
+        match context.witness_search {
+            Some(witness_search) => self.follow(source, start, context, witness_search),
             None => {
-                let tally = self.mark(source, start, field);
+                let tally = self.mark(source, start, context);
                 if is_new {
                     self.tally.transitions += tally.transitions;
                     self.tally.faults += tally.faults;
@@ -191,18 +191,19 @@ impl SuccessorBatch {
             }
         }
         self.tally.quiescent +=
-            if is_new || field.witness_search.is_some() { quiescent } else { 0 };
+            if is_new || context.witness_search.is_some() { quiescent } else { 0 };
         Vec::new()
     }
 
     /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
     /// Counts the transitions and their faults.
-    fn mark(&mut self, source: StateId, start: usize, field: ExpansionContext<'_>) -> Tally {
-        let width = field.visited.size().width;
+    fn mark(&mut self, source: StateId, start: usize, context: ExpansionContext<'_>) -> Tally {
+        let width = context.visited.size().width;
         let mut tally = Tally::default();
-        let before = field.visited.marks(source);
+        let before = context.visited.marks(source);
         let events = &self.found.events[start..];
-        if field.orbits.is_none() && events.iter().all(|event| field.collapsed.is_plain(*event)) {
+        if context.orbits.is_none() && events.iter().all(|event| context.collapsed.is_plain(*event))
+        {
             self.from.extend(events.iter().map(|_| source));
             events.iter().for_each(|_| append_marks(&mut self.marks, before));
             return Tally { transitions: events.len() as u64, ..tally };
@@ -210,44 +211,46 @@ impl SuccessorBatch {
         let mut marks = std::mem::take(&mut self.followed);
         for at in start..self.found.events.len() {
             let number = self.found.events[at];
-            let event = field.collapsed.event(number);
+            let event = context.collapsed.event(number);
             tally.transitions += 1;
             tally.faults += u64::from(event.faults);
-            if event.faults && field.faults == Faults::Violations {
-                self.wrong = Some((source, number, Wrong::Fault));
+            if event.faults && context.faults == Faults::Violations {
+                self.bad_step = Some((source, number, BadStep::Fault));
             }
-            let sights = field.collapsed.sights(event);
-            if !sights.is_empty() {
+            let labels = context.collapsed.labels(event);
+            if !labels.is_empty() {
                 marks.clear();
                 marks.extend_from_slice(before);
-                for sight in sights {
-                    let alarm = field.rules.alarms(*sight, &marks).next();
-                    let wrong = alarm.map(|alarm| (source, number, Wrong::BadTransition(alarm)));
-                    self.wrong = self.wrong.or(wrong);
-                    field.rules.follow(*sight, &mut marks);
+                for label in labels {
+                    let bad_transition = context.rules.bad_transitions(*label, &marks).next();
+                    let bad_step = bad_transition.map(|bad_transition| {
+                        (source, number, BadStep::BadTransition(bad_transition))
+                    });
+                    self.bad_step = self.bad_step.or(bad_step);
+                    context.rules.follow(*label, &mut marks);
                 }
             }
-            if self.wrong.is_some() {
+            if self.bad_step.is_some() {
                 self.found.rows.truncate(at * width);
                 self.found.events.truncate(at);
                 break;
             }
-            let marks = if sights.is_empty() { before } else { &marks };
-            self.reach(at * width..at * width + width, source, marks, field);
+            let marks = if labels.is_empty() { before } else { &marks };
+            self.reach(at * width..at * width + width, source, marks, context);
         }
         self.followed = marks;
         tally
     }
 
     /// Records for which successors of a state the observer still has to compute the stage.
-    fn find_missing_stages(&mut self, row: &[u32], start: usize, field: ExpansionContext<'_>) {
+    fn find_missing_stages(&mut self, row: &[u32], start: usize, context: ExpansionContext<'_>) {
         let stage = row[row.len() - 1];
-        let Some((node, place)) = field.collapsed.nodes_of(row).next() else { return };
+        let Some((node, component)) = context.collapsed.nodes_of(row).next() else { return };
         for event in &self.found.events[start..] {
-            for sight in field.collapsed.sights(field.collapsed.event(*event)) {
-                if !field.rules.knows_step(stage, *sight) {
-                    let what = Lack::Stage(stage, *sight);
-                    self.found.missing.push(Missing { column: node.column(), place, what });
+            for label in context.collapsed.labels(context.collapsed.event(*event)) {
+                if !context.rules.knows_step(stage, *label) {
+                    let what = MissingEntry::Stage(stage, *label);
+                    self.found.missing.push(Missing { column: node.column(), component, what });
                 }
             }
         }
@@ -260,12 +263,12 @@ impl SuccessorBatch {
         row: Range<usize>,
         from: StateId,
         marks: &[u64],
-        field: ExpansionContext<'_>,
+        context: ExpansionContext<'_>,
     ) {
         let row = &mut self.found.rows[row];
-        let settle = |orbits: &'_ Orbits| orbits.images.settle(row, &mut self.room);
-        let automorphism = field.orbits.and_then(settle);
-        match field.orbits.zip(automorphism) {
+        let canonicalize = |orbits: &'_ Orbits| orbits.images.canonicalize(row, &mut self.buffer);
+        let automorphism = context.orbits.and_then(canonicalize);
+        match context.orbits.zip(automorphism) {
             Some((orbits, automorphism)) => orbits.mark(automorphism, marks, &mut self.marks),
             None => append_marks(&mut self.marks, marks),
         }
@@ -283,9 +286,9 @@ impl SuccessorBatch {
         let width = collapsed.witness_width();
         let mut rows = self.found.rows.split_off(start * width);
         if let Some(orbits) = orbits {
-            // With stages, automorphisms change no sight.
+            // With stages, automorphisms change no label.
             for row in rows.chunks_exact_mut(width) {
-                orbits.images.settle(row, &mut self.room);
+                orbits.images.canonicalize(row, &mut self.buffer);
             }
         }
         let events = self.found.events.split_off(start);
@@ -293,22 +296,22 @@ impl SuccessorBatch {
             let event = collapsed.event(number);
             let stage = row[width - 1];
             let row = &row[..width - 1];
-            let sights = collapsed.sights(event);
+            let labels = collapsed.labels(event);
             self.tally.transitions += 1;
             self.tally.faults += u64::from(event.faults);
-            if witness_search.is_over(stage, sights, event.faults, rules) {
-                let wrong = match witness_search.goal {
-                    Goal::BadTransition(alarm) => Wrong::BadTransition(alarm),
-                    Goal::Fault => Wrong::Fault,
-                    Goal::Refusal => Wrong::Refusal,
+            if witness_search.is_over(stage, labels, event.faults, rules) {
+                let bad_step = match witness_search.goal {
+                    Goal::BadTransition(bad_transition) => BadStep::BadTransition(bad_transition),
+                    Goal::Fault => BadStep::Fault,
+                    Goal::Refusal => BadStep::Refusal,
                 };
-                self.wrong = Some((source, number, wrong));
+                self.bad_step = Some((source, number, bad_step));
                 return;
             }
-            witness_search.after(stage, sights, rules, &mut self.room);
-            for index in 0..self.room.len() {
+            witness_search.after(stage, labels, rules, &mut self.buffer);
+            for index in 0..self.buffer.len() {
                 self.found.rows.extend_from_slice(row);
-                self.found.rows.push(self.room[index]);
+                self.found.rows.push(self.buffer[index]);
                 self.found.events.push(number);
                 self.from.push(source);
             }
@@ -316,48 +319,51 @@ impl SuccessorBatch {
     }
 
     /// Whether one of the choices for `only` leads to a state that the search has left. Then these
-    /// choices are not sufficient, because the others could be postponed for ever.
+    /// choices are no ample set (the cycle proviso), because the others could be postponed for
+    /// ever.
     fn comes_back(
         &mut self,
         start: usize,
         width: usize,
-        field: ExpansionContext<'_>,
+        context: ExpansionContext<'_>,
         only: MessageId,
     ) -> bool {
         let rows = self.found.rows.chunks_exact(width).zip(&self.found.events).skip(start);
-        let mut chosen = rows.filter(|(_, event)| field.collapsed.event(**event).pending == only);
+        let mut chosen = rows.filter(|(_, event)| context.collapsed.event(**event).pending == only);
         chosen.any(|(row, _)| {
             let mut row = row.to_vec();
-            field.orbits.and_then(|orbits| orbits.images.settle(&mut row, &mut self.room));
-            let (shard, number) = match field.visited.find(&row) {
-                Some(id) => place(id),
+            context
+                .orbits
+                .and_then(|orbits| orbits.images.canonicalize(&mut row, &mut self.buffer));
+            let (shard, number) = match context.visited.find(&row) {
+                Some(id) => locate(id),
                 None => return false,
             };
-            number < field.level.1[shard]
+            number < context.level.1[shard]
         })
     }
 }
 
 /// Explores states, each thread a part of them. With partial-order reduction, `only` has for each
-/// state the message whose choices are sufficient, if not all choices are needed.
+/// state the message whose choices are an ample set, if not all choices are needed.
 pub(crate) fn explore(
     sources: &[StateId],
     only: Option<&[Option<MessageId>]>,
-    field: ExpansionContext<'_>,
+    context: ExpansionContext<'_>,
     successor_batches: &mut [SuccessorBatch],
 ) {
     let explore = |first: usize, sources: &[StateId], successor_batch: &mut SuccessorBatch| {
         successor_batch.clear();
         for (at, source) in sources.iter().enumerate() {
             let only = only.and_then(|only| only[first + at]);
-            if !successor_batch.explore(*source, field, only).is_empty() {
-                successor_batch.late.push(first + at);
+            if !successor_batch.explore(*source, context, only).is_empty() {
+                successor_batch.deferred.push(first + at);
             }
-            if successor_batch.wrong.is_some() {
+            if successor_batch.bad_step.is_some() {
                 break;
             }
         }
-        successor_batch.partition(field.visited.size());
+        successor_batch.partition(context.visited.size());
     };
     let explore = &explore;
     let is_shared = sources.len() >= SHARED_MIN && successor_batches.len() > 1;
@@ -370,25 +376,27 @@ pub(crate) fn explore(
     successor_batches.iter_mut().skip(parts).for_each(SuccessorBatch::clear);
     let threads = parts;
     let parts = sources.chunks(part).enumerate().zip(successor_batches);
-    at_once(threads, parts, |((at, sources), successor_batch)| {
+    in_parallel(threads, parts, |((at, sources), successor_batch)| {
         explore(at * part, sources, successor_batch)
     });
 }
 
 /// Computes the steps of the actions of components, each thread a part of them.
-pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
+pub(crate) fn compute_actions<P: Process<Msg: Sync> + Sync>(
     components: &[(NodeId, ComponentId)],
     actions: &Actions<'_, P>,
     threads: usize,
 ) -> Vec<Steps<P>> {
-    let steps = |(node, place): &(NodeId, ComponentId)| {
-        let process = NodeState::of(actions.collapsed.place(*node, *place)).process();
+    let steps = |(node, component): &(NodeId, ComponentId)| {
+        let process = NodeState::of(actions.collapsed.component(*node, *component)).process();
         actions.steps(*node, process)
     };
     let threads = if components.len() >= SHARED_MIN { threads } else { 1 };
     let parts = components.chunks(components.len().div_ceil(threads).max(1));
     let mut found: Vec<Vec<Steps<P>>> = parts.clone().map(|_| Vec::new()).collect();
-    at_once(threads, parts.zip(&mut found), |(part, found)| found.extend(part.iter().map(steps)));
+    in_parallel(threads, parts.zip(&mut found), |(part, found)| {
+        found.extend(part.iter().map(steps))
+    });
     found.into_iter().flatten().collect()
 }
 
@@ -409,7 +417,7 @@ pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], t
     assert_eq!(grouped, all, "all successors were grouped by their shards");
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     // One shard after the other, so that its index and its newest rows stay in the cache.
-    at_once(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
+    in_parallel(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
         for successors in successor_batches {
             let (states, hashes) = successors.partition.of_shard(number, size);
             shard.add_all(states, hashes);

@@ -14,7 +14,7 @@ use crate::space::component::LocalTransition;
 use crate::space::digest::digest;
 use crate::space::interned::{Interned, Pending, Sent, Taken};
 
-/// Computes the steps of actions. It only reads what a search has found so far.
+/// Computes the steps of actions. It only reads the tables of a search.
 pub(crate) struct Actions<'a, P: Process> {
     pub(crate) cache: Interned<'a, P>,
     pub(crate) collapsed: &'a CollapsedStates,
@@ -56,12 +56,12 @@ impl<P: Process> Actions<'_, P> {
             let digest = digest(&Some(&process));
             Taken { process, digest, sends: fx.drain().collect() }
         });
-        let known = taken.as_ref().ok().and_then(|taken| self.leap(node, &action, taken));
+        let known = taken.as_ref().ok().and_then(|taken| self.known_action(node, &action, taken));
         known.map_or_else(|| Step::New(Box::new(NewStep { action, taken })), Step::Known)
     }
 
     /// The local transition of a step, if it leads to a known component, by a known event.
-    fn leap(
+    fn known_action(
         &self,
         node: NodeId,
         action: &Pending<P::Msg>,
@@ -73,6 +73,6 @@ impl<P: Process> Actions<'_, P> {
         let effect = self.cache.effects.find_by(digest(&(message, sends)), is_same)?;
         let process =
             self.cache.processes.find_by(*hashed, |known| known.as_ref() == Some(process))?;
-        self.collapsed.leap(node, process, effect)
+        self.collapsed.known_action(node, process, effect)
     }
 }

@@ -112,7 +112,7 @@ impl Addition {
     }
 
     fn tagged(kind: u32, number: u32) -> Self {
-        assert_eq!(number & KIND, 0, "there are fewer things than numbers");
+        assert_eq!(number & KIND, 0, "an id leaves the bits of its kind free");
         Self(kind | number)
     }
 }

@@ -64,7 +64,7 @@ pub(crate) fn next<P: Process>(
 pub(crate) fn without_idle<P: Process>(
     mut row: Vec<u32>,
     cache: &mut TransitionCache<'_, P>,
-    watcher: &mut dyn Observer<P>,
+    observer: &mut dyn Observer<P>,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
     if node.boots() {
@@ -77,7 +77,7 @@ pub(crate) fn without_idle<P: Process>(
         let flight = MessageId::new(*flight);
         let is_idle = at > 1 && cache.is_idle(process, flight);
         if is_idle {
-            cache.alone(process, flight, watcher);
+            cache.step_outcome(process, flight, observer);
         }
         !is_idle
     });
@@ -104,7 +104,7 @@ pub(crate) fn cut<P: Process>(
     row: &[u32],
     is_cut: impl Fn(Loc) -> bool,
 ) -> Vec<u32> {
-    turned(cache, row, |turn| match turn {
+    with_turn(cache, row, |turn| match turn {
         DeliveryConstraint::Link(from) if is_cut(from) => DeliveryConstraint::Free,
         turn => turn,
     })
@@ -116,7 +116,7 @@ pub(crate) fn later<P: Process>(
     row: &[u32],
     ms: u64,
 ) -> Vec<u32> {
-    turned(cache, row, |turn| turn.after(ms))
+    with_turn(cache, row, |turn| turn.after(ms))
 }
 
 /// The milliseconds until a message becomes deliverable at a node, or 0 if the node has still to
@@ -137,7 +137,7 @@ pub(crate) fn pause<P: Process>(
 }
 
 /// Replaces the delivery constraints of the messages.
-fn turned<P: Process>(
+fn with_turn<P: Process>(
     cache: &mut TransitionCache<'_, P>,
     row: &[u32],
     turn: impl Fn(DeliveryConstraint) -> DeliveryConstraint,
@@ -147,7 +147,7 @@ fn turned<P: Process>(
     let node = NodeState::of(row).number();
     let mut made: Vec<u32> = [node].into_iter().chain(same.into_iter().map(Id::number)).collect();
     for message in changed {
-        let message = cache.turned(message, turn(cache.turn(message)));
+        let message = cache.with_turn(message, turn(cache.turn(message)));
         made = arrived(cache, made, message);
     }
     made

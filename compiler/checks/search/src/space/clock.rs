@@ -21,17 +21,18 @@ impl Clock {
     }
 
     /// Adds a component of a node, unless it is known.
-    pub(crate) fn add(&mut self, node: NodeId, place: ComponentId, pause_ms: Option<u64>) {
+    pub(crate) fn add(&mut self, node: NodeId, component: ComponentId, pause_ms: Option<u64>) {
         let pauses = &mut self.pauses[node];
-        if pauses.get(place).is_none() {
+        if pauses.get(component).is_none() {
             let number = pauses.push(pause_ms.map_or(SpanId::NEVER, |ms| self.spans.number(ms).0));
-            assert_eq!(number, place, "components are added in the order of their numbers");
+            assert_eq!(number, component, "components are added in the order of their numbers");
         }
     }
 
     /// The duration that passes in a state; `None` if something can happen now, or nothing will.
     pub(crate) fn span(&self, components: impl Iterator<Item = ComponentId>) -> Option<SpanId> {
-        let pauses = self.pauses.iter().zip(components).map(|(pauses, place)| pauses[place]);
+        let pauses =
+            self.pauses.iter().zip(components).map(|(pauses, component)| pauses[component]);
         let least = pauses.filter(|span| *span != SpanId::NEVER).min_by_key(|span| self.ms(*span));
         least.filter(|span| *span != SpanId::NOW)
     }

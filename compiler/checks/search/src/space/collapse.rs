@@ -5,7 +5,7 @@
 //! components of others. Both results are cached, so computing a successor takes a few table
 //! look-ups, whatever the processes are and whichever engine runs them.
 //! [`CollapsedStates::successors`] only reads, so many threads can explore at the same time. It
-//! reports missing cache entries, which are [computed](CollapsedStates::work_out) between batches.
+//! reports missing cache entries, which are [computed](CollapsedStates::compute) between batches.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +13,8 @@ use evc_runtime::{Fault, Process};
 use fixedbitset::FixedBitSet;
 
 use crate::ids::{
-    ColumnId, ComponentId, EffectId, EventId, Id as _, IdVec, MessageId, NodeId, NodeState,
-    OutcomeId, ProcessId, SightId, component, messages,
+    ColumnId, ComponentId, EffectId, EventId, Id as _, IdVec, LabelId, MessageId, NodeId,
+    NodeState, OutcomeId, ProcessId, component_at, messages,
 };
 use crate::lies::Fact;
 use crate::model::{Delays, Links, Network, Outputs};
@@ -28,8 +28,8 @@ use crate::space::kind::Kind;
 use crate::space::packed::{BUDGETS, PackedState};
 use crate::space::steps::TransitionCache;
 
+mod internal;
 mod lies;
-mod quiet;
 #[cfg(test)]
 mod tests;
 mod transitions;
@@ -46,9 +46,9 @@ pub(crate) struct Event {
     pub(crate) faults: bool,
     /// The budget bits that the transition requires.
     needs: u8,
-    /// The range of its additions to other components.
+    /// The range of its additions to other components, and that of its labels.
     additions: (u32, u32),
-    sights: (u32, u32),
+    labels: (u32, u32),
     /// The range of the facts that liars need for it.
     facts: (u32, u32),
 }
@@ -68,21 +68,21 @@ enum Cause {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Missing {
     pub(crate) column: ColumnId,
-    pub(crate) place: ComponentId,
-    pub(crate) what: Lack,
+    pub(crate) component: ComponentId,
+    pub(crate) what: MissingEntry,
 }
 
 /// A missing cache entry of a component.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Lack {
+pub(crate) enum MissingEntry {
     /// Its local transitions.
     Steps,
     /// Its transactions.
     Transactions,
     /// The component after a change from outside.
     After(Addition),
-    /// The stage of the observer's automaton after a sight of one of its steps.
-    Stage(u32, SightId),
+    /// The stage of the observer's automaton after a label of one of its steps.
+    Stage(u32, LabelId),
 }
 
 /// The successors of states, one after the other.
@@ -95,9 +95,9 @@ pub(crate) struct Successors {
     /// The missing cache entries; without them the successors are incomplete.
     pub(crate) missing: Vec<Missing>,
     /// The facts that liars know in the state whose successors are computed.
-    told: FixedBitSet,
+    known_facts: FixedBitSet,
     /// Whether transitions after which time passes are left out.
-    pub(crate) is_hasty: bool,
+    pub(crate) omits_waiting: bool,
 }
 
 /// The table of all components that a search has found.
@@ -113,9 +113,9 @@ pub(crate) struct CollapsedStates {
     /// The facts that lies need.
     facts: Vec<Fact>,
     /// The events of actions that send nothing to their own node, by their effects.
-    leaps: BTreeMap<EffectId, EventId>,
+    action_events: BTreeMap<EffectId, EventId>,
     additions: Vec<(ColumnId, Addition)>,
-    sights: Vec<SightId>,
+    labels: Vec<LabelId>,
     /// For each component of the environment, the bits of the budgets that are left.
     open: IdVec<ComponentId, u8>,
     network: Network,
@@ -139,7 +139,7 @@ impl CollapsedStates {
             || outputs == Outputs::Kept
             || cache.remembers_lies()
             || cache.has_deadlines();
-        let mut places = Self {
+        let mut table = Self {
             columns: (0..=nodes).map(|_| ComponentTable::new()).collect(),
             nodes,
             width: nodes + usize::from(remembers),
@@ -147,20 +147,19 @@ impl CollapsedStates {
             numbers: BTreeMap::new(),
             faults: BTreeMap::new(),
             facts: Vec::new(),
-            leaps: BTreeMap::new(),
+            action_events: BTreeMap::new(),
             additions: Vec::new(),
-            sights: Vec::new(),
+            labels: Vec::new(),
             open: IdVec::new(),
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
             refused: None,
         };
-        let row = places.fold(cache, initial);
+        let row = table.fold(cache, initial);
         if cache.has_deadlines() {
-            places.refused =
-                Some(places.number(cache, places.environment(), &environment::REFUSED));
+            table.refused = Some(table.number(cache, table.environment(), &environment::REFUSED));
         }
-        (places, row)
+        (table, row)
     }
 
     /// The length of a row.
@@ -187,8 +186,8 @@ impl CollapsedStates {
         }
         rows.push(environment::of(state));
         let mut row = Vec::with_capacity(rows.len());
-        for (column, place) in rows.entries() {
-            row.push(self.number(cache, column, place).number());
+        for (column, component) in rows.entries() {
+            row.push(self.number(cache, column, component).number());
         }
         row.truncate(self.width);
         row
@@ -202,13 +201,13 @@ impl CollapsedStates {
         state.facts.clear();
         state.flights.clear();
         for (column, collapsed) in self.columns.entries().take(self.width) {
-            let place = collapsed.row(component(row, column));
+            let component = collapsed.row(component_at(row, column));
             if column == self.environment() {
-                environment::unfold(place, state);
+                environment::unfold(component, state);
                 continue;
             }
-            state.nodes.push(NodeState::of(place));
-            messages(place).for_each(|flight| state.push(flight));
+            state.nodes.push(NodeState::of(component));
+            messages(component).for_each(|flight| state.push(flight));
         }
         if self.network.links == Links::Unordered {
             state.flights.sort_unstable_by_key(|(flight, _)| *flight);
@@ -223,7 +222,7 @@ impl CollapsedStates {
     /// The nodes with their tables of components.
     fn node_columns(&self) -> impl Iterator<Item = (NodeId, &ComponentTable)> {
         let all = self.columns.iter().take(self.nodes).enumerate();
-        all.map(|(node, places)| (NodeId::new(node as u32), places))
+        all.map(|(node, table)| (NodeId::new(node as u32), table))
     }
 
     /// The number of components of a node.
@@ -232,15 +231,15 @@ impl CollapsedStates {
     }
 
     /// The contents of a node's component.
-    pub(crate) fn place(&self, node: NodeId, place: ComponentId) -> &[u32] {
-        self.columns[node.column()].row(place)
+    pub(crate) fn component(&self, node: NodeId, component: ComponentId) -> &[u32] {
+        self.columns[node.column()].row(component)
     }
 
     /// The local transitions of each component of a node, all of which have been computed.
     pub(crate) fn transitions(&self, node: NodeId) -> impl Iterator<Item = &[LocalTransition]> {
-        let places = &self.columns[node.column()];
-        let known =
-            (0..places.len() as u32).map(|place| places.local_transitions(ComponentId::new(place)));
+        let table = &self.columns[node.column()];
+        let known = (0..table.len() as u32)
+            .map(|component| table.local_transitions(ComponentId::new(component)));
         known.map(|steps| steps.expect("a search has explored every state"))
     }
 
@@ -273,33 +272,33 @@ impl CollapsedStates {
         self.faults.get(&event)
     }
 
-    /// The sights of an event.
-    pub(crate) fn sights(&self, event: &Event) -> &[SightId] {
-        let (first, end) = event.sights;
-        &self.sights[first as usize..end as usize]
+    /// The labels of an event.
+    pub(crate) fn labels(&self, event: &Event) -> &[LabelId] {
+        let (first, end) = event.labels;
+        &self.labels[first as usize..end as usize]
     }
 
-    /// Whether an event has neither sights nor a fault.
+    /// Whether an event has neither labels nor a fault.
     #[inline(always)]
     pub(crate) fn is_plain(&self, event: EventId) -> bool {
-        let Event { sights: (first, end), faults, .. } = self.events[event];
+        let Event { labels: (first, end), faults, .. } = self.events[event];
         (first == end) & !faults
     }
 
     /// Whether any process has taken an action whose step is not cached.
-    pub(crate) fn has_leaps(&self) -> bool {
-        !self.leaps.is_empty()
+    pub(crate) fn has_uncached_actions(&self) -> bool {
+        !self.action_events.is_empty()
     }
 
     /// The local transition of an action after which no message is in flight to its node, if the
     /// event and the resulting component are known.
-    pub(crate) fn leap(
+    pub(crate) fn known_action(
         &self,
         node: NodeId,
         process: ProcessId,
         effect: EffectId,
     ) -> Option<LocalTransition> {
-        let event = *self.leaps.get(&effect)?;
+        let event = *self.action_events.get(&effect)?;
         let after = self.columns[node.column()].find(&[NodeState::new(process, false).number()])?;
         Some(LocalTransition { after, event })
     }
@@ -316,16 +315,16 @@ impl CollapsedStates {
     #[inline(always)]
     fn successors_with_width(&self, row: &[u32], found: &mut Successors) {
         let open = self.left(row);
-        self.tell(row, &mut found.told);
+        self.read_facts(row, &mut found.known_facts);
         for (column, collapsed) in self.columns.entries().take(self.nodes) {
-            let place = component(row, column);
-            let Some(local_transitions) = collapsed.local_transitions(place) else {
-                found.missing.push(Missing { column, place, what: Lack::Steps });
+            let component = component_at(row, column);
+            let Some(local_transitions) = collapsed.local_transitions(component) else {
+                found.missing.push(Missing { column, component, what: MissingEntry::Steps });
                 continue;
             };
             for step in local_transitions {
                 let event = &self.events[step.event];
-                let is_told = |fact: &Fact| found.told.contains(*fact as usize);
+                let is_told = |fact: &Fact| found.known_facts.contains(*fact as usize);
                 let (first, end) = event.facts;
                 let can_be_told = first == end || self.needs(step.event).iter().all(is_told);
                 if event.needs & !open == 0 && can_be_told {
@@ -346,9 +345,10 @@ impl CollapsedStates {
             (Ok(()), Some(clock)) => self.wait(clock, made),
             (added, _) => added.map(|()| false),
         };
-        let is_refused = self.refused.is_some_and(|it| component(made, self.environment()) == it);
+        let is_refused =
+            self.refused.is_some_and(|it| component_at(made, self.environment()) == it);
         match passes {
-            Ok(passes) if passes && found.is_hasty || is_refused => found.rows.truncate(start),
+            Ok(passes) if passes && found.omits_waiting || is_refused => found.rows.truncate(start),
             Ok(_) => found.events.push(step.event),
             Err(missing) => {
                 found.rows.truncate(start);
@@ -369,9 +369,9 @@ impl CollapsedStates {
 
     #[inline(always)]
     fn put(&self, row: &mut [u32], column: ColumnId, what: Addition) -> Result<(), Missing> {
-        let place = component(row, column);
-        let added = self.columns[column].added(place, what);
-        let missing = Missing { column, place, what: Lack::After(what) };
+        let component = component_at(row, column);
+        let added = self.columns[column].added(component, what);
+        let missing = Missing { column, component, what: MissingEntry::After(what) };
         row[column.index()] = added.ok_or(missing)?.number();
         Ok(())
     }
@@ -389,7 +389,7 @@ impl CollapsedStates {
     /// The bits of the budgets that are left in a state.
     fn left(&self, row: &[u32]) -> u8 {
         // A row without a component for the environment has no budgets.
-        if self.width == self.nodes { 0 } else { self.open[component(row, self.environment())] }
+        if self.width == self.nodes { 0 } else { self.open[component_at(row, self.environment())] }
     }
 
     /// Whether a state has any successor.
@@ -402,19 +402,19 @@ impl CollapsedStates {
         let loses = is_left(Kind::Lose);
         let crashes = is_left(Kind::Crash);
         let is_told = cache.has_lies() && (self.network.lies == Network::ANY || is_left(Kind::Lie));
-        self.node_columns().any(|(node, places)| {
-            let place = places.row(component(row, node.column()));
-            let state = NodeState::of(place);
+        self.node_columns().any(|(node, table)| {
+            let component = table.row(component_at(row, node.column()));
+            let state = NodeState::of(component);
             state.boots()
-                || cache.listens(state.process()) && messages(place).next().is_some()
+                || cache.listens(state.process()) && messages(component).next().is_some()
                 || cache.act_count(node, state.process()) != Ok(0)
                 || is_told && cache.listens(state.process())
-                || loses && messages(place).any(|flight| cache.can_be_lost(flight))
+                || loses && messages(component).any(|flight| cache.can_be_lost(flight))
                 || crashes && cache.may_crash(node)
         })
     }
 
-    /// Whether the tables have room for what the next few thousand states may need.
+    /// Whether the tables have room for the next few thousand states.
     pub(crate) fn has_room(&self) -> bool {
         self.columns.iter().all(|column| column.has_room(1 << 24))
     }
@@ -424,7 +424,7 @@ impl CollapsedStates {
         let columns: u64 = self.columns.iter().map(ComponentTable::bytes).sum();
         let tables = self.events.capacity() * (size_of::<Event>() + 32)
             + self.additions.capacity() * size_of::<(ColumnId, Addition)>()
-            + self.sights.capacity() * size_of::<SightId>()
+            + self.labels.capacity() * size_of::<LabelId>()
             + self.open.capacity();
         columns + tables as u64 + self.clock.as_ref().map_or(0, Clock::bytes)
     }

@@ -60,19 +60,19 @@ impl ComponentTable {
             return known;
         }
         self.rows.extend_from_slice(row);
-        let place = self.ends.push(self.rows.len() as u32);
+        let component = self.ends.push(self.rows.len() as u32);
         self.cache.push(UNKNOWN);
         if let [node] = row {
             let at = *node as usize;
             self.bare.resize(self.bare.len().max(at + 1), NONE);
-            self.bare[at] = place.number();
-            return place;
+            self.bare[at] = component.number();
+            return component;
         }
         let rows = &self.rows;
         let ends = &self.ends;
         let hash_of = |number| hash_index::hash(part(rows, ends, ComponentId::new(number)));
-        self.slots.insert(hash(row), place.number(), hash_of);
-        place
+        self.slots.insert(hash(row), component.number(), hash_of);
+        component
     }
 
     /// The number of a component, if it is known.
@@ -86,8 +86,8 @@ impl ComponentTable {
     }
 
     /// The contents of a component.
-    pub(crate) fn row(&self, place: ComponentId) -> &[u32] {
-        part(&self.rows, &self.ends, place)
+    pub(crate) fn row(&self, component: ComponentId) -> &[u32] {
+        part(&self.rows, &self.ends, component)
     }
 
     /// The number of components.
@@ -104,28 +104,28 @@ impl ComponentTable {
     }
 
     /// The cached result of adding `what` to a component.
-    pub(crate) fn added(&self, place: ComponentId, what: Addition) -> Option<ComponentId> {
-        self.added.get((place.number(), what.number())).map(ComponentId::new)
+    pub(crate) fn added(&self, component: ComponentId, what: Addition) -> Option<ComponentId> {
+        self.added.get((component.number(), what.number())).map(ComponentId::new)
     }
 
-    /// Caches the result of adding `what` to `place`.
-    pub(crate) fn add(&mut self, place: ComponentId, what: Addition, after: ComponentId) {
-        self.added.insert((place.number(), what.number()), after.number());
+    /// Caches the result of adding `what` to `component`.
+    pub(crate) fn add(&mut self, component: ComponentId, what: Addition, after: ComponentId) {
+        self.added.insert((component.number(), what.number()), after.number());
     }
 
     /// The local transitions of a component in their fixed order, if they have been computed.
-    pub(crate) fn local_transitions(&self, place: ComponentId) -> Option<&[LocalTransition]> {
-        let known = self.cache[place];
+    pub(crate) fn local_transitions(&self, component: ComponentId) -> Option<&[LocalTransition]> {
+        let known = self.cache[component];
         let first = known.0 as usize;
         let count = known.1 as usize;
         (known != UNKNOWN).then(|| &self.local_transitions[first..first + count])
     }
 
-    /// Caches the local transitions of `place`.
-    pub(crate) fn know(&mut self, place: ComponentId, local_transitions: &[LocalTransition]) {
+    /// Caches the local transitions of `component`.
+    pub(crate) fn know(&mut self, component: ComponentId, local_transitions: &[LocalTransition]) {
         let known = (self.local_transitions.len() as u32, local_transitions.len() as u32);
         self.local_transitions.extend_from_slice(local_transitions);
-        self.cache[place] = known;
+        self.cache[component] = known;
     }
 
     /// The memory it takes, in bytes.
@@ -141,8 +141,8 @@ impl ComponentTable {
     }
 }
 
-fn part<'a>(rows: &'a [u32], ends: &IdVec<ComponentId, u32>, place: ComponentId) -> &'a [u32] {
-    let before = place.number().checked_sub(1).map(ComponentId::new);
+fn part<'a>(rows: &'a [u32], ends: &IdVec<ComponentId, u32>, component: ComponentId) -> &'a [u32] {
+    let before = component.number().checked_sub(1).map(ComponentId::new);
     let start = before.map_or(0, |before| ends[before] as usize);
-    &rows[start..ends[place] as usize]
+    &rows[start..ends[component] as usize]
 }

@@ -30,7 +30,7 @@ pub(crate) fn with_timing(component: &[u32], timing: Option<TimingId>) -> Vec<u3
     of(&PackedState { timing, ..state })
 }
 
-/// Adds what a component says to a state.
+/// Adds the contents of a component to a state.
 pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
     let (spent, outputs) = component.split_at(BUDGETS);
     state.spent.copy_from_slice(spent);

@@ -3,7 +3,7 @@
 use evc_runtime::{Fault, Loc, Process};
 
 use crate::flight::DeliveryConstraint;
-use crate::ids::{EventId, MessageId, SightId};
+use crate::ids::{EventId, LabelId, MessageId};
 use crate::observer::Observer;
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::kind::Kind;
@@ -40,7 +40,7 @@ impl<'s, P: Process> StateExpander<'s, P> {
     pub(crate) fn successors(
         &mut self,
         row: &[u32],
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
         found: &mut Successors,
     ) {
         loop {
@@ -51,7 +51,7 @@ impl<'s, P: Process> StateExpander<'s, P> {
                 return;
             }
             for missing in std::mem::take(&mut found.missing) {
-                self.collapsed.work_out(missing, &mut self.cache, watcher);
+                self.collapsed.compute(missing, &mut self.cache, observer);
             }
         }
     }
@@ -71,12 +71,12 @@ impl<'s, P: Process> StateExpander<'s, P> {
 
     /// The message or action of an event, if the event must eventually happen while it stays
     /// possible: a boot, a delivery, or a fair action.
-    pub(crate) fn due(&self, event: EventId, watcher: &dyn Observer<P>) -> Option<MessageId> {
+    pub(crate) fn due(&self, event: EventId, observer: &dyn Observer<P>) -> Option<MessageId> {
         let event = self.collapsed.event(event);
         let is_due = match event.kind {
             Kind::Boot => true,
             Kind::Deliver => self.cache.turn(event.pending).is_due(),
-            Kind::Act => watcher.is_fair(&self.cache.message(event.pending)),
+            Kind::Act => observer.is_fair(&self.cache.message(event.pending)),
             Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Cut | Kind::Crash | Kind::Lie => {
                 false
             }
@@ -89,9 +89,9 @@ impl<'s, P: Process> StateExpander<'s, P> {
         self.cache.loc(self.cache.destination(self.collapsed.event(event).pending))
     }
 
-    /// The sights of an event.
-    pub(crate) fn sights(&self, event: EventId) -> &[SightId] {
-        self.collapsed.sights(self.collapsed.event(event))
+    /// The labels of an event.
+    pub(crate) fn labels(&self, event: EventId) -> &[LabelId] {
+        self.collapsed.labels(self.collapsed.event(event))
     }
 
     /// The fault of the process step at an event, if it faulted.
@@ -105,7 +105,7 @@ impl<'s, P: Process> StateExpander<'s, P> {
         self.cache.chosen(event.kind, event.pending)
     }
 
-    /// Whether the tables have room for what the next few thousand states may need.
+    /// Whether the tables have room for the next few thousand states.
     pub(crate) fn has_room(&self) -> bool {
         self.collapsed.has_room() && self.cache.has_room()
     }

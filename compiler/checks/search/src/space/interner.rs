@@ -19,7 +19,7 @@ pub(crate) struct Interner<I, T> {
     bytes: u64,
 }
 
-/// The overhead of an interned value: a reference, its hash, an allocation and its place in the
+/// The overhead of an interned value: a reference, its hash, an allocation and its slot in the
 /// index, which grows ahead of the values.
 const AROUND: u64 = 64;
 
@@ -30,17 +30,17 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
     }
 
     /// Interns a value. Returns its number and whether it is new.
-    pub(crate) fn number(&mut self, thing: T) -> (I, bool) {
-        self.number_by(digest(&thing), thing)
+    pub(crate) fn number(&mut self, value: T) -> (I, bool) {
+        self.number_by(digest(&value), value)
     }
 
     /// Interns a value with that digest.
-    pub(crate) fn number_by(&mut self, digest: Digest, thing: T) -> (I, bool) {
-        if let Some(number) = self.find_by(digest, |known| *known == thing) {
+    pub(crate) fn number_by(&mut self, digest: Digest, value: T) -> (I, bool) {
+        if let Some(number) = self.find_by(digest, |known| *known == value) {
             return (number, false);
         }
         self.bytes += AROUND + size_of::<T>() as u64 + digest.bytes();
-        let number = self.all.push(Arc::new(thing));
+        let number = self.all.push(Arc::new(value));
         self.hashes.push(digest.hash());
         let hashes = &self.hashes;
         self.slots.insert(digest.hash(), number.number(), |number| hashes[I::new(number)]);
@@ -48,8 +48,8 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
     }
 
     /// The number of a value, if it is interned.
-    pub(crate) fn find(&self, thing: &T) -> Option<I> {
-        self.find_by(digest(thing), |known| known == thing)
+    pub(crate) fn find(&self, value: &T) -> Option<I> {
+        self.find_by(digest(value), |known| known == value)
     }
 
     /// The number of the value with that digest for which `is_it` returns true.
@@ -112,11 +112,11 @@ impl Pairs {
             let larger = vec![(FREE, 0); self.slots.len() * 2];
             for (key, number) in std::mem::replace(&mut self.slots, larger) {
                 if key != FREE {
-                    self.place(key, number);
+                    self.store(key, number);
                 }
             }
         }
-        self.place(key(pair), number);
+        self.store(key(pair), number);
     }
 
     /// The memory it takes, in bytes.
@@ -124,7 +124,7 @@ impl Pairs {
         (self.slots.len() * size_of::<(u64, u32)>()) as u64
     }
 
-    fn place(&mut self, key: u64, number: u32) {
+    fn store(&mut self, key: u64, number: u32) {
         let slot = self.slot(key);
         self.slots[slot] = (key, number);
     }

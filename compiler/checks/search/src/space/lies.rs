@@ -13,5 +13,5 @@ pub(crate) type Numbered = (MessageId, usize);
 pub(crate) struct KnownLies {
     pub(crate) all: BTreeMap<NodeId, Vec<Numbered>>,
     /// For each process at a node, the lies that make a difference to it.
-    pub(crate) told: BTreeMap<(NodeId, ProcessId), Arc<Vec<Numbered>>>,
+    pub(crate) distinct: BTreeMap<(NodeId, ProcessId), Arc<Vec<Numbered>>>,
 }

@@ -1,4 +1,4 @@
-//! A cache of process steps: what each process does with each message, computed once.
+//! A cache of process steps: the result of each process with each message is computed once.
 //!
 //! A system has far fewer pairs of a process and a message than states. A search of millions of
 //! states takes some thousand process steps, with any engine.
@@ -9,7 +9,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
-    EffectId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, OutputId, ProcessId, SightId,
+    EffectId, Id, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, OutputId, ProcessId,
     TickId, TimingId, messages,
 };
 use crate::lies::Fact;
@@ -50,8 +50,8 @@ pub(crate) struct Effect {
     pub(crate) outputs: Vec<OutputId>,
     /// The facts that liars learn, sorted.
     pub(crate) facts: Vec<Fact>,
-    /// The sights of the step.
-    pub(crate) sights: Vec<SightId>,
+    /// The labels of the step.
+    pub(crate) labels: Vec<LabelId>,
     /// The fault, if the step faulted; then it had no other effect.
     pub(crate) fault: Option<Fault>,
 }
@@ -77,7 +77,7 @@ struct Route {
 }
 
 impl Route {
-    /// The route of something that does not pass the network.
+    /// The route of an input that does not pass through the network.
     fn local(to: NodeId) -> Self {
         Self { to, is_local: true, turn: DeliveryConstraint::Free, is_lossy: false }
     }
@@ -111,7 +111,7 @@ pub(crate) trait Equivalence<P: Process> {
     fn message(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId>;
 
     /// The representative of a process of a node.
-    fn settled(&self, node: NodeId, process: ProcessId) -> Option<P>;
+    fn representative(&self, node: NodeId, process: ProcessId) -> Option<P>;
 
     /// Whether a message is idle for a process of a node, which then ignores it in this and all
     /// later states.
@@ -144,7 +144,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     offers: IdVec<ProcessId, Option<Arc<Offers>>>,
     /// The effects of events, by the message or action and the messages that are sent.
     effects: Interner<EffectId, Sent<P::Msg>>,
-    /// The meaning of each effect in this system.
+    /// For each of these, its messages in flight, outputs, facts and labels.
     done: IdVec<EffectId, Arc<Effect>>,
     /// Whether the steps of actions are cached, because reductions or ticks follow them.
     keeps_actions: bool,
@@ -157,9 +157,9 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     /// Whether even idle messages must be delivered before time can pass.
     waits_for_all: bool,
     /// Whether idle messages stay on their FIFO links and delay those sent after them.
-    is_hindered: bool,
+    keeps_idle_messages: bool,
     /// For each process and each message, its number in the equivalence, if it has one.
-    twins: (IdVec<ProcessId, Option<ProcessId>>, IdVec<MessageId, Option<MessageId>>),
+    quotient_ids: (IdVec<ProcessId, Option<ProcessId>>, IdVec<MessageId, Option<MessageId>>),
 }
 
 impl<'a, P: Process> TransitionCache<'a, P> {
@@ -189,13 +189,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             ahead: Ahead::new(),
             quotient: None,
             waits_for_all: system.network.delays == Delays::Timed,
-            is_hindered: false,
-            twins: (IdVec::new(), IdVec::new()),
+            keeps_idle_messages: false,
+            quotient_ids: (IdVec::new(), IdVec::new()),
         };
         for node in known.locs.ids() {
-            known.pend(Pending::Boot(node));
+            known.intern_input(Pending::Boot(node));
         }
-        known.pend_lies();
+        known.intern_lies();
         let mut packed =
             PackedState { facts: state.facts.iter().copied().collect(), ..PackedState::default() };
         for node in state.nodes.iter() {
@@ -206,7 +206,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
         for (flight, count) in state.in_flight() {
             let to = known.node(flight.to).expect("messages are in flight to nodes");
-            let flight = known.pend(Pending::Flight(to, flight.clone()));
+            let flight = known.intern_input(Pending::Flight(to, flight.clone()));
             (0..count).for_each(|_| packed.add(flight, u32::MAX));
         }
         (known, packed)
@@ -215,9 +215,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// From now on, replaces each process by its representative.
     pub(crate) fn reduce(&mut self, quotient: &'a dyn Equivalence<P>) {
         let processes = self.processes.ids().map(|number| self.processes.get(number));
-        self.twins.0 = processes.map(|process| quotient.process(process)).collect();
+        self.quotient_ids.0 = processes.map(|process| quotient.process(process)).collect();
         let messages = self.pending.ids();
-        self.twins.1 = messages.map(|message| quotient.message(self, message)).collect();
+        self.quotient_ids.1 = messages.map(|message| quotient.message(self, message)).collect();
         self.quotient = Some(quotient);
         self.keep_actions();
     }
@@ -229,11 +229,11 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// Whether the steps of a component's actions are not cached. They would be used again only if
     /// the same process had other messages in flight.
-    pub(crate) fn leaps(&self, component: &[u32]) -> bool {
+    pub(crate) fn has_uncached_actions(&self, component: &[u32]) -> bool {
         !self.keeps_actions && messages(component).next().is_none()
     }
 
-    /// The process with that number, if it stands for one.
+    /// The process with that number; `None` for a location without a process.
     pub(crate) fn known_process(&self, process: ProcessId) -> Option<&P> {
         Option::as_ref(self.processes.get(process))
     }
@@ -249,9 +249,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         &mut self,
         action: MessageId,
         Taken { process, digest, sends }: Taken<P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> (ProcessId, EffectId) {
-        let effect = self.effect(action, sends, watcher);
+        let effect = self.effect(action, sends, observer);
         (self.process_by(digest, Some(process)), effect)
     }
 
@@ -264,21 +264,21 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// Runs then get shorter, but the same violations are found.
     pub(crate) fn skips_idle(&self) -> bool {
         let is_linked = self.system.network.links == Links::Fifo;
-        is_linked && self.quotient.is_some() && !self.is_hindered
+        is_linked && self.quotient.is_some() && !self.keeps_idle_messages
     }
 
     /// Keeps idle messages on their links. Call this before the first step is computed.
-    pub(crate) fn hinder(&mut self) {
-        self.is_hindered = true;
+    pub(crate) fn keep_idle_messages(&mut self) {
+        self.keeps_idle_messages = true;
     }
 
     /// Whether a message is idle for a process and nothing has to wait for its delivery.
     pub(crate) fn is_idle(&self, process: ProcessId, pending: MessageId) -> bool {
         let Some(quotient) = self.quotient else { return false };
-        if self.waits_for_all || self.is_hindered && self.link(pending).is_some() {
+        if self.waits_for_all || self.keeps_idle_messages && self.link(pending).is_some() {
             return false;
         }
-        let (processes, messages) = &self.twins;
+        let (processes, messages) = &self.quotient_ids;
         let process = processes[process];
         let message = messages[pending];
         let both = process.zip(message);
@@ -288,12 +288,14 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     }
 
     /// The representative of a process.
-    fn settled(&self, node: NodeId, process: P) -> P {
+    fn representative(&self, node: NodeId, process: P) -> P {
         let Some(quotient) = self.quotient else { return process };
         let process = Some(process);
         // While an automorphism is tested, a node may get a process that it has in no run.
-        let same = quotient.process(&process).and_then(|twin| quotient.settled(node, twin));
-        same.or(process).expect("a process is like another one, not like none")
+        let same = quotient
+            .process(&process)
+            .and_then(|quotient_id| quotient.representative(node, quotient_id));
+        same.or(process).expect("the representative of a process is a process")
     }
 
     /// The number of nodes.
@@ -314,7 +316,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             + self.effects_bytes
     }
 
-    /// Whether there is room for what the next few thousand states may need.
+    /// Whether there is room for the next few thousand states.
     pub(crate) fn has_room(&self) -> bool {
         self.processes.has_room(1 << 24) && self.pending.has_room(1 << 24)
     }
@@ -334,14 +336,14 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         if is_new {
             self.listens.push(listens);
             if let Some(quotient) = self.quotient {
-                self.twins.0.push(quotient.process(self.processes.get(number)));
+                self.quotient_ids.0.push(quotient.process(self.processes.get(number)));
             }
         }
         number
     }
 
-    /// The number of something that a node may handle.
-    pub(crate) fn pend(&mut self, pending: Pending<P::Msg>) -> MessageId {
+    /// Interns an input of a node, and returns its number.
+    pub(crate) fn intern_input(&mut self, pending: Pending<P::Msg>) -> MessageId {
         let route = match &pending {
             Pending::Flight(to, flight) => {
                 Route { to: *to, is_local: flight.local, turn: flight.turn, is_lossy: flight.lossy }
@@ -354,8 +356,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         if is_new {
             self.routes.push(route);
             if let Some(quotient) = self.quotient {
-                let twin = quotient.message(self, number);
-                self.twins.1.push(twin);
+                let quotient_id = quotient.message(self, number);
+                self.quotient_ids.1.push(quotient_id);
             }
         }
         number
@@ -398,15 +400,15 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The outcome of a process handling a message, computed if necessary; `None` if the process
     /// handles no messages.
-    pub(crate) fn alone(
+    pub(crate) fn step_outcome(
         &mut self,
         process: ProcessId,
         pending: MessageId,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Option<OutcomeId> {
         let known = self.step_known(process, pending);
         let listens = self.listens(process);
-        known.or_else(|| listens.then(|| self.step(process, pending, watcher)))
+        known.or_else(|| listens.then(|| self.step(process, pending, observer)))
     }
 
     /// The outcome, if it is cached.
@@ -449,7 +451,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let mut again = self.process_of(process).expect("only processes are stepped");
         match (again.step(self.message(pending), &mut Effects::new()), result) {
             (Ok(()), Ok(after)) => {
-                let again = self.settled(self.destination(pending), again);
+                let again = self.representative(self.destination(pending), again);
                 Some(&again) == Option::as_ref(self.processes.get(after))
             }
             (Err(fault), Err(cache)) => fault == *cache,
@@ -497,7 +499,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         &mut self,
         process: ProcessId,
         pending: MessageId,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> OutcomeId {
         let to = self.destination(pending);
         let taken = self.ahead.take(pending).unwrap_or_else(|| {
@@ -506,9 +508,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         });
         let outcome = match taken {
             Ok((after, sends)) => {
-                let effect = self.effect(pending, sends, watcher);
+                let effect = self.effect(pending, sends, observer);
                 let effect = Arc::clone(&self.done[effect]);
-                Outcome { process: self.process(Some(self.settled(to, after))), effect }
+                Outcome { process: self.process(Some(self.representative(to, after))), effect }
             }
             Err(fault) => {
                 let effect = Effect { fault: Some(fault), ..Effect::default() };
@@ -527,7 +529,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         &mut self,
         pending: MessageId,
         sends: Vec<Send<P::Msg>>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> EffectId {
         let digest = digest(&(pending, &sends));
         let is_it = |known: &Sent<P::Msg>| known.0 == pending && known.1 == sends;
@@ -535,9 +537,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             return known;
         }
         let (number, _) = self.effects.number_by(digest, (pending, sends.clone()));
-        let effect = self.done_by(pending, sends, watcher);
-        let Effect { flights, outputs, facts, sights, .. } = &effect;
-        let room = flights.len() + outputs.len() + facts.len() + sights.len();
+        let effect = self.done_by(pending, sends, observer);
+        let Effect { flights, outputs, facts, labels, .. } = &effect;
+        let room = flights.len() + outputs.len() + facts.len() + labels.len();
         self.effects_bytes += (size_of::<Effect>() + room * size_of::<u32>()) as u64;
         self.done.push(effect.into());
         number
@@ -547,12 +549,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         &mut self,
         pending: MessageId,
         mut sends: Vec<Send<P::Msg>>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Effect {
         let node = self.destination(pending);
         let msg = self.message(pending);
         let loc = self.loc(node);
-        let mut effect = Effect { sights: watcher.see(loc, &msg, &mut sends), ..Effect::default() };
+        let mut effect =
+            Effect { labels: observer.see(loc, &msg, &mut sends), ..Effect::default() };
         effect.facts = self.learned(&sends);
         for Send { to, msg, delay_ms } in sends {
             if self.system.lies.replace(to, &msg) {
@@ -564,7 +567,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                     let turn = self.system.network.turn(loc, delay_ms);
                     let lossy = self.system.may_cut(loc, to);
                     let flight = Flight { lossy, ..Flight::new(to, msg, local, turn) };
-                    effect.flights.push(self.pend(Pending::Flight(receiver, flight)));
+                    effect.flights.push(self.intern_input(Pending::Flight(receiver, flight)));
                 }
                 _ if self.system.outputs == Outputs::Kept => {
                     effect.outputs.push(self.outputs.number(Output { to, msg }).0);
@@ -586,7 +589,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let shared = Arc::clone(self.processes.get(process));
         let offered = Option::as_ref(&shared)
             .map_or(Ok(Vec::new()), |process| offers(process, self.loc(node)));
-        let act = |action| self.pend(Pending::Act(node, action));
+        let act = |action| self.intern_input(Pending::Act(node, action));
         let offers = Arc::new(match offered {
             Ok(actions) => Offers { actions: actions.into_iter().map(act).collect(), fault: None },
             Err(fault) => Offers { actions: Vec::new(), fault: Some(fault) },
@@ -598,7 +601,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// The actions that a process offers, which were determined before.
     pub(crate) fn offered(&self, process: ProcessId) -> &Offers {
         let known = self.offers.get(process).and_then(Option::as_deref);
-        known.expect("the actions of all processes of a soup are determined")
+        known.expect("the local analysis determines all actions")
     }
 
     /// The fault that occurred when a process determined its actions, if any.

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
-use crate::ids::SightId;
+use crate::ids::LabelId;
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
 use crate::model::{Delays, Links, Model, Network, Outputs};
@@ -125,8 +125,8 @@ fn registers(count: usize, most: u64) -> Model<Registers> {
 struct Eye(Monitor, bool);
 
 impl Observer<Registers> for Eye {
-    fn see(&mut self, _: Loc, register: &usize, _: &mut Vec<Send<usize>>) -> Vec<SightId> {
-        vec![SightId::new(*register as u32)]
+    fn see(&mut self, _: Loc, register: &usize, _: &mut Vec<Send<usize>>) -> Vec<LabelId> {
+        vec![LabelId::new(*register as u32)]
     }
 
     fn rules(&self) -> &Monitor {
@@ -135,10 +135,10 @@ impl Observer<Registers> for Eye {
 }
 
 impl Observer<Ticker> for Eye {
-    fn see(&mut self, _: Loc, tick: &Tick, _: &mut Vec<Send<Tick>>) -> Vec<SightId> {
+    fn see(&mut self, _: Loc, tick: &Tick, _: &mut Vec<Send<Tick>>) -> Vec<LabelId> {
         match tick {
             Tick::By(_) => Vec::new(),
-            Tick::Heard(number) => vec![SightId::new(*number as u32)],
+            Tick::Heard(number) => vec![LabelId::new(*number as u32)],
         }
     }
 
@@ -204,9 +204,9 @@ fn a_violation_by_actions_has_a_shortest_run() {
     let Verdict::Violated(found) = report.verdict else { panic!("{:?}", report.verdict) };
     assert_eq!(found.choices.len(), 16);
     // The last register counts before the first one.
-    let mark = MonitorState::new(None, [SightId::new(5)].into(), BTreeSet::new());
+    let mark = MonitorState::new(None, [LabelId::new(5)].into(), BTreeSet::new());
     let mut rules = Monitor::new(vec![mark]);
-    rules.alarm(BadTransition { after: Some(0), at: SightId::new(0) });
+    rules.add_bad_transition(BadTransition { after: Some(0), at: LabelId::new(0) });
     let mut eye = Eye(rules, false);
     let report = watch(&system, &mut eye, Reduction::NONE, &Options::SAFE, &mut on).unwrap();
     let Verdict::Violated(found) = report.verdict else { panic!("{:?}", report.verdict) };
@@ -257,18 +257,18 @@ fn a_process_that_cannot_determine_its_actions_is_a_fault() {
 fn only_fair_actions_happen_in_the_end() {
     let system = System::new(tickers(2, 2, Network::RELIABLE)).unwrap();
     // If somebody hears of 1, somebody hears of 2.
-    let [one, two] = [1, 2].map(SightId::new);
+    let [one, two] = [1, 2].map(LabelId::new);
     let unheard = MonitorState::new(None, BTreeSet::new(), [two].into());
     let called = MonitorState::new(Some(0), [one].into(), [two].into());
     let mut promise = Monitor::new(vec![unheard, called]);
     promise.due(1);
-    let breach = |is_fair| {
+    let violating_run = |is_fair| {
         let mut eye = Eye(Monitor::default(), is_fair);
         let mut liveness = LivenessCheck::new(&system, &mut eye, None, &Options::SAFE, &mut on);
-        liveness.runs.breach(&promise, Keeping::Always)
+        liveness.runs.violating_run(&promise, Keeping::Always)
     };
-    assert_eq!(breach(true), None);
-    let found = breach(false).expect("nobody has to count");
+    assert_eq!(violating_run(true), None);
+    let found = violating_run(false).expect("nobody has to count");
     assert_eq!((found.choices.len(), found.repeated), (2, 0));
 }
 

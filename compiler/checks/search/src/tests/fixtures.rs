@@ -238,7 +238,7 @@ impl<P: Process> Whole<P> {
 
     /// The normalised state: if nothing else can happen, time has passed, and all messages are
     /// sorted.
-    fn settled(mut self, network: Network) -> Self {
+    fn representative(mut self, network: Network) -> Self {
         let least = self.in_flight.iter().map(|sent| sent.left_ms).min().unwrap_or(0);
         let acts = |process: &P| {
             let mut fx = Effects::new();
@@ -298,7 +298,7 @@ impl<P: Process> Whole<P> {
             }
             found.push(without.receive(model, sent.to, sent.msg.clone()));
         }
-        found.into_iter().map(|next| next.settled(model.network)).collect()
+        found.into_iter().map(|next| next.representative(model.network)).collect()
     }
 }
 
@@ -319,7 +319,7 @@ pub(crate) fn count<P: Process>(model: &Model<P>) -> u64 {
     let booting = if model.boot.is_some() { locs().collect() } else { BTreeSet::new() };
     let initial =
         Whole { processes, booting, in_flight, said: BTreeSet::new(), lost: 0, duplicated: 0 };
-    let initial = initial.settled(model.network);
+    let initial = initial.representative(model.network);
     let mut seen = BTreeSet::from([initial.clone()]);
     let mut open = vec![initial];
     while let Some(state) = open.pop() {

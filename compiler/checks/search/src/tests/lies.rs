@@ -12,7 +12,7 @@ use crate::lies::{Fact, Lie, Lies};
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
 use crate::model::{Delays, Model, ModelError, Network, Outputs};
-use crate::observer::{Blind, Monitor, MonitorState};
+use crate::observer::{Monitor, MonitorState, NullObserver};
 use crate::property::Invariant;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
@@ -99,10 +99,10 @@ fn searched(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
     });
     let report = explore(system, &[collect], &Options::SAFE, &mut on).unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
-    let mut blind = Blind(Monitor::default());
+    let mut null_observer = NullObserver(Monitor::default());
     let deep = explore_with(
         system,
-        &mut blind,
+        &mut null_observer,
         crate::Reduction::NONE,
         Strategy::Depth,
         0,
@@ -220,23 +220,26 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let lies = vec![lie(a, 0, &[]), lie(a, 5, &[5]), lie(b, 5, &[5])];
     let learns = Arc::new(|number: &i64| vec![*number as Fact]);
     let system = System::new(model).unwrap().with_lies(Lies::new(lies, learns)).unwrap();
-    let mut blind = Blind(Monitor::default());
+    let mut null_observer = NullObserver(Monitor::default());
     let mut goes_on = |_| ControlFlow::Continue(());
-    let reachability = LocalReachability::new(&system, &mut blind, 100, &mut goes_on).unwrap();
+    let reachability =
+        LocalReachability::new(&system, &mut null_observer, 100, &mut goes_on).unwrap();
     assert_eq!(Bisimulation::new(&reachability.into(), &[]).sizes(), (4, 4));
 }
 
 #[test]
 fn nothing_is_expected_of_liars() {
     let system = system(Network { expects: true, ..Network::RELIABLE }, &[(7, &[])]);
-    let mut blind = Blind(Monitor::default());
-    let mut liveness = LivenessCheck::new(&system, &mut blind, None, &Options::SAFE, &mut on);
+    let mut null_observer = NullObserver(Monitor::default());
+    let mut liveness =
+        LivenessCheck::new(&system, &mut null_observer, None, &Options::SAFE, &mut on);
     // The monitor waits for an observation that only a lie can cause.
     let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);
     promise.due(0);
-    let breach = liveness.runs.breach(&promise, Keeping::Always).expect("a run ends without it");
+    let violating_run =
+        liveness.runs.violating_run(&promise, Keeping::Always).expect("a run ends without it");
     // The three messages of honest nodes arrive, and the liar says nothing.
-    assert_eq!((breach.choices.len(), breach.repeated), (3, 0));
+    assert_eq!((violating_run.choices.len(), violating_run.repeated), (3, 0));
 }
 
 #[test]

@@ -13,7 +13,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
 use crate::automaton::Automaton;
-use crate::ids::SightId;
+use crate::ids::LabelId;
 use crate::lies::{Lie, Lies};
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
@@ -38,8 +38,8 @@ const SYSTEMS: u64 = 500;
 /// The number of states that a system may have, so that the tests take little time.
 const STATES_MAX: u64 = 4_000;
 
-/// The number of distinct sights.
-const SIGHTS: u64 = 4;
+/// The number of distinct labels.
+const LABELS: u64 = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Say {
@@ -47,8 +47,8 @@ enum Say {
     Word(u64, u64),
     /// An action.
     Act(u64),
-    /// A sight, for the observer.
-    Sight(u32),
+    /// A label, for the observer.
+    LabelRules(u32),
 }
 
 /// A process of a few states whose behaviour a random number determines.
@@ -89,7 +89,7 @@ impl Process for Random {
                 self.acts -= 1;
                 (action, 1)
             }
-            Say::Sight(_) => return Ok(()),
+            Say::LabelRules(_) => return Ok(()),
         };
         let mut rng = self.rng(word);
         self.last = word;
@@ -106,7 +106,7 @@ impl Process for Random {
             fx.send_after(delay_ms, to, Say::Word(rng.below(3), left - 1));
         }
         if rng.below(2) == 0 {
-            fx.send(loc(self.node), Say::Sight(rng.below(SIGHTS) as u32));
+            fx.send(loc(self.node), Say::LabelRules(rng.below(LABELS) as u32));
         }
         self.halted = rng.below(12) == 0;
         Ok(())
@@ -136,20 +136,20 @@ impl Process for Random {
 #[derive(Default)]
 struct Eye {
     rules: Monitor,
-    seen: BTreeSet<SightId>,
+    seen: BTreeSet<LabelId>,
 }
 
 impl Observer<Random> for Eye {
-    fn see(&mut self, loc: Loc, _: &Say, sends: &mut Vec<Send<Say>>) -> Vec<SightId> {
+    fn see(&mut self, loc: Loc, _: &Say, sends: &mut Vec<Send<Say>>) -> Vec<LabelId> {
         let node = (0..3).find(|node| self::loc(*node) == loc).expect("there are three") as u32;
-        let seen = sends.extract_if(.., |send| matches!(send.msg, Say::Sight(_)));
-        let sight = |send: Send<Say>| match send.msg {
-            Say::Sight(sight) => SightId::new(node * SIGHTS as u32 + sight),
-            Say::Word(..) | Say::Act(_) => unreachable!("only sights are taken out"),
+        let seen = sends.extract_if(.., |send| matches!(send.msg, Say::LabelRules(_)));
+        let label = |send: Send<Say>| match send.msg {
+            Say::LabelRules(label) => LabelId::new(node * LABELS as u32 + label),
+            Say::Word(..) | Say::Act(_) => unreachable!("only labels are taken out"),
         };
-        let sights: Vec<SightId> = seen.map(sight).collect();
-        self.seen.extend(&sights);
-        sights
+        let labels: Vec<LabelId> = seen.map(label).collect();
+        self.seen.extend(&labels);
+        labels
     }
 
     fn rules(&self) -> &Monitor {
@@ -189,13 +189,13 @@ fn system(seed: u64, rng: &mut Rng) -> System<Random> {
     .expect("the nodes are different, and messages go to them")
 }
 
-/// The sights that occur in some run of a system, in a random order; none if the system is large.
-fn sights(system: &System<Random>, rng: &mut Rng) -> Vec<SightId> {
-    sights_of_few(system, rng, STATES_MAX)
+/// The labels that occur in some run of a system, in a random order; none if the system is large.
+fn labels(system: &System<Random>, rng: &mut Rng) -> Vec<LabelId> {
+    labels_of_few(system, rng, STATES_MAX)
 }
 
 /// The same for a system of at most so many states.
-fn sights_of_few(system: &System<Random>, rng: &mut Rng, states_max: u64) -> Vec<SightId> {
+fn labels_of_few(system: &System<Random>, rng: &mut Rng, states_max: u64) -> Vec<LabelId> {
     let mut eye = Eye::default();
     let nothing = Reduction::NONE;
     let few = Options { states_max: Some(states_max), ..Options::SAFE };
@@ -203,29 +203,29 @@ fn sights_of_few(system: &System<Random>, rng: &mut Rng, states_max: u64) -> Vec
     if report.expect("processes do the same again").verdict != Verdict::Verified {
         return Vec::new();
     }
-    let mut sights: Vec<SightId> = eye.seen.into_iter().collect();
-    for at in 1..sights.len() {
-        sights.swap(at, rng.below(at as u64 + 1) as usize);
+    let mut labels: Vec<LabelId> = eye.seen.into_iter().collect();
+    for at in 1..labels.len() {
+        labels.swap(at, rng.below(at as u64 + 1) as usize);
     }
-    sights
+    labels
 }
 
-/// A monitor for pairs of sights that must not both occur, in any order.
-fn rules(pairs: &[(SightId, SightId)]) -> Monitor {
+/// A monitor for pairs of labels that must not both occur, in any order.
+fn rules(pairs: &[(LabelId, LabelId)]) -> Monitor {
     let mark = |at| MonitorState::new(None, [at].into(), BTreeSet::new());
     let marks = pairs.iter().flat_map(|(one, other)| [mark(*one), mark(*other)]);
     let mut rules = Monitor::new(marks.collect());
     for (at, (one, other)) in pairs.iter().enumerate() {
-        rules.alarm(BadTransition { after: Some(2 * at), at: *other });
-        rules.alarm(BadTransition { after: Some(2 * at + 1), at: *one });
+        rules.add_bad_transition(BadTransition { after: Some(2 * at), at: *other });
+        rules.add_bad_transition(BadTransition { after: Some(2 * at + 1), at: *one });
     }
     rules
 }
 
 /// The same pair at all nodes.
-fn everywhere(one: SightId, other: SightId) -> Vec<(SightId, SightId)> {
-    let turned = |sight: SightId, by| {
-        SightId::new((sight.number() + by * SIGHTS as u32) % (3 * SIGHTS as u32))
+fn everywhere(one: LabelId, other: LabelId) -> Vec<(LabelId, LabelId)> {
+    let turned = |label: LabelId, by| {
+        LabelId::new((label.number() + by * LABELS as u32) % (3 * LABELS as u32))
     };
     (0..3).map(|by| (turned(one, by), turned(other, by))).collect()
 }
@@ -256,10 +256,10 @@ fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, 
     let found = match verdict {
         Verdict::Verified => None,
         Verdict::Violated(Counterexample {
-            violation: Violation::BadTransition(alarm),
+            violation: Violation::BadTransition(bad_transition),
             choices,
             is_shortest: true,
-        }) => Some((alarm, choices.len())),
+        }) => Some((bad_transition, choices.len())),
         verdict => panic!("{verdict:?}"),
     };
     (found, coverage.states)
@@ -268,14 +268,14 @@ fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, 
 /// The violation with the length of its run, if there is one, and the number of visited states.
 type Told = (Option<(BadTransition, usize)>, u64);
 
-/// The smallest number of steps to an alarm.
+/// The smallest number of steps to a bad transition.
 fn least(
     system: &System<Random>,
-    alarm: BadTransition,
+    bad_transition: BadTransition,
     marks: &Monitor,
 ) -> Option<(BadTransition, usize)> {
     let mut rules = Monitor::new(marks.marks().to_vec());
-    rules.alarm(alarm);
+    rules.add_bad_transition(bad_transition);
     search(system, rules, Reduction::NONE).0
 }
 
@@ -286,8 +286,8 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
     for seed in 0..SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
-        let sights = sights(&system, &mut rng);
-        let [one, other, ..] = sights[..] else { continue };
+        let labels = labels(&system, &mut rng);
+        let [one, other, ..] = labels[..] else { continue };
         let pairs = if rng.below(2) == 0 { everywhere(one, other) } else { vec![(one, other)] };
         let reachabilities = [
             LocalReachability::new(&system, &mut Eye::default(), 4_000, &mut freely),
@@ -298,14 +298,14 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
         violated += u64::from(expected.is_some());
         states[0] += all;
         for reachability in reachabilities.into_iter().flatten().map(Rc::new) {
-            let matters = |sight| pairs.iter().any(|(one, other)| sight == *one || sight == *other);
-            let order = |sight| if matters(sight) { Visibility::Free } else { Visibility::Unseen };
-            let worth: Vec<Visibility> =
-                (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
-            let quotient = Rc::new(Bisimulation::new(&reachability, &worth));
+            let matters = |label| pairs.iter().any(|(one, other)| label == *one || label == *other);
+            let order = |label| if matters(label) { Visibility::Free } else { Visibility::Unseen };
+            let visibility: Vec<Visibility> =
+                (0..3 * LABELS as u32).map(|label| order(LabelId::new(label))).collect();
+            let quotient = Rc::new(Bisimulation::new(&reachability, &visibility));
             for (set, states) in states.iter_mut().enumerate().skip(1) {
                 let quotient = Some(&quotient).filter(|_| set & 2 == 2);
-                let ample = Ample::new(&reachability, quotient.cloned(), worth.clone());
+                let ample = Ample::new(&reachability, quotient.cloned(), visibility.clone());
                 let mut ample = ample.filter(|_| set & 1 == 1);
                 let quotient = quotient.map(Rc::as_ref);
                 let mut symmetry = (set & 4 == 4)
@@ -314,7 +314,7 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
                 let reduction = Reduction { quotient, symmetry: symmetry.as_mut(), orders };
                 let (found, some) = search(&system, rules(&pairs), reduction);
                 let expected = match found {
-                    Some((alarm, _)) => least(&system, alarm, &rules(&pairs)),
+                    Some((bad_transition, _)) => least(&system, bad_transition, &rules(&pairs)),
                     None => expected,
                 };
                 assert_eq!(found, expected, "system {seed} with reductions {set:b}");
@@ -327,7 +327,7 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
     }
     assert!(violated > SYSTEMS / 20, "{violated} are violated");
     let (without, with) = states.split_at(4);
-    // Counts both soups.
+    // Counts both local analyses.
     let mut fewer = without.iter().zip(with).skip(1).map(|(own, less)| less < own);
     assert!(fewer.all(|is_less| is_less), "{violated} violated, {states:?} states");
 }
@@ -341,16 +341,16 @@ fn what_has_always_happened_before_has_in_every_run() {
         let reachability =
             LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely);
         let Some(reachability) = reachability else { continue };
-        let sights = sights(&system, &mut rng);
-        let Some((sight, excuses)) = sights.split_first() else { continue };
-        let sight = *sight;
+        let labels = labels(&system, &mut rng);
+        let Some((label, excuses)) = labels.split_first() else { continue };
+        let label = *label;
         let excuses = excuses.iter().copied().take(4).collect();
-        if precedence::excused(&reachability, &[(sight, &excuses)]).is_empty() {
+        if precedence::always_preceded(&reachability, &[(label, &excuses)]).is_empty() {
             continue;
         }
         let innocent = MonitorState::new(None, BTreeSet::new(), excuses);
         let mut rules = Monitor::new(vec![innocent]);
-        rules.alarm(BadTransition { after: Some(0), at: sight });
+        rules.add_bad_transition(BadTransition { after: Some(0), at: label });
         let nothing = Reduction::NONE;
         let (found, _) = search(&system, rules, nothing);
         assert_eq!(found, None, "system {seed}");
@@ -367,16 +367,16 @@ fn promises_are_kept_in_every_order_or_in_none() {
     for seed in 0..SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
-        let [call, keep, ..] = sights(&system, &mut rng)[..] else { continue };
+        let [call, keep, ..] = labels(&system, &mut rng)[..] else { continue };
         let promise = response(call, keep);
         let Some(reachability) =
             LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely)
         else {
             continue;
         };
-        let matters = |sight| sight == call || sight == keep;
-        let order = |sight| if matters(sight) { Visibility::Global } else { Visibility::Unseen };
-        let order = (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
+        let matters = |label| label == call || label == keep;
+        let order = |label| if matters(label) { Visibility::Global } else { Visibility::Unseen };
+        let order = (0..3 * LABELS as u32).map(|label| order(LabelId::new(label))).collect();
         let mut ample = Ample::new(&Rc::new(reachability), None, order);
         let liveness_checks = [None, ample.as_mut()].map(|ample| {
             let mut on = |_: &Progress| ControlFlow::Continue(());
@@ -386,7 +386,7 @@ fn promises_are_kept_in_every_order_or_in_none() {
         let told = liveness_checks.map(|mut liveness| {
             let breaches = [Keeping::Always, Keeping::Possible];
             let breaches =
-                breaches.map(|keeping| liveness.runs.breach(&promise, keeping).is_some());
+                breaches.map(|keeping| liveness.runs.violating_run(&promise, keeping).is_some());
             (breaches, liveness.coverage().states)
         });
         let [(expected, all), (found, some)] = told;
@@ -412,22 +412,22 @@ fn with_liar(system: System<Random>, rng: &mut Rng) -> Option<System<Random>> {
     }
     let learns = |msg: &Say| match msg {
         Say::Word(word, _) => vec![*word as u32],
-        Say::Act(_) | Say::Sight(_) => vec![],
+        Say::Act(_) | Say::LabelRules(_) => vec![],
     };
     system.with_lies(Lies::new(lies, Arc::new(learns))).ok()
 }
 
-/// A monitor for sights that must not occur one after the other, unless something comes between.
-fn sequence(sights: &[SightId], rng: &mut Rng) -> Option<Monitor> {
-    let (last, marks) = sights.get(..1 + rng.below(3) as usize)?.split_last()?;
-    let until: BTreeSet<SightId> =
-        sights.iter().skip(3).take(rng.below(2) as usize).copied().collect();
-    let mark = |(at, own): (usize, &SightId)| {
+/// A monitor for labels that must not occur one after the other, unless something comes between.
+fn sequence(labels: &[LabelId], rng: &mut Rng) -> Option<Monitor> {
+    let (last, marks) = labels.get(..1 + rng.below(3) as usize)?.split_last()?;
+    let until: BTreeSet<LabelId> =
+        labels.iter().skip(3).take(rng.below(2) as usize).copied().collect();
+    let mark = |(at, own): (usize, &LabelId)| {
         let after = at.checked_sub(1);
         MonitorState::new(after, [*own].into(), until.clone())
     };
     let mut rules = Monitor::new(marks.iter().enumerate().map(mark).collect());
-    rules.alarm(BadTransition { after: marks.len().checked_sub(1), at: *last });
+    rules.add_bad_transition(BadTransition { after: marks.len().checked_sub(1), at: *last });
     Some(rules)
 }
 
@@ -440,7 +440,7 @@ fn transactions_hide_no_violation() {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let Some(system) = with_liar(system, &mut rng) else { continue };
-        let Some(rules) = sequence(&sights_of_few(&system, &mut rng, 500), &mut rng) else {
+        let Some(rules) = sequence(&labels_of_few(&system, &mut rng, 500), &mut rng) else {
             continue;
         };
         let (expected, all) = search(&system, rules.clone(), Reduction::NONE);
@@ -464,7 +464,7 @@ fn transactions_hide_no_violation() {
             (verdict, expected) => panic!("system {seed}: {verdict:?} instead of {expected:?}"),
         };
         violated += 1;
-        // The run is one of the system. On links, sights would delay messages here.
+        // The run is one of the system. On links, labels would delay messages here.
         if system.network().links == Links::Fifo {
             continue;
         }
@@ -477,16 +477,16 @@ fn transactions_hide_no_violation() {
     assert!(2 * states[1] < states[0], "{states:?}");
 }
 
-/// A monitor for a random specification of three states, in which most sights are steps.
+/// A monitor for a random specification of three states, in which most labels are steps.
 fn refining(rng: &mut Rng) -> Monitor {
     let mut refined = Automaton::default();
     for _ in 0..3 {
         let step = |step| (rng.below(12) > 0).then(|| (step, rng.below(3) as u32));
-        refined.push((0..3 * SIGHTS as u32).filter_map(step));
+        refined.push((0..3 * LABELS as u32).filter_map(step));
     }
     let mut rules = Monitor::refining(refined);
-    for sight in 0..3 * SIGHTS as u32 {
-        rules.take(if rng.below(4) == 0 { vec![] } else { vec![Some(sight)] });
+    for label in 0..3 * LABELS as u32 {
+        rules.take(if rng.below(4) == 0 { vec![] } else { vec![Some(label)] });
     }
     rules
 }
@@ -500,7 +500,7 @@ fn transactions_hide_no_refused_step() {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let Some(system) = with_liar(system, &mut rng) else { continue };
-        if sights_of_few(&system, &mut rng, 500).is_empty() {
+        if labels_of_few(&system, &mut rng, 500).is_empty() {
             continue;
         }
         let rules = refining(&mut rng);

@@ -8,7 +8,7 @@ use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, Network};
 use crate::system::{Choice, System};
 use crate::tests::fixtures::{Token, pair, tellers};
-use crate::walk::{Stride, Walk};
+use crate::walk::{Transition, Walk};
 
 const RUNS: u64 = 600;
 const LENGTH: usize = 40;
@@ -54,11 +54,15 @@ fn system<P: Process>(mut model: Model<P>, msg: P::Msg, rng: &mut Rng) -> System
 }
 
 fn choices<P: Process>(walk: &Walk<'_, P, ()>) -> Vec<Choice<P::Msg>> {
-    let of_work = |index| [Stride::Take(index), Stride::Duplicate(index), Stride::Lose(index)];
-    let strides = (0..walk.pending().len()).flat_map(of_work);
-    let strides = strides.chain((0..walk.locs().len()).map(Stride::Crash));
-    let strides = strides.chain((0..walk.system().lies().all().len()).map(Stride::Lie));
-    strides.filter(|stride| walk.allows(*stride)).map(|stride| walk.choice(stride)).collect()
+    let of_work =
+        |index| [Transition::Take(index), Transition::Duplicate(index), Transition::Lose(index)];
+    let transitions = (0..walk.pending().len()).flat_map(of_work);
+    let transitions = transitions.chain((0..walk.locs().len()).map(Transition::Crash));
+    let transitions = transitions.chain((0..walk.system().lies().all().len()).map(Transition::Lie));
+    transitions
+        .filter(|transition| walk.allows(*transition))
+        .map(|transition| walk.choice(transition))
+        .collect()
 }
 
 /// Compares random systems of a model with their walks.
@@ -83,7 +87,7 @@ pub(super) fn follow<P: Process>(system: &System<P>, seed: u64, rng: &mut Rng) {
             break;
         };
         let taken = system.take(&state, choice).unwrap();
-        let done = walk.make(walk.stride(choice).unwrap(), &mut |_, _| {});
+        let done = walk.make(walk.transition(choice).unwrap(), &mut |_, _| {});
         assert_eq!(done.err(), taken.fault, "seed {seed}, step {step}");
         state = taken.state;
         let is_same = |(node, loc)| walk.process(node) == state.process(loc);

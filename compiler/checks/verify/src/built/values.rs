@@ -5,8 +5,8 @@ use evc_runtime::record::Fields;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Loc, Tok, Value};
 
-/// The number of different integers, strings and tokens. Few values meet each other often, and a
-/// `Nat` has the type of an integer here, so none is negative.
+/// The number of different integers, strings and tokens. With few values, equal ones occur often.
+/// None is negative, because the IR represents a `Nat` as an integer.
 const ATOMS: u64 = 5;
 
 /// The greatest number of elements of a collection.

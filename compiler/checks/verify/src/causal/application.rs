@@ -2,7 +2,7 @@
 //!
 //! The other searches only know that the claim applies to some sequence of their steps. Most claims
 //! apply to most long runs, so this search goes depth first in a random order. From time to time it
-//! continues elsewhere, with the same chance for each residual, which favours the few states in
+//! jumps to another state, with the same chance for each residual. That favours the few states in
 //! which a part of the hypotheses is true. If there is no such run, it visits every state.
 
 use std::collections::BTreeMap;
@@ -21,11 +21,11 @@ use crate::task::Task;
 /// The number of states that are visited for each instance of a claim before any gets more.
 const FIRST_STATES: u64 = 2_000;
 
-/// The number of steps after which the search continues elsewhere.
-const STRETCH: usize = 200;
+/// The number of steps after which the search jumps to another state.
+const JUMP_STEPS: usize = 200;
 
 /// A state with choices that were not tried.
-struct Fork {
+struct BranchPoint {
     /// Its index among the states.
     node: usize,
     /// The number of choices that were tried.
@@ -70,25 +70,26 @@ impl Search<'_> {
         let state = self.observable.system.initial().clone();
         let mut residual = self.claim.violation.automaton.formula;
         self.nodes.insert(Node { state, residual, colours: BTreeMap::new() });
-        let mut forks = BTreeMap::from([(residual, vec![Fork { node: 0, tried: 0 }])]);
+        let mut branch_points =
+            BTreeMap::from([(residual, vec![BranchPoint { node: 0, tried: 0 }])]);
         let mut rng = Rng::new(0);
         let mut steps = 0;
-        while !forks.is_empty() {
+        while !branch_points.is_empty() {
             steps += 1;
             self.check_limits(steps, states_max, meter)?;
-            let jumps = steps.is_multiple_of(STRETCH);
-            if jumps || !forks.contains_key(&residual) {
-                let place = rng.below(forks.len() as u64) as usize;
-                residual = *forks.keys().nth(place).expect("it is less than their number");
+            let jumps = steps.is_multiple_of(JUMP_STEPS);
+            if jumps || !branch_points.contains_key(&residual) {
+                let place = rng.below(branch_points.len() as u64) as usize;
+                residual = *branch_points.keys().nth(place).expect("it is less than their number");
             }
-            let stack = forks.get_mut(&residual).expect("the residual has forks");
+            let stack = branch_points.get_mut(&residual).expect("the residual has forks");
             let place =
                 if jumps { rng.below(stack.len() as u64) as usize } else { stack.len() - 1 };
-            let Fork { node, tried } = stack.swap_remove(place);
+            let BranchPoint { node, tried } = stack.swap_remove(place);
             let successors = self.successors_in_turn(node, tried)?;
-            stack.extend(successors.is_some().then_some(Fork { node, tried: tried + 1 }));
+            stack.extend(successors.is_some().then_some(BranchPoint { node, tried: tried + 1 }));
             if stack.is_empty() {
-                forks.remove(&residual);
+                branch_points.remove(&residual);
             }
             let before = residual;
             for after in successors.into_iter().flatten() {
@@ -102,7 +103,10 @@ impl Search<'_> {
                 {
                     return Ok(true);
                 }
-                forks.entry(next).or_default().push(Fork { node: self.nodes.len() - 1, tried: 0 });
+                branch_points
+                    .entry(next)
+                    .or_default()
+                    .push(BranchPoint { node: self.nodes.len() - 1, tried: 0 });
                 // The search follows a step that makes a difference to the claim.
                 if next != before {
                     residual = next;
@@ -112,8 +116,8 @@ impl Search<'_> {
         Ok(false)
     }
 
-    /// The states after a choice of the state with that index; `None` if it has only `turn`
-    /// choices. The order of the choices is random, but failures and lies come last.
+    /// The successors of the state `at` by its choice number `turn`; `None` if all its choices were
+    /// tried. The order of the choices is random, but failures and lies come last.
     fn successors_in_turn(&mut self, at: usize, turn: usize) -> Result<Option<Vec<Node>>, Refused> {
         let node = self.nodes[at].clone();
         let choices = self.observable.system.choices(&node.state);

@@ -1,4 +1,4 @@
-//! Views: what is left of a state without what `[verify.forget]` forgets.
+//! Views: abstractions of states, by the functions of `[verify.forget]`.
 //!
 //! A function of the configuration splits a value into its *rounds* and a rest. The view keeps the
 //! rest, and each round's distance behind the latest round of the run. Rounds that are further
@@ -20,9 +20,9 @@ use crate::task::Task;
 /// The latest round of a run in which none has occurred.
 pub(super) const NO_ROUND: i64 = i64::MIN;
 
-/// A state with what its view needs to know of the run before it.
+/// A state, with the data about its run that its view depends on.
 #[derive(Clone)]
-pub(super) struct Moment {
+pub(super) struct Snapshot {
     pub(super) state: State<DifferentialProcess>,
     /// The latest round that has occurred.
     pub(super) latest: i64,
@@ -30,7 +30,7 @@ pub(super) struct Moment {
     pub(super) epoch: bool,
 }
 
-/// The part of a moment that a search compares.
+/// The part of a snapshot that a search compares.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct View {
     /// For each process whether it has to boot and whether it has halted, and its variables.
@@ -84,13 +84,13 @@ impl Views {
         Ok(views)
     }
 
-    /// The moment at which a run is in a state. `before` is the previous moment, or `None` at the
-    /// start of the run.
-    pub(super) fn moment(
+    /// The snapshot at which a run is in a state. `before` is the previous snapshot, or `None` at
+    /// the start of the run.
+    pub(super) fn snapshot(
         &self,
-        before: Option<&Moment>,
+        before: Option<&Snapshot>,
         state: State<DifferentialProcess>,
-    ) -> Result<Moment, Refused> {
+    ) -> Result<Snapshot, Refused> {
         let mut latest = before.map_or(NO_ROUND, |before| before.latest);
         let variables = state.processes().flat_map(|(_, process)| process.state());
         let variables = variables.map(|(name, value)| (self.variables.get(&name), value));
@@ -101,11 +101,11 @@ impl Views {
             latest = split(function, value)?.0.into_iter().fold(latest, i64::max);
         }
         let epoch = before.is_some_and(|before| before.epoch != (latest > before.latest));
-        Ok(Moment { state, latest, epoch })
+        Ok(Snapshot { state, latest, epoch })
     }
 
-    /// The view of a moment.
-    pub(super) fn of(&self, Moment { state, latest, epoch }: &Moment) -> Result<View, Refused> {
+    /// The view of a snapshot.
+    pub(super) fn of(&self, Snapshot { state, latest, epoch }: &Snapshot) -> Result<View, Refused> {
         let mut processes = Vec::new();
         for (node, process) in state.processes() {
             let variables = process.state().into_iter();

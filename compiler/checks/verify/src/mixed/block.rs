@@ -6,16 +6,17 @@ use std::ops::Range;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Verdict};
 
-use super::lead::Finding;
+use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::runner::Alarm;
-use super::subject::{Ended, Rig, Subject, network};
+use super::triage::Finding;
+use super::worker::{Ended, Worker};
 use crate::error::Outcome;
 use crate::mixing::{Mixing, RunCounts};
 use crate::task::Task;
 
-/// The work that the definition may do in a block before any step, and for each step, in
-/// expressions that it evaluates. It then takes about as long as the steps themselves.
+/// The budget of the definition in a block: an initial amount, and an amount for each step, in
+/// evaluated expressions. Judging then takes about as long as the steps themselves.
 const FIRST_WORK: u64 = 1_000_000;
 const WORK_FOR_STEP: u64 = 80;
 
@@ -37,7 +38,7 @@ pub(super) enum Judged {
 #[derive(Default)]
 pub(super) struct Block {
     pub(super) counts: RunCounts,
-    /// What became of each claim that a monitor or the definition has tried.
+    /// The result for each claim that a monitor or the definition has tried.
     pub(super) judged: BTreeMap<Claim, Judged>,
     /// The finding that has ended the block, with the seed of its run.
     pub(super) finding: Option<(u64, Finding)>,
@@ -49,39 +50,41 @@ impl Block {
     /// Makes the runs with some numbers, until one has a finding or `is_wanted` is false.
     pub(super) fn new(
         task: &Task<'_>,
-        subject: &Subject,
+        instrumented: &Instrumented,
         headers: &Headers,
         mixing: &Mixing,
         numbers: Range<u64>,
         is_wanted: &dyn Fn() -> bool,
     ) -> Outcome<Self> {
         let mut block = Self::default();
-        let mut rig = Rig::new(task, subject, mixing.calm_steps)?;
+        let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
-            let mut run = rig.run(seed, headers, None);
+            let mut run = worker.run(seed, headers, None);
             let mut finding = None;
             while let Some(alarm) = run.alarm {
-                finding = rig.follow(&run)?;
+                finding = worker.triage(&run)?;
                 match alarm.claim() {
                     _ if finding.is_some() || !is_wanted() => break,
-                    Some(claim) => rig.monitors.give_up(claim),
+                    Some(claim) => worker.monitors.give_up(claim),
                     // Only a class that claims observe has faulted.
-                    None if rig.observes() => rig = Rig::new(task, &subject.unmonitored(), 0)?,
+                    None if worker.observes() => {
+                        worker = Worker::new(task, &instrumented.unmonitored(), 0)?
+                    }
                     None => panic!("the simulator replays each fault of a walk"),
                 }
-                run = rig.run(seed, headers, None);
+                run = worker.run(seed, headers, None);
             }
-            block.count(&rig, subject, &run);
+            block.count(&worker, instrumented, &run);
             if finding.is_none() {
-                finding = block.judge(&mut rig, subject, run)?;
+                finding = block.judge(&mut worker, instrumented, run)?;
             }
             block.finding = finding.map(|finding| (seed, finding));
             if block.finding.is_some() {
                 break;
             }
         }
-        rig.check()?;
+        worker.check()?;
         Ok(block)
     }
 
@@ -92,26 +95,26 @@ impl Block {
         }
     }
 
-    fn count(&mut self, rig: &Rig<'_>, subject: &Subject, run: &Ended) {
+    fn count(&mut self, worker: &Worker<'_>, instrumented: &Instrumented, run: &Ended) {
         let calm = run.calm_from.is_some();
         self.counts +=
             RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
-        for claim in subject.claims.iter().filter(|claim| rig.monitors.decide(**claim)) {
-            if calm || !rig.monitors.is_liveness(*claim) {
+        for claim in instrumented.claims.iter().filter(|claim| worker.monitors.decide(**claim)) {
+            if calm || !worker.monitors.is_liveness(*claim) {
                 self.note(*claim, Judged::Sometimes);
             }
         }
     }
 
-    /// Lets the definition judge the claims that no monitor decides, if there is time for that.
+    /// Lets the definition judge the claims that no monitor decides, if the budget allows that.
     fn judge(
         &mut self,
-        rig: &mut Rig<'_>,
-        subject: &Subject,
+        worker: &mut Worker<'_>,
+        instrumented: &Instrumented,
         run: Ended,
     ) -> Outcome<Option<Finding>> {
-        let task = rig.task;
-        let undecided = subject.claims.iter().filter(|claim| !rig.monitors.decide(**claim));
+        let task = worker.task;
+        let undecided = instrumented.claims.iter().filter(|claim| !worker.monitors.decide(**claim));
         let claims: Vec<Claim> = undecided.copied().collect();
         if claims.is_empty() || self.work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps {
             return Ok(None);
@@ -135,6 +138,6 @@ impl Block {
             }
         }
         let Some(claim) = violated else { return Ok(None) };
-        rig.follow(&Ended { alarm: Some(Alarm::Violation(claim)), ..run })
+        worker.triage(&Ended { alarm: Some(Alarm::Violation(claim)), ..run })
     }
 }

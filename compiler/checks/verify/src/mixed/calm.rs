@@ -1,4 +1,4 @@
-//! The calm part of a run: nothing fails any more, and every message arrives in virtual time.
+//! The calm phase of a run: nothing fails any more, and every message arrives in virtual time.
 //!
 //! A correct protocol now serves its open requests. In the first half, messages take random times,
 //! as in `evc sim`, so that nodes do not disturb each other in lockstep for ever. In the second
@@ -11,7 +11,7 @@ use evc_claims::Formula;
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
-use evc_search::{Stride, Walk, Work};
+use evc_search::{Transition, Walk, Work};
 
 use super::runner::{Alarm, Job, Runner, Tag};
 use crate::process::DifferentialProcess;
@@ -22,7 +22,7 @@ const LATENCY_MS_MAX: u64 = 20;
 /// The number of steps without an open obligation after which the run ends.
 const SERVED_STEPS: u32 = 50;
 
-/// The times that messages take.
+/// The latency of messages.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Latency {
     /// In the first half, they are random.
@@ -31,7 +31,7 @@ pub(super) enum Latency {
     Equal,
 }
 
-/// The settings of a calm part.
+/// The settings of a calm phase.
 #[derive(Clone, Copy)]
 pub(super) struct Calm<'a> {
     /// The maximum number of steps.
@@ -74,12 +74,12 @@ impl Calm<'_> {
             let Some((due_ms, index)) = next(runner, now_ms) else {
                 return open.map_or(Ok(()), |(_, claim)| Err(Alarm::End(claim)));
             };
-            let is_asked = |job: &Job| job.from.is_none() && job.tag.due_ms.is_some();
+            let is_admitted = |job: &Job| job.from.is_none() && job.tag.due_ms.is_some();
             let is_served =
-                open.is_none() && !is_held && !runner.walk.pending().iter().any(is_asked);
+                open.is_none() && !is_held && !runner.walk.pending().iter().any(is_admitted);
             served_steps = if is_served { served_steps + 1 } else { 0 };
-            let is_young = open.map_or(runner.choices.len(), |(since, _)| since) > latest;
-            if served_steps > SERVED_STEPS || is_young {
+            let is_too_recent = open.map_or(runner.choices.len(), |(since, _)| since) > latest;
+            if served_steps > SERVED_STEPS || is_too_recent {
                 return Ok(());
             }
             if let Some((since, claim)) = open.filter(|_| rng.is_none() && !is_held) {
@@ -97,7 +97,7 @@ impl Calm<'_> {
             }
             snapshot.iter_mut().for_each(|snapshot| snapshot.note(runner.walk.pending(), index));
             now_ms = due_ms;
-            runner.make(Stride::Take(index))?;
+            runner.make(Transition::Take(index))?;
         }
         let open = runner.monitors.oldest_open().filter(|(since, _)| *since <= latest);
         open.map_or(Ok(()), |(since, claim)| Err(Alarm::Stall { claim, since }))
@@ -130,7 +130,7 @@ impl Calm<'_> {
                 let latency_ms = rng.as_mut().map_or(1, |rng| rng.within(1, LATENCY_MS_MAX));
                 let jitter_ms = match &mut rng {
                     Some(rng) if job.spread_ms > 0 => rng.within(0, job.spread_ms),
-                    // Without chance, the timers of two nodes still differ.
+                    // Without random latencies, the timers of two nodes still differ.
                     _ => job.spread_ms / (job.to as u64 + 1),
                 };
                 let waits = [job.delay_ms, jitter_ms, latency_ms];

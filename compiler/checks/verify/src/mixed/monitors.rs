@@ -1,8 +1,8 @@
 //! The monitors of all claims along single runs.
 //!
-//! A monitor only raises suspicions, which the definition of the language confirms or refutes. A
-//! monitor that cannot go on leaves the run, and one that is refuted is given up. The definition
-//! then judges its claim, on a sample of the runs.
+//! A monitor only raises alarms, which the definition of the language confirms or refutes. A
+//! monitor that fails is disabled for the rest of the run, and one with a false alarm for all
+//! further runs. The definition then judges its claim, on a sample of the runs.
 
 use std::collections::BTreeSet;
 
@@ -253,7 +253,8 @@ impl Monitors {
                 Ok(Effect::Violation) => {
                     effects.violated = effects.violated.or(Some(monitor.claim))
                 }
-                // The definition judges the claim on this run, and has its own reason if it cannot.
+                // The definition judges the claim on this run instead, and reports its own error if
+                // it fails too.
                 Err(_) => monitor.follows = false,
             }
         }

@@ -1,8 +1,9 @@
 //! Policies: the disturbances of one run.
 //!
-//! A policy gives each message a *slowness* n. The run then chooses that message with a weight of
-//! 2^-n. The ranges on this page were tuned on mistakes in Paxos, Raft and two-thirds consensus;
-//! the benchmark `mixed` measures them.
+//! A policy gives each message a *slowness* n. The scheduler then chooses that message with a
+//! weight of 2^-n. A *hold* makes some messages so slow that they hardly ever arrive. The ranges on
+//! this page were tuned on mistakes in Paxos, Raft and two-thirds consensus; the benchmark `mixed`
+//! measures them.
 
 use std::collections::BTreeSet;
 
@@ -27,8 +28,9 @@ const HELD: u32 = 4;
 /// The same for a steady policy. Hundreds of such messages together are still hardly ever chosen.
 const HELD_STEADILY: u32 = 24;
 
-/// The slowness of an observed header. A node that learns a result usually stops to compete for it.
-const UNHEARD: u32 = 20;
+/// The slowness of a header that claims observe. Such a message often announces a result, and a
+/// node that receives it no longer proposes a conflicting one.
+const OBSERVED: u32 = 20;
 
 /// The number of a header; the boot message has one too.
 pub(super) type HeaderId = u32;
@@ -38,7 +40,7 @@ pub(super) fn header(msg: Option<&Message>) -> HeaderId {
     msg.and_then(|msg| msg.index).map_or(0, |index| index.wrapping_add(1))
 }
 
-/// The headers that some runs have had.
+/// The headers that have occurred in some runs.
 #[derive(Default)]
 pub(super) struct Headers {
     /// Those of messages between nodes.
@@ -49,7 +51,7 @@ pub(super) struct Headers {
 
 /// The properties of a message or an action that a policy looks at.
 #[derive(Clone, Copy)]
-pub(super) struct Traits {
+pub(super) struct Attributes {
     pub(super) header: HeaderId,
     /// The index of the sender, if that is another node.
     pub(super) from: Option<usize>,
@@ -64,7 +66,7 @@ pub(super) struct Traits {
 
 /// The slowness of a message for some time.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Pace {
+pub(super) struct Slowdown {
     pub(super) slowness: u32,
     /// Whether a hold applies to the message.
     pub(super) is_held: bool,
@@ -118,8 +120,8 @@ enum Family {
 }
 
 impl Family {
-    /// A random family. Runs with jitter are short, so there are more of them. They lose nothing,
-    /// so they would rarely stall.
+    /// A random family. Runs with jitter are short, so there are more of them. They lose no message
+    /// and would rarely stall, so a run with a calm phase has no jitter.
     fn draw(rng: &mut Rng, is_calm: bool) -> Self {
         match rng.below(if is_calm { 9 } else { 19 }) {
             0..3 => Self::SlowHeaders,
@@ -149,10 +151,10 @@ pub(super) struct Policy {
     pub(super) crash_gap: u64,
     pub(super) lie_gap: u64,
     /// The least slowness of timers, actions and messages from outside.
-    spontaneity: u32,
+    spontaneous_slowness: u32,
     /// The further slowness of messages from outside. If it is great, each request finds the system
     /// at rest.
-    patience: u32,
+    request_slowness: u32,
     /// Headers with their slowness.
     slow: Vec<(HeaderId, u32)>,
     /// Whether messages with these headers count as held. A protocol usually stalls because it
@@ -165,7 +167,7 @@ pub(super) struct Policy {
 }
 
 impl Policy {
-    /// A random policy. `is_calm` says whether a calm part follows.
+    /// A random policy. `is_calm` says whether a calm phase follows.
     pub(super) fn draw(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
         let mut policy = Self {
             length: if rng.below(LONG_GAP) == 0 { 4 * LENGTH } else { LENGTH },
@@ -176,8 +178,8 @@ impl Policy {
             duplication: any(&[0, 0, 1, 6], rng),
             crash_gap: any(&[8, 32, 128, 512], rng),
             lie_gap: any(&[2, 8, 32], rng),
-            spontaneity: any(&[0, 0, 1, 1, 2, 3], rng),
-            patience: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
+            spontaneous_slowness: any(&[0, 0, 1, 1, 2, 3], rng),
+            request_slowness: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
             slow: Vec::new(),
             loses_slow: is_calm,
             holds: Vec::new(),
@@ -231,8 +233,8 @@ impl Policy {
             // A crash resets a node, so it comes early or not at all.
             crash_gap: any(&[8, u64::MAX], rng),
             lie_gap: any(&[2, 8, 32], rng),
-            spontaneity: 0,
-            patience: 0,
+            spontaneous_slowness: 0,
+            request_slowness: 0,
             slow: Vec::new(),
             loses_slow: false,
             holds: vec![hold],
@@ -241,28 +243,30 @@ impl Policy {
         }
     }
 
-    /// The pace of a message from a step on.
-    pub(super) fn pace(&self, traits: Traits, step: u32) -> Pace {
-        let mut pace = Pace { slowness: 0, is_held: false, until: u32::MAX };
+    /// The slowdown of a message from a step on.
+    pub(super) fn slowdown(&self, attributes: Attributes, step: u32) -> Slowdown {
+        let mut slowdown = Slowdown { slowness: 0, is_held: false, until: u32::MAX };
         for hold in &self.holds {
-            let Some(own) = hold.pace(self.salt, traits, step) else { continue };
-            pace.slowness += own.slowness;
-            pace.is_held |= own.is_held;
-            pace.until = pace.until.min(own.until);
+            let Some(own) = hold.slowdown(self.salt, attributes, step) else { continue };
+            slowdown.slowness += own.slowness;
+            slowdown.is_held |= own.is_held;
+            slowdown.until = slowdown.until.min(own.until);
         }
-        pace.slowness += if traits.is_request { self.patience } else { 0 };
-        if traits.is_spontaneous && !self.is_uniform {
-            pace.slowness += self.spontaneity + (mix(self.salt, traits.header.into()) % 3) as u32;
+        slowdown.slowness += if attributes.is_request { self.request_slowness } else { 0 };
+        if attributes.is_spontaneous && !self.is_uniform {
+            slowdown.slowness +=
+                self.spontaneous_slowness + (mix(self.salt, attributes.header.into()) % 3) as u32;
         }
-        for (_, slowness) in self.slow.iter().filter(|(header, _)| *header == traits.header) {
-            pace.slowness += if traits.is_spontaneous { 0 } else { *slowness };
-            pace.is_held |= self.loses_slow;
+        for (_, slowness) in self.slow.iter().filter(|(header, _)| *header == attributes.header) {
+            slowdown.slowness += if attributes.is_spontaneous { 0 } else { *slowness };
+            slowdown.is_held |= self.loses_slow;
         }
-        if let Some(Jitter { share, slowness }) = self.jitter.filter(|_| !traits.is_spontaneous) {
-            let coin = mix(mix(self.salt, traits.number as u64), step.into());
-            pace.slowness += if coin % 64 < share { slowness } else { 0 };
+        if let Some(Jitter { share, slowness }) = self.jitter.filter(|_| !attributes.is_spontaneous)
+        {
+            let coin = mix(mix(self.salt, attributes.number as u64), step.into());
+            slowdown.slowness += if coin % 64 < share { slowness } else { 0 };
         }
-        pace
+        slowdown
     }
 }
 
@@ -277,7 +281,7 @@ fn slow_headers(
     let mut slow: Vec<_> =
         (0..rng.within(1, 2)).map(|_| (any(&linked, rng), rng.within(5, 9) as u32)).collect();
     if !is_calm && !observed.is_empty() && rng.below(4) > 0 {
-        slow.push((any(&Vec::from_iter(observed.iter().copied()), rng), UNHEARD));
+        slow.push((any(&Vec::from_iter(observed.iter().copied()), rng), OBSERVED));
     }
     slow
 }
@@ -303,11 +307,11 @@ impl Hold {
         }
     }
 
-    /// The pace of a message in the phase of a step; `None` if the hold never applies to it.
-    fn pace(self, salt: u64, traits: Traits, step: u32) -> Option<Pace> {
-        let header = u64::from(traits.header);
-        let to = traits.to as u64;
-        let from = traits.from.map(|from| from as u64);
+    /// The slowdown of a message in the phase of a step; `None` if the hold never applies to it.
+    fn slowdown(self, salt: u64, attributes: Attributes, step: u32) -> Option<Slowdown> {
+        let header = u64::from(attributes.header);
+        let to = attributes.to as u64;
+        let from = attributes.from.map(|from| from as u64);
         let value = match self.selector {
             Selector::Header => header,
             Selector::Receiver => to,
@@ -315,7 +319,7 @@ impl Hold {
             Selector::Link => mix(from?, to),
             Selector::HeaderAndReceiver => mix(header, to),
             Selector::HeaderAndSender => mix(header, from?),
-            Selector::Message => traits.number as u64,
+            Selector::Message => attributes.number as u64,
             Selector::Partition => 0,
         };
         let base = mix(mix(salt, self.selector as u64), value);
@@ -328,7 +332,11 @@ impl Hold {
             _ if coin % 64 < self.share => self.slowness_min + ((coin >> 8) % 13) as u32,
             _ => 0,
         };
-        Some(Pace { slowness, is_held: slowness > 0, until: step + self.phase - time % self.phase })
+        Some(Slowdown {
+            slowness,
+            is_held: slowness > 0,
+            until: step + self.phase - time % self.phase,
+        })
     }
 }
 

@@ -19,31 +19,31 @@ use crate::task::Task;
 const STATES_FOR_STEP: u64 = 16;
 
 /// The number of steps for each state, if something grows in long runs. The search then probably
-/// never ends, and only a violation can come of it.
+/// never ends, so its only possible verdict is a violation.
 const STEPS_FOR_STATE: u64 = 8;
 
 /// The most steps that such a search gets without a time limit. After them, it fills the memory at
 /// its full speed, and ends.
 const STEPS_MAX: u64 = 20_000_000;
 
-/// The factor by which the search goes on after mixed runs have found a violation. It may still
-/// find a shortest one.
-const GRACE: u64 = 2;
+/// The factor by which the work of the search may still grow after mixed runs have found a
+/// violation. It may still find a shortest one.
+const GRACE_FACTOR: u64 = 2;
 
 /// The mixed runs that accompany the searches of a verification.
 pub(crate) struct Portfolio {
     claims: Vec<Claim>,
     series: Option<Series>,
     /// The work after which the next turn comes.
-    milestone: u64,
+    next_turn: u64,
     /// The error that has ended the runs.
     error: Option<VerifyError>,
 }
 
 impl Portfolio {
     /// The portfolio whose first turn comes after some work.
-    pub(crate) fn new(claims: &[Claim], milestone: u64) -> Self {
-        Self { claims: claims.to_vec(), series: None, milestone, error: None }
+    pub(crate) fn new(claims: &[Claim], next_turn: u64) -> Self {
+        Self { claims: claims.to_vec(), series: None, next_turn, error: None }
     }
 
     /// Whether mixed runs accompany the searches of a task.
@@ -65,19 +65,19 @@ impl Portfolio {
         grows: bool,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        while work >= self.milestone {
+        while work >= self.next_turn {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }
-            let mut steps = self.milestone / STATES_FOR_STEP;
+            let mut steps = self.next_turn / STATES_FOR_STEP;
             if grows && task.bounds.states_max.is_none() {
                 let most = if task.supervisor.has_deadline() { u64::MAX } else { STEPS_MAX };
-                steps += (self.milestone * STEPS_FOR_STATE).min(most);
+                steps += (self.next_turn * STEPS_FOR_STATE).min(most);
             }
             self.error = self.go_on(task, steps, meter).err();
-            self.milestone = match self.is_decisive() {
-                true => self.milestone * GRACE,
-                false => self.milestone + self.milestone / 4,
+            self.next_turn = match self.is_decisive() {
+                true => self.next_turn * GRACE_FACTOR,
+                false => self.next_turn + self.next_turn / 4,
             };
         }
         ControlFlow::Continue(())

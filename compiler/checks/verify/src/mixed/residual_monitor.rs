@@ -1,7 +1,7 @@
 //! The monitor of one claim along single runs: the residuals to which the run so far leads.
 //!
 //! The monitor of an exhaustive search tries each step after each residual in advance. Long runs
-//! have too many values for that, so this one computes only what its runs need, and remembers it.
+//! have too many values for that, so this one computes residuals on demand, and caches them.
 
 use evc_claims::{Automaton, Form, Formula, Letter, Observed, Refused, Samples, Seen, Truth};
 use foldhash::fast::FixedState;
@@ -21,7 +21,7 @@ struct Residual {
 
 /// The verdicts on a residual.
 #[derive(Clone, Copy)]
-struct Outlook {
+struct Verdicts {
     is_violated: bool,
     is_open: bool,
 }
@@ -38,7 +38,7 @@ pub(super) struct ResidualMonitor {
     letters: IndexMap<Letter, u64, FixedState>,
     /// The index of the letter of each step.
     of_steps: IndexMap<Seen, Option<usize>, FixedState>,
-    outlooks: IndexMap<Formula, Outlook, FixedState>,
+    verdicts: IndexMap<Formula, Verdicts, FixedState>,
     /// The types of which only some values were tried.
     samples: Samples,
 }
@@ -52,7 +52,7 @@ impl ResidualMonitor {
             version: 0,
             letters: IndexMap::default(),
             of_steps: IndexMap::default(),
-            outlooks: IndexMap::default(),
+            verdicts: IndexMap::default(),
             samples: Samples::new(),
         }
     }
@@ -88,7 +88,7 @@ impl ResidualMonitor {
         self.residuals.clear();
         let mut is_any_violated = false;
         for formula in self.initial.clone() {
-            let Outlook { is_violated, is_open } = self.outlook(formula)?;
+            let Verdicts { is_violated, is_open } = self.verdicts(formula)?;
             self.residuals.push(Residual { formula, open_since: is_open.then_some(0) });
             is_any_violated |= is_violated;
         }
@@ -127,7 +127,7 @@ impl ResidualMonitor {
                     next.push(residual);
                     continue;
                 }
-                let Outlook { is_violated, is_open } = self.outlook(formula)?;
+                let Verdicts { is_violated, is_open } = self.verdicts(formula)?;
                 if is_violated {
                     return Ok(true);
                 }
@@ -149,9 +149,9 @@ impl ResidualMonitor {
         Ok(false)
     }
 
-    fn outlook(&mut self, formula: Formula) -> Result<Outlook, Refused> {
-        if let Some(outlook) = self.outlooks.get(&formula) {
-            return Ok(*outlook);
+    fn verdicts(&mut self, formula: Formula) -> Result<Verdicts, Refused> {
+        if let Some(verdicts) = self.verdicts.get(&formula) {
+            return Ok(*verdicts);
         }
         let is_true = |truth| match truth {
             Truth::Unknown(reason) => Err(reason),
@@ -160,6 +160,6 @@ impl ResidualMonitor {
         let is_violated = is_true(self.automaton.is_true_now(formula, &mut self.samples))?;
         let is_open = self.form().may_stay_open
             && is_true(self.automaton.is_true_at_end(formula, &mut self.samples))?;
-        Ok(*self.outlooks.entry(formula).or_insert(Outlook { is_violated, is_open }))
+        Ok(*self.verdicts.entry(formula).or_insert(Verdicts { is_violated, is_open }))
     }
 }

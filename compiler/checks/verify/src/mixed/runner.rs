@@ -3,13 +3,13 @@
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Effects, Loc, Process};
-use evc_search::{Choice, Faults, Pending, Stride, System, Walk};
+use evc_search::{Choice, Faults, Pending, System, Transition, Walk};
 
 use super::monitors::Monitors;
-use super::policy::Pace;
+use super::policy::Slowdown;
 use crate::process::DifferentialProcess;
 
-/// The reason for which a run ends as a suspect.
+/// A suspected violation, which ends a run. The definition of the language has to confirm it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Alarm {
     /// The last step faults.
@@ -37,14 +37,14 @@ impl Alarm {
     }
 }
 
-/// What the parts of a run know about some pending work.
+/// The data that the schedulers keep for some pending work.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Tag {
     /// The number of the message in this run, once it has one.
     pub(super) number: Option<usize>,
-    pub(super) pace: Pace,
+    pub(super) slowdown: Slowdown,
     /// The step before which it is not chosen, because it would have had no effect.
-    pub(super) rests_until: u32,
+    pub(super) deferred_until: u32,
     /// The virtual time at which it is done, once the run is calm.
     pub(super) due_ms: Option<u64>,
 }
@@ -88,12 +88,12 @@ impl<'a> Runner<'a> {
         &self.locs
     }
 
-    /// Takes a stride that is possible.
-    pub(super) fn make(&mut self, stride: Stride) -> Result<(), Alarm> {
+    /// Takes a transition that is possible.
+    pub(super) fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
         let Self { walk, monitors, choices, locs, .. } = self;
-        choices.push(walk.choice(stride));
+        choices.push(walk.choice(transition));
         let mut effects = None;
-        let done = walk.make(stride, &mut |node, sends| {
+        let done = walk.make(transition, &mut |node, sends| {
             effects = Some(monitors.see(node, locs[node], choices.len(), sends));
         });
         self.has_facts = effects.is_some_and(|effects| effects.has_facts);
@@ -107,8 +107,8 @@ impl<'a> Runner<'a> {
     /// Takes those of some choices that are possible.
     pub(super) fn replay(&mut self, choices: &[Choice<Message>]) -> Result<(), Alarm> {
         for choice in choices {
-            if let Some(stride) = self.walk.stride(choice) {
-                self.make(stride)?;
+            if let Some(transition) = self.walk.transition(choice) {
+                self.make(transition)?;
             }
         }
         Ok(())

@@ -12,14 +12,15 @@ use evc_runtime::value::Msg;
 use evc_search::{Choice, Coverage, Limit};
 
 use super::block::{Block, Judged};
-use super::lead::Finding;
+use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
-use super::subject::{Rig, Subject, network};
+use super::triage::Finding;
+use super::worker::Worker;
 use crate::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
 use crate::findings::{Findings, Status};
 use crate::mixing::{Mixing, Share, SingleRun};
-use crate::observations::told;
+use crate::observations::reference_message;
 use crate::supervisor::Meter;
 use crate::task::Task;
 
@@ -27,7 +28,8 @@ use crate::task::Task;
 /// that the later runs do not depend on each other.
 const PILOT_RUNS: u64 = 24;
 
-/// How often liars get the values of pilot runs.
+/// The number of times that the pilot runs are repeated with the values that liars have learned
+/// from them.
 const PILOTS_FOR_LIARS: usize = 2;
 
 /// The numbers of runs of the first block, and of the largest. Each block has twice as many runs as
@@ -35,7 +37,7 @@ const PILOTS_FOR_LIARS: usize = 2;
 const FIRST_BLOCK: u64 = 32;
 const LARGEST_BLOCK: u64 = 512;
 
-/// Why a claim is not evaluated that only complete runs violate.
+/// Why a liveness property is not evaluated.
 const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
 
 /// Why a claim is not evaluated if a limit comes early.
@@ -46,7 +48,7 @@ const CONVERGENCE: &str = "mixed runs check no convergence";
 
 /// The mixed runs of a verification so far.
 pub(super) struct Series {
-    subject: Subject,
+    instrumented: Instrumented,
     headers: Headers,
     /// The messages of the pilot runs, if there are liars.
     heard: BTreeSet<Msg>,
@@ -63,25 +65,25 @@ pub(super) struct Series {
 impl Series {
     /// Makes the pilot runs.
     pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
-        let subject = Subject::new(task, claims)?;
-        let mut rig = Rig::new(task, &subject, 0)?;
+        let instrumented = Instrumented::new(task, claims)?;
+        let mut worker = Worker::new(task, &instrumented, 0)?;
         let schema = task.plain.schema();
         let mut headers = Headers::default();
         let mut heard = BTreeSet::new();
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
-            let run = rig.run(!seed, &Headers::default(), Some(&mut headers));
+            let run = worker.run(!seed, &Headers::default(), Some(&mut headers));
             for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
                 if let Choice::Deliver(flight) = choice {
-                    heard.insert(told(&flight.msg, &schema));
+                    heard.insert(reference_message(&flight.msg, &schema));
                 }
             }
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
-        Ok(Self { subject, headers, heard, mixing, next: 0, sum, found: None, stall: None })
+        Ok(Self { instrumented, headers, heard, mixing, next: 0, sum, found: None, stall: None })
     }
 
-    /// Whether a run violates something.
+    /// Whether a run has a violation.
     pub(super) fn has_found(&self) -> bool {
         self.found.is_some()
     }
@@ -97,7 +99,8 @@ impl Series {
             if wave.is_empty() {
                 break;
             }
-            // With fewer threads, the blocks after the last one that is due would not exist.
+            // Drop the blocks after the last one that is needed, so that the result is that of one
+            // thread.
             for (numbers, block) in wave.iter().zip(self.blocks(task, &wave)) {
                 let mut block = block?;
                 let finding = block.finding.take();
@@ -137,12 +140,13 @@ impl Series {
 
     /// Makes some blocks at once. Those after the first with a finding may end early.
     fn blocks(&self, task: &Task<'_>, wave: &[Range<u64>]) -> Vec<Outcome<Block>> {
-        let Self { subject, headers, mixing, .. } = self;
+        let Self { instrumented, headers, mixing, .. } = self;
         let first_finding = AtomicUsize::new(usize::MAX);
         let make = |index: usize| {
             let is_wanted =
                 || index < first_finding.load(Ordering::Relaxed) && !task.supervisor.is_over();
-            let block = Block::new(task, subject, headers, mixing, wave[index].clone(), &is_wanted);
+            let block =
+                Block::new(task, instrumented, headers, mixing, wave[index].clone(), &is_wanted);
             if !matches!(block, Ok(Block { finding: None, .. })) {
                 first_finding.fetch_min(index, Ordering::Relaxed);
             }
@@ -170,9 +174,9 @@ impl Series {
 
     /// The first run, as the simulator replays it.
     fn single(&self, task: &Task<'_>) -> Outcome<SingleRun> {
-        let mut rig = Rig::new(task, &self.subject, self.mixing.calm_steps)?;
-        let run = rig.run(self.mixing.seed, &self.headers, None);
-        rig.check()?;
+        let mut worker = Worker::new(task, &self.instrumented, self.mixing.calm_steps)?;
+        let run = worker.run(self.mixing.seed, &self.headers, None);
+        worker.check()?;
         let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
         let is_complete = run.calm_from.is_some() && task.may_end(&replayed);
         let is_cut = !is_complete && !task.waiting(&replayed).is_empty();
@@ -183,7 +187,7 @@ impl Series {
 }
 
 /// The findings of mixed runs without another search. The task gets the lies of the liars.
-pub(crate) fn alone(
+pub(crate) fn without_search(
     task: &mut Task<'_>,
     mut liars: Option<Liars<'_>>,
     claims: &[Claim],

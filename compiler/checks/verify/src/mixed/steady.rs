@@ -5,11 +5,11 @@ use std::ops::ControlFlow;
 use evc_runtime::rng::Rng;
 use evc_search::{Faults, Walk};
 
+use super::instrumented::network;
 use super::monitors::Monitors;
 use super::policy::Policy;
 use super::runner::{Runner, Tag};
-use super::subject::network;
-use super::turbulence::{Sequel, Turbulence};
+use super::scheduler::{Continuation, Scheduler};
 use crate::error::Outcome;
 use crate::process::DifferentialProcess;
 use crate::task::Task;
@@ -18,8 +18,8 @@ use crate::task::Task;
 pub(crate) type SteadyRun<'a> = Walk<'a, DifferentialProcess, Tag>;
 
 /// Makes the run with a seed. `measure` gets the run and its number of steps, at the start and then
-/// every `interval` steps. Returns the value with which `measure` ends the run, or `None` if the run
-/// ends by itself.
+/// every `interval` steps. Returns the value with which `measure` ends the run, or `None` if the
+/// run ends by itself.
 pub(crate) fn steady_run<T>(
     task: &Task<'_>,
     seed: u64,
@@ -32,14 +32,14 @@ pub(crate) fn steady_run<T>(
     let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
     let rng = &mut Rng::new(seed);
     let policy = Policy::steady(rng, system.network());
-    let mut turbulence = Turbulence::new(&mut runner, rng, &policy, Sequel::Nothing, None);
+    let mut scheduler = Scheduler::new(&mut runner, rng, &policy, Continuation::Nothing, None);
     let mut steps = 0;
-    while turbulence.runner().choices.len() >= steps as usize {
-        if let ControlFlow::Break(result) = measure(&turbulence.runner().walk, steps) {
+    while scheduler.runner().choices.len() >= steps as usize {
+        if let ControlFlow::Break(result) = measure(&scheduler.runner().walk, steps) {
             return Ok(Some(result));
         }
         steps += interval;
-        turbulence.run(steps).expect("there are no monitors, and steps may fault");
+        scheduler.run(steps).expect("there are no monitors, and steps may fault");
     }
     Ok(None)
 }

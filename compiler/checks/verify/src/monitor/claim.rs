@@ -1,11 +1,11 @@
-//! A claim with what a search has observed of it.
+//! A claim with its residuals and labels in a search.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_claims::{Automaton, Letter, Observed, Reading, Refused, Seen, Statement, Truth};
 use evc_reference::Claim;
 use evc_runtime::Header;
-use evc_search::{Network, SightId, Visibility};
+use evc_search::{LabelId, Network, Visibility};
 
 use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
@@ -27,7 +27,8 @@ pub(crate) struct MonitoredClaim {
     /// The residuals of the statement that the claim applies to a run. Residuals are added only
     /// until the claim is known to apply.
     application: Residuals,
-    /// Whether the claim applies to some sequence of the known steps, which no run needs to have.
+    /// Whether the claim applies to some sequence of the known steps, even if no run has that
+    /// sequence.
     applies: bool,
     /// Whether it is known to apply to a run.
     pub(super) is_witnessed: bool,
@@ -37,18 +38,18 @@ pub(crate) struct MonitoredClaim {
     pub(crate) first: usize,
     /// The headers of the messages that it observes.
     headers: BTreeSet<Header>,
-    /// The sights of the steps.
-    known: BTreeMap<Seen, Option<SightId>>,
-    /// The sights by the letters of both automata.
-    sights: BTreeMap<[Option<Letter>; 2], SightId>,
+    /// The labels of the steps.
+    known: BTreeMap<Seen, Option<LabelId>>,
+    /// The labels by the letters of both automata.
+    labels: BTreeMap<[Option<Letter>; 2], LabelId>,
     /// Whether the analysis of single processes has proved it, so that a search only has to find
     /// out whether it is vacuous.
     pub(crate) is_proved: bool,
     /// Whether it is a liveness property that is left to the search for complete runs.
     pub(super) is_postponed: bool,
-    /// Whether some sights are alarms after some residuals.
-    has_alarms: bool,
-    /// Why its marks cannot decide it, if so.
+    /// Whether some labels are bad transitions after some residuals.
+    has_bad_transitions: bool,
+    /// The reason, if its marks cannot decide it.
     pub(crate) obstacle: Option<Refused>,
 }
 
@@ -79,10 +80,10 @@ impl MonitoredClaim {
                 first: 0,
                 headers: task.reference.observed_headers(claim),
                 known: BTreeMap::new(),
-                sights: BTreeMap::new(),
+                labels: BTreeMap::new(),
                 is_proved: false,
                 is_postponed: false,
-                has_alarms: false,
+                has_bad_transitions: false,
                 obstacle: None,
             };
             monitored.inspect(Ok(()));
@@ -107,7 +108,7 @@ impl MonitoredClaim {
         self.obstacle.is_none() && !self.is_proved && !self.is_postponed
     }
 
-    /// Its part of what all claims observe in a step.
+    /// Its part of the observations of a step.
     pub(crate) fn part_of(&self, seen: &Seen) -> Seen {
         let values = seen.values[self.first..][..self.observed.len()].to_vec();
         let outputs =
@@ -115,38 +116,39 @@ impl MonitoredClaim {
         Seen { loc: seen.loc, values, outputs: outputs.cloned().collect() }
     }
 
-    /// The sight of a step, if it makes a difference. A new sight is `next`.
-    pub(super) fn sight(&mut self, seen: &Seen, next: SightId) -> Option<SightId> {
-        // Processes must stay apart if the claim can tell them apart, whatever is known of it.
+    /// The label of a step, if it makes a difference. A new label is `next`.
+    pub(super) fn label(&mut self, seen: &Seen, next: LabelId) -> Option<LabelId> {
+        // The bisimulation needs labels even for a claim that is decided, so that it merges no
+        // processes that the claim distinguishes.
         let is_local = self.violation.goal == Goal::Prefix;
         if !is_local && !self.is_open() && (!self.is_proved || self.applies()) {
-            // A search may have found an alarm before the claim was given up. The next search looks
-            // for a run to that alarm, and needs the same sights.
-            let known = self.has_alarms.then(|| self.known.get(&self.part_of(seen)));
+            // A search may have found a bad transition before the claim was given up. The next
+            // search looks for a run to that bad transition, and needs the same labels.
+            let known = self.has_bad_transitions.then(|| self.known.get(&self.part_of(seen)));
             return *known??;
         }
         let seen = self.part_of(seen);
         if let Some(known) = self.known.get(&seen) {
             return *known;
         }
-        let sight = match self.letters(&seen) {
+        let label = match self.letters(&seen) {
             Ok([None, applied]) if applied.is_none() || !is_local => None,
             Ok([letter, applied]) => {
-                let sight =
-                    *self.sights.entry([letter, applied.filter(|_| is_local)]).or_insert(next);
-                if let Some(letter) = letter.filter(|_| sight == next && self.is_open()) {
-                    let added = self.violation.add(letter, sight);
+                let label =
+                    *self.labels.entry([letter, applied.filter(|_| is_local)]).or_insert(next);
+                if let Some(letter) = letter.filter(|_| label == next && self.is_open()) {
+                    let added = self.violation.add(letter, label);
                     self.inspect(added);
                 }
-                Some(sight)
+                Some(label)
             }
             Err(reason) => {
                 self.obstacle = Some(reason);
                 Some(next)
             }
         };
-        self.known.insert(seen, sight);
-        sight
+        self.known.insert(seen, label);
+        label
     }
 
     /// The letters of a step for its violation and for its application.
@@ -160,7 +162,7 @@ impl MonitoredClaim {
         let applied = self.application.automaton.letter(seen)?;
         if let Some(applied) = applied.filter(|_| !self.applies) {
             // If there are too many combinations, the claim is taken to apply to some of them.
-            self.applies = self.application.add(applied, SightId::new(0)).is_err();
+            self.applies = self.application.add(applied, LabelId::new(0)).is_err();
             self.check_application();
             self.is_witnessed |= self.applies && self.application.is_satisfied_by(applied);
         }
@@ -192,7 +194,8 @@ impl MonitoredClaim {
                 _ => None,
             }
         });
-        self.has_alarms = self.violation.all.iter().any(|residual| residual.now != Truth::False);
+        self.has_bad_transitions =
+            self.violation.all.iter().any(|residual| residual.now != Truth::False);
         self.obstacle = self.obstacle.take().or(added.err()).or(unknown);
         self.postpone(self.needs_complete_runs());
         self.check_application();
@@ -202,7 +205,7 @@ impl MonitoredClaim {
     pub(crate) fn postpone(&mut self, can_be_open: bool) {
         let is_liveness = self.violation.automaton.form.is_liveness;
         self.is_postponed |=
-            can_be_open && is_liveness && !self.is_proved && self.violation.goal == Goal::Alarm;
+            can_be_open && is_liveness && !self.is_proved && self.violation.goal == Goal::BadPrefix;
     }
 
     /// Takes into account all values that have occurred. Returns whether that changes which
@@ -217,7 +220,7 @@ impl MonitoredClaim {
         is_changed
     }
 
-    /// Makes its residuals as few as the known values allow.
+    /// Reduces the number of its residuals, as far as the known values allow.
     pub(crate) fn refine(&mut self) {
         if self.is_open() {
             let refined = self.violation.refine();
@@ -259,7 +262,7 @@ impl MonitoredClaim {
         }
     }
 
-    /// The visibility of its sights: relative to which other sights their order matters.
+    /// The visibility of its labels: relative to which other labels their order matters.
     pub(super) fn visibility(&self) -> Visibility {
         let Residuals { all, automaton, .. } = &self.violation;
         let mut numbered = all.iter().enumerate();

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_claims::{Automaton, Formula, Letter, Refused, Samples, Truth};
-use evc_search::{BadTransition, Monitor, MonitorState, SightId};
+use evc_search::{BadTransition, LabelId, Monitor, MonitorState};
 
 /// The maximum number of residuals of a claim.
 const RESIDUALS_MAX: usize = 10_000;
@@ -25,11 +25,11 @@ pub(crate) struct Residual {
     pub(crate) at_end: Truth,
     /// Whether an infinite run can violate the claim from here although no prefix of the run does.
     pub(crate) recurs: bool,
-    /// The sights that change it, with the residuals after them, by index.
-    pub(crate) after: BTreeMap<SightId, Vec<usize>>,
+    /// The labels that change it, with the residuals after them, by index.
+    pub(crate) after: BTreeMap<LabelId, Vec<usize>>,
     /// The residuals that lead here, by index.
     before: BTreeSet<usize>,
-    /// Whether a goal can follow.
+    /// Whether it is live: a residual that the search looks for can follow.
     is_live: bool,
     /// Whether the verdicts depend on which values occur.
     is_sampled: bool,
@@ -51,8 +51,8 @@ enum Mark {
 /// Which runs a search looks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// Those that violate the claim whatever follows.
-    Alarm,
+    /// Bad prefixes: runs that violate the claim whatever follows.
+    BadPrefix,
     /// Also complete ones that violate it.
     Complete,
     /// Also runs that would violate the claim if they were complete. The analysis of single
@@ -68,7 +68,7 @@ pub(crate) struct Residuals {
     numbers: BTreeMap<Formula, usize>,
     /// The number of residuals before any event.
     first: usize,
-    letters: Vec<(Letter, SightId)>,
+    letters: Vec<(Letter, LabelId)>,
     pub(crate) goal: Goal,
     /// How many steps were computed, and how many may be.
     pub(super) steps: u64,
@@ -117,24 +117,24 @@ impl Residuals {
         &self.all[..self.first]
     }
 
-    /// The sights that make a difference to some quantifier.
-    pub(crate) fn sights(&self) -> impl Iterator<Item = SightId> {
-        self.letters.iter().map(|(_, sight)| *sight)
+    /// The labels that make a difference to some quantifier.
+    pub(crate) fn labels(&self) -> impl Iterator<Item = LabelId> {
+        self.letters.iter().map(|(_, label)| *label)
     }
 
-    /// Adds the letter of a sight, and all residuals to which it leads.
-    pub(crate) fn add(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
-        self.close(letter, sight)?;
+    /// Adds the letter of a label, and all residuals to which it leads.
+    pub(crate) fn add(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
+        self.close(letter, label)?;
         if self.all.len() > self.many { self.refine() } else { Ok(()) }
     }
 
-    fn close(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
+    fn close(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
         let mut number = self.all.len();
-        (0..number).try_for_each(|known| self.step(known, letter, sight))?;
-        self.letters.push((letter, sight));
+        (0..number).try_for_each(|known| self.step(known, letter, label))?;
+        self.letters.push((letter, label));
         while number < self.all.len() {
-            for (letter, sight) in self.letters.clone() {
-                self.step(number, letter, sight)?;
+            for (letter, label) in self.letters.clone() {
+                self.step(number, letter, label)?;
             }
             number += 1;
         }
@@ -151,16 +151,16 @@ impl Residuals {
             .eq(self.first().iter().map(|residual| &residual.formula))
         {
             self.begin();
-            for (letter, sight) in std::mem::take(&mut self.letters) {
-                self.close(letter, sight)?;
+            for (letter, label) in std::mem::take(&mut self.letters) {
+                self.close(letter, label)?;
             }
         }
         self.many = 2 * self.all.len() + MANY;
         Ok(())
     }
 
-    fn step(&mut self, number: usize, letter: Letter, sight: SightId) -> Result<(), Refused> {
-        // A violation stays one.
+    fn step(&mut self, number: usize, letter: Letter, label: LabelId) -> Result<(), Refused> {
+        // No step undoes a violation.
         if self.all[number].now != Truth::False {
             return Ok(());
         }
@@ -179,10 +179,10 @@ impl Residuals {
         for next in &after {
             self.all[*next].before.insert(number);
             if self.all[*next].is_live {
-                self.enliven(number);
+                self.mark_live(number);
             }
         }
-        self.all[number].after.insert(sight, after);
+        self.all[number].after.insert(label, after);
         Ok(())
     }
 
@@ -213,13 +213,13 @@ impl Residuals {
         let now = self.automaton.is_true_now(residual.formula, &mut samples);
         let at_end = self.automaton.is_true_at_end(residual.formula, &mut samples);
         let is_changed = now != residual.now || at_end != residual.at_end;
-        let is_goal = now != Truth::False || self.goal != Goal::Alarm && at_end != Truth::False;
+        let is_goal = now != Truth::False || self.goal != Goal::BadPrefix && at_end != Truth::False;
         residual.is_sampled = !samples.is_empty() || matches!(at_end, Truth::Unknown(_));
         residual.now = now;
         residual.at_end = at_end;
         self.samples.extend(samples);
         if is_goal {
-            self.enliven(number);
+            self.mark_live(number);
         }
         is_changed
     }
@@ -253,7 +253,7 @@ impl Residuals {
     }
 
     /// Records that a goal can follow a residual, and those before it.
-    fn enliven(&mut self, number: usize) {
+    fn mark_live(&mut self, number: usize) {
         let mut left = vec![number];
         while let Some(number) = left.pop() {
             let residual = &mut self.all[number];
@@ -264,11 +264,11 @@ impl Residuals {
     }
 
     /// Whether a search ends when it reaches a residual.
-    pub(crate) fn is_alarm(&self, residual: &Residual) -> bool {
+    pub(crate) fn is_bad(&self, residual: &Residual) -> bool {
         residual.now != Truth::False || self.goal == Goal::Prefix && residual.at_end != Truth::False
     }
 
-    /// Whether a sight ends a residual. That does not matter if the sight is an alarm.
+    /// Whether a label ends a residual. That does not matter if the label is a bad transition.
     pub(crate) fn ends(&self, number: usize, after: &[usize]) -> bool {
         after.iter().all(|next| *next != number && self.all[*next].now == Truth::False)
     }
@@ -284,7 +284,7 @@ impl Residuals {
             self.all[number].mark =
                 if is_first && stays && self.automaton.is_lasting(residual.formula) {
                     Mark::Always
-                } else if residual.is_live && !self.is_alarm(residual) {
+                } else if residual.is_live && !self.is_bad(residual) {
                     if self.goal == Goal::Complete && residual.at_end != Truth::False {
                         due.push(marks.len());
                     }
@@ -297,13 +297,13 @@ impl Residuals {
         due
     }
 
-    /// Adds what a sight does to the marks. Returns whether the marks suffice to find every
+    /// Adds the rules of a label to a monitor. Returns whether the marks suffice to find every
     /// violation.
-    pub(crate) fn add_rules(&self, sight: SightId, rules: &mut Monitor) -> bool {
+    pub(crate) fn add_rules(&self, label: LabelId, rules: &mut Monitor) -> bool {
         let mut suffice = true;
         for (number, residual) in self.all.iter().enumerate() {
             let from = match residual.mark {
-                _ if !residual.is_live || self.is_alarm(residual) => continue,
+                _ if !residual.is_live || self.is_bad(residual) => continue,
                 Mark::None => {
                     suffice = false;
                     continue;
@@ -311,18 +311,18 @@ impl Residuals {
                 Mark::Always => None,
                 Mark::At(mark) => Some(mark),
             };
-            let Some(after) = residual.after.get(&sight) else { continue };
+            let Some(after) = residual.after.get(&label) else { continue };
             match from {
                 _ if !self.ends(number, after) => {}
-                Some(mark) => rules.end(mark, sight),
+                Some(mark) => rules.end(mark, label),
                 None => suffice = false,
             }
             for next in after.iter().filter(|next| **next != number).map(|next| &self.all[*next]) {
                 match next.mark {
-                    _ if self.is_alarm(next) => {
-                        rules.alarm(BadTransition { after: from, at: sight })
+                    _ if self.is_bad(next) => {
+                        rules.add_bad_transition(BadTransition { after: from, at: label })
                     }
-                    Mark::At(mark) => rules.enter(from, sight, mark),
+                    Mark::At(mark) => rules.enter(from, label, mark),
                     Mark::None | Mark::Always => {}
                 }
             }
@@ -336,8 +336,8 @@ impl Residuals {
         let due = self.add_marks(&mut marks);
         let mut rules = Monitor::new(marks);
         due.into_iter().for_each(|mark| rules.due(mark));
-        for sight in self.sights() {
-            assert!(self.add_rules(sight, &mut rules), "there are marks for all that is known");
+        for label in self.labels() {
+            assert!(self.add_rules(label, &mut rules), "there are marks for all that is known");
         }
         rules
     }

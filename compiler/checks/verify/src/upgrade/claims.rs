@@ -20,7 +20,7 @@ use evc_spec::Novelty;
 /// The number of events that stands for any number above one.
 const SEVERAL: usize = 2;
 
-/// Why a claim cannot be judged with these changed classes, if so.
+/// The reason, if a claim cannot be judged with these changed classes.
 pub(super) fn obstacle(
     reference: &Reference,
     novelties: &BTreeMap<DefId, Novelty>,
@@ -188,7 +188,8 @@ impl SilenceAnalysis<'_> {
             ExprKind::Quantified(quantifier, variables, body) => {
                 let body = self.proposition(body, good);
                 let events = body.events + self.events_among(variables);
-                // One value for all events relates them, and one event can be an old one.
+                // An existential value relates all events in its scope, and an existential event
+                // may be at an old node.
                 let is_universal = (*quantifier == Quantifier::Forall) == good;
                 match is_universal || events == 0 {
                     true => Dependence { events, ..body },

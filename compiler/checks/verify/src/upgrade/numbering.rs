@@ -7,11 +7,11 @@
 use evc_interp::Message;
 use evc_runtime::upgrade::Crossing;
 
-/// The place of each message of a version in the common table.
+/// The number of each message of a version in the common table.
 #[derive(Clone)]
 pub(crate) struct Numbering(pub(super) Vec<Entry>);
 
-/// The place of one message.
+/// The entry of one message.
 #[derive(Clone)]
 pub(super) struct Entry {
     pub number: u32,

@@ -57,7 +57,7 @@ pub(super) struct Variable {
     pub names: Vec<PartName>,
     pub ty: Ty,
     pub span: Span,
-    /// Whether the definition of the language finds it by its place alone.
+    /// Whether the definition of the language can identify it by its span alone.
     pub is_placed: bool,
     /// Whether the old version has it with the same definition.
     pub is_unchanged: bool,

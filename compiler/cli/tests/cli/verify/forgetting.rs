@@ -138,7 +138,7 @@ fn nothing_is_verified_if_what_is_forgotten_makes_a_difference() {
     });
     expect![[r#"
         guarantee ends: not evaluated: `[verify.forget]` forgets too much: `s answer 0` to `a` has an effect although all its rounds are old
-        guarantee ends: not evaluated: `[verify.forget]` forgets too much: what `s answer 25` to `a` does, or what a property observes of it, depends on what is forgotten
+        guarantee ends: not evaluated: `[verify.forget]` forgets too much: the effect of `s answer 25` to `a`, or its observation by a property, depends on the forgotten data
     "#]].assert_eq(&reasons.concat());
 }
 

@@ -3,7 +3,7 @@
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
 use super::*;
-use crate::ids::SightId;
+use crate::ids::LabelId;
 use crate::liveness::response::tests::response;
 use crate::model::{Links, Model, Network, Outputs};
 use crate::observer::Monitor;
@@ -56,16 +56,16 @@ impl Process for Player {
     }
 }
 
-fn sight(msg: Ball) -> SightId {
-    SightId::new(msg as u32)
+fn label(msg: Ball) -> LabelId {
+    LabelId::new(msg as u32)
 }
 
-/// An observer that sees each message as a sight.
+/// An observer that sees each message as a label.
 struct Watching(Monitor);
 
 impl Observer<Player> for Watching {
-    fn see(&mut self, _: Loc, msg: &Ball, _: &mut Vec<Send<Ball>>) -> Vec<SightId> {
-        vec![sight(*msg)]
+    fn see(&mut self, _: Loc, msg: &Ball, _: &mut Vec<Send<Ball>>) -> Vec<LabelId> {
+        vec![label(*msg)]
     }
 
     fn rules(&self) -> &Monitor {
@@ -89,14 +89,14 @@ fn game(plays: bool, ends: bool, network: Network) -> System<Player> {
 
 /// The end follows a serve, if so many nodes may stop.
 fn promise(stops: u32) -> Monitor {
-    let mut rules = response(sight(Ball::Serve), sight(Ball::Out));
+    let mut rules = response(label(Ball::Serve), label(Ball::Out));
     rules.let_stop(crate::Stops::any(stops));
     rules
 }
 
 fn liveness(system: &System<Player>, options: &Options) -> LivenessCheck<Player> {
-    let mut watcher = Watching(Monitor::default());
-    LivenessCheck::new(system, &mut watcher, None, options, &mut |_| ControlFlow::Continue(()))
+    let mut observer = Watching(Monitor::default());
+    LivenessCheck::new(system, &mut observer, None, options, &mut |_| ControlFlow::Continue(()))
 }
 
 /// The number of choices of the violating run, and how many of them repeat, for both values of
@@ -106,7 +106,7 @@ fn breaches(plays: bool, ends: bool, drop: u32) -> [Option<(usize, usize, bool)>
     let mut liveness = liveness(&system, &Options::SAFE);
     assert_eq!(liveness.limit(), None);
     [Keeping::Always, Keeping::Possible].map(|keeping| {
-        let found = liveness.runs.breach(&promise(0), keeping)?;
+        let found = liveness.runs.violating_run(&promise(0), keeping)?;
         Some((found.choices.len(), found.repeated, found.could_keep))
     })
 }
@@ -129,8 +129,13 @@ fn what_waits_on_a_link_arrives() {
     let fifo = |drop| Network { links: Links::Fifo, drop, ..Network::RELIABLE };
     for (plays, drop) in [(false, 0), (true, 0), (false, 1), (true, 1)] {
         let system = game(plays, true, fifo(drop));
-        let breach = liveness(&system, &Options::SAFE).runs.breach(&promise(0), Keeping::Always);
-        assert_eq!(breach.is_some(), drop > 0, "plays: {plays}, {drop} are lost: {breach:?}");
+        let violating_run =
+            liveness(&system, &Options::SAFE).runs.violating_run(&promise(0), Keeping::Always);
+        assert_eq!(
+            violating_run.is_some(),
+            drop > 0,
+            "plays: {plays}, {drop} are lost: {violating_run:?}"
+        );
     }
 }
 
@@ -147,10 +152,10 @@ fn what_lies_behind_a_limit_is_not_judged() {
     let mut few = liveness(&system, &options(Some(2), None));
     assert_eq!(few.limit(), Some(Limit::States(2)));
     assert_eq!((few.coverage().states, few.coverage().unexplored), (2, 1));
-    assert_eq!(few.runs.breach(&promise(0), Keeping::Always), None);
+    assert_eq!(few.runs.violating_run(&promise(0), Keeping::Always), None);
     let mut near = liveness(&system, &options(None, Some(1)));
     assert_eq!(near.limit(), Some(Limit::Depth(1)));
-    assert_eq!(near.runs.breach(&promise(0), Keeping::Always), None);
+    assert_eq!(near.runs.violating_run(&promise(0), Keeping::Always), None);
     let all = liveness(&system, &options(Some(3), Some(3)));
     assert_eq!(all.limit(), None);
 }
@@ -170,7 +175,7 @@ fn nodes_that_stop_leave_promises_open() {
     // The server has to tell the other player, who may have stopped.
     let system = game(false, true, Network::RELIABLE);
     let mut liveness = liveness(&system, &Options::SAFE);
-    let mut found = |stops| liveness.runs.breach(&promise(stops), Keeping::Always);
+    let mut found = |stops| liveness.runs.violating_run(&promise(stops), Keeping::Always);
     assert_eq!(found(0), None);
     let one = found(1).expect("the ball may not arrive");
     assert_eq!((one.choices.len(), one.repeated), (1, 0));
@@ -178,7 +183,7 @@ fn nodes_that_stop_leave_promises_open() {
 }
 
 #[test]
-fn among_many_states_a_short_circle_is_found_soon() {
+fn among_many_states_a_short_cycle_is_found_soon() {
     // Seven balls circulate among four players: 16,384 states, and no run ends.
     let players = ["a", "b", "c", "d"].map(Loc::new);
     let next = players.iter().cycle().skip(1);
@@ -196,11 +201,12 @@ fn among_many_states_a_short_circle_is_found_soon() {
     let mut watching = Calls(Monitor::default());
     let mut liveness = LivenessCheck::new(&system, &mut watching, None, &Options::SAFE, &mut on);
     assert_eq!(liveness.coverage().states, 4_u64.pow(7));
-    let [ball, never] = [0, 99].map(SightId::new);
-    let breach = liveness.runs.breach(&response(ball, never), Keeping::Always).unwrap();
-    assert!(liveness.runs.is_tired());
+    let [ball, never] = [0, 99].map(LabelId::new);
+    let violating_run =
+        liveness.runs.violating_run(&response(ball, never), Keeping::Always).unwrap();
+    assert!(liveness.runs.is_budget_spent());
     // Each ball has to complete a round.
-    assert_eq!((breach.choices.len(), breach.repeated), (29, 28));
+    assert_eq!((violating_run.choices.len(), violating_run.repeated), (29, 28));
 }
 
 /// Passes on every ball.
@@ -222,12 +228,12 @@ impl Process for Round {
     }
 }
 
-/// An observer that sees each ball as a sight.
+/// An observer that sees each ball as a label.
 struct Calls(Monitor);
 
 impl Observer<Round> for Calls {
-    fn see(&mut self, _: Loc, ball: &u32, _: &mut Vec<Send<u32>>) -> Vec<SightId> {
-        vec![SightId::new(*ball)]
+    fn see(&mut self, _: Loc, ball: &u32, _: &mut Vec<Send<u32>>) -> Vec<LabelId> {
+        vec![LabelId::new(*ball)]
     }
 
     fn rules(&self) -> &Monitor {

@@ -86,7 +86,7 @@ impl Naive<'_> {
     }
 
     /// Checks that a run is one, and returns to a wrong state or ends in one.
-    fn check(&self, found: &Broken) {
+    fn check(&self, found: &ViolatingPath) {
         let mut states = vec![0];
         for number in &found.edges {
             let at = *states.last().unwrap();
@@ -115,12 +115,12 @@ fn the_definition_says_the_same_of_random_graphs() {
             assert_eq!(can, naive.can_settle(state, &all, &homes));
         }
         for keeping in [Keeping::Always, Keeping::Possible] {
-            let found = broken(&graph, &wrong, keeping, &mut WORK_MAX.clone());
-            let soon = broken(&graph, &wrong, keeping, &mut 0);
+            let found = violating_path(&graph, &wrong, keeping, &mut WORK_MAX.clone());
+            let soon = violating_path(&graph, &wrong, keeping, &mut 0);
             assert_eq!(found.is_some(), naive.is_broken(keeping), "{keeping:?}");
             assert_eq!(soon.is_some(), found.is_some());
             found.iter().chain(&soon).for_each(|found| naive.check(found));
-            let length = |found: &Option<Broken>| found.as_ref().map(|own| own.edges.len());
+            let length = |found: &Option<ViolatingPath>| found.as_ref().map(|own| own.edges.len());
             assert!(length(&found) <= length(&soon));
             let kind = found.map(|found| (found.repeated.min(2), found.could_keep));
             *counts.entry((keeping == Keeping::Always, kind)).or_insert(0) += 1;

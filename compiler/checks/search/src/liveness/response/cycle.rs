@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::Open;
+use super::Unfulfilled;
 use super::fairness::SccMap;
 use crate::ids::MessageId;
 use crate::liveness::state_graph::Edge;
 
-/// The obligations of a path: what has to happen before it closes a fair cycle.
+/// The obligations of a path: the arrivals that have to happen before it closes a fair cycle.
 struct Obligations {
     /// The weakly fair arrivals that were possible in all its states, and did not happen.
     weak: BTreeSet<MessageId>,
@@ -56,19 +56,19 @@ impl Bits {
     }
 }
 
-impl Open<'_> {
+impl Unfulfilled<'_> {
     /// The shortest fair cycle through a state of a fair component, if it has fewer than `room`
     /// edges. Once no `work` is left, the cycle is short, but perhaps not shortest.
-    pub(super) fn circle(
+    pub(super) fn cycle(
         &self,
-        groups: &SccMap,
+        components: &SccMap,
         start: u32,
         room: usize,
         work: &mut usize,
     ) -> Option<Vec<u32>> {
-        let by_one = || self.roundabout(groups, start).filter(|circle| circle.len() < room);
+        let greedy = || self.greedy_cycle(components, start).filter(|cycle| cycle.len() < room);
         let mut bits = Bits::default();
-        let Some(due) = bits.add(self.graph.arrivals(start)) else { return by_one() };
+        let Some(due) = bits.add(self.graph.arrivals(start)) else { return greedy() };
         let strong = bits.of(self.strong_arrivals(start));
         let first = Packed { weak: due & !strong, strong, happened: 0 };
         // For each state, the possible arrivals that have bits, and the strongly fair ones.
@@ -79,16 +79,16 @@ impl Open<'_> {
             if length + 1 >= room {
                 return None;
             }
-            for (number, edge) in self.inside(groups, state) {
+            for (number, edge) in self.inside(components, state) {
                 if *work == 0 {
-                    return by_one();
+                    return greedy();
                 }
                 *work -= 1;
                 let (all, strong) = match possible.get(&edge.to) {
                     Some(known) => *known,
                     None => {
                         let strong = bits.add(self.strong_arrivals(edge.to));
-                        let Some(strong) = strong else { return by_one() };
+                        let Some(strong) = strong else { return greedy() };
                         let all = bits.of(self.graph.arrivals(edge.to));
                         *possible.entry(edge.to).or_insert((all, strong))
                     }
@@ -112,26 +112,26 @@ impl Open<'_> {
 
     /// A fair cycle through a state. It meets the obligations one by one, each by the shortest
     /// path.
-    fn roundabout(&self, groups: &SccMap, start: u32) -> Option<Vec<u32>> {
+    fn greedy_cycle(&self, components: &SccMap, start: u32) -> Option<Vec<u32>> {
         let strong: BTreeMap<_, _> = self.strong_arrivals(start).map(|own| (own, false)).collect();
         let weak = self.graph.arrivals(start).filter(|own| !strong.contains_key(own)).collect();
         let mut open = Obligations { weak, strong };
         let mut at = start;
-        let mut circle = Vec::new();
-        while !open.are_met() || at != start || circle.is_empty() {
+        let mut cycle = Vec::new();
+        while !open.are_met() || at != start || cycle.is_empty() {
             let are_met = open.are_met();
             let is_step = |edge: Edge| match are_met {
                 true => edge.to == start,
                 false => self.meets_one(&open, edge),
             };
-            for number in self.shortest(groups, at, is_step)? {
+            for number in self.shortest(components, at, is_step)? {
                 let edge = self.graph.edge(number);
                 self.follow(&mut open, edge);
                 at = edge.to;
-                circle.push(number);
+                cycle.push(number);
             }
         }
-        Some(circle)
+        Some(cycle)
     }
 
     /// Whether an edge meets one of the obligations.
@@ -163,14 +163,14 @@ impl Open<'_> {
     /// true.
     fn shortest(
         &self,
-        groups: &SccMap,
+        components: &SccMap,
         start: u32,
         is_last: impl Fn(Edge) -> bool,
     ) -> Option<Vec<u32>> {
         let mut reached = BTreeMap::from([(start, None)]);
         let mut next = VecDeque::from([start]);
         while let Some(at) = next.pop_front() {
-            for (number, edge) in self.inside(groups, at) {
+            for (number, edge) in self.inside(components, at) {
                 if is_last(edge) {
                     return Some(back(&reached, at, number));
                 }

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::{NONE, Open};
+use super::{NONE, Unfulfilled};
 use crate::ids::MessageId;
 
 /// The components, by number.
@@ -21,7 +21,7 @@ pub(in crate::liveness) struct SccMap {
     of: Vec<u32>,
     /// For each component, whether the property can still be fulfilled, as far as the graph was
     /// explored.
-    can_keep: Vec<bool>,
+    can_fulfil: Vec<bool>,
     /// For each component, whether a run can stay in it for ever with every message delivered.
     fair: Vec<bool>,
     /// The states that have to be divided into components again.
@@ -37,20 +37,23 @@ struct Visit {
 
 impl SccMap {
     /// The components that can be reached from some states.
-    pub(in crate::liveness) fn new(open: &Open<'_>, roots: impl IntoIterator<Item = u32>) -> Self {
+    pub(in crate::liveness) fn new(
+        open: &Unfulfilled<'_>,
+        roots: impl IntoIterator<Item = u32>,
+    ) -> Self {
         let len = open.graph.len();
-        let mut groups = Self { of: vec![NONE; len], ..Self::default() };
-        groups.divide(open, roots);
-        while !groups.undivided.is_empty() {
-            let states = std::mem::take(&mut groups.undivided);
-            states.iter().for_each(|state| write(&mut groups.of, *state, NONE));
-            groups.divide(open, states);
+        let mut components = Self { of: vec![NONE; len], ..Self::default() };
+        components.divide(open, roots);
+        while !components.undivided.is_empty() {
+            let states = std::mem::take(&mut components.undivided);
+            states.iter().for_each(|state| write(&mut components.of, *state, NONE));
+            components.divide(open, states);
         }
-        groups
+        components
     }
 
     /// Finds the components of the states that have none, and can be reached from some states.
-    fn divide(&mut self, open: &Open<'_>, roots: impl IntoIterator<Item = u32>) {
+    fn divide(&mut self, open: &Unfulfilled<'_>, roots: impl IntoIterator<Item = u32>) {
         // For each state, its number in the order of the visit, and the least such number that it
         // leads back to.
         let mut order = vec![NONE; self.of.len()];
@@ -72,7 +75,7 @@ impl SccMap {
                 let state = *state;
                 let next = edges.next();
                 match next.map(|next| open.graph.edge(next)) {
-                    Some(edge) if open.keeps(edge) || !open.has(edge) => {}
+                    Some(edge) if open.is_fulfilling(edge) || !open.has(edge) => {}
                     Some(edge) if self.of(edge.to) != NONE => {}
                     Some(edge) if read(&order, edge.to) == NONE => found = Some(edge.to),
                     Some(edge) => {
@@ -87,7 +90,8 @@ impl SccMap {
                         }
                         if read(&low, state) == read(&order, state) {
                             let first = waiting.iter().rposition(|other| *other == state);
-                            let first = first.expect("a state waits until its group is complete");
+                            let first =
+                                first.expect("a state waits until its component is complete");
                             self.complete(open, &waiting[first..]);
                             waiting.truncate(first);
                         }
@@ -97,14 +101,14 @@ impl SccMap {
         }
     }
 
-    fn complete(&mut self, open: &Open<'_>, members: &[u32]) {
+    fn complete(&mut self, open: &Unfulfilled<'_>, members: &[u32]) {
         let number = self.fair.len() as u32;
         members.iter().for_each(|state| write(&mut self.of, *state, number));
-        let can_keep = members.iter().any(|state| {
+        let can_fulfil = members.iter().any(|state| {
             let mut edges = open.graph.edges(*state).filter(|(_, edge)| open.has(*edge));
-            let leaves = |to| self.of(to) != number && self.can_keep(to);
+            let leaves = |to| self.of(to) != number && self.can_fulfil(to);
             !open.graph.is_explored(*state)
-                || edges.any(|(_, edge)| open.keeps(edge) || leaves(edge.to))
+                || edges.any(|(_, edge)| open.is_fulfilling(edge) || leaves(edge.to))
         });
         let mut is_fair = self.stays(open, members);
         if is_fair && open.has_strong {
@@ -115,12 +119,12 @@ impl SccMap {
             };
             self.undivided.extend(members.iter().filter(is_left));
         }
-        self.can_keep.push(can_keep);
+        self.can_fulfil.push(can_fulfil);
         self.fair.push(is_fair);
     }
 
     /// The strongly fair arrivals that are possible in a component, but not by an edge inside it.
-    fn starved(&self, open: &Open<'_>, members: &[u32]) -> BTreeSet<MessageId> {
+    fn starved(&self, open: &Unfulfilled<'_>, members: &[u32]) -> BTreeSet<MessageId> {
         let mut starved: BTreeSet<MessageId> =
             members.iter().flat_map(|state| open.strong_arrivals(*state)).collect();
         let inside = members.iter().flat_map(|state| open.inside(self, *state));
@@ -132,7 +136,7 @@ impl SccMap {
 
     /// Whether a weakly fair run can stay in a component for ever: some message is delivered
     /// infinitely often, and no message is always deliverable but never delivered.
-    fn stays(&self, open: &Open<'_>, members: &[u32]) -> bool {
+    fn stays(&self, open: &Unfulfilled<'_>, members: &[u32]) -> bool {
         let mut inside = members.iter().flat_map(|state| open.inside(self, *state)).peekable();
         if inside.peek().is_none() {
             return false;
@@ -152,8 +156,8 @@ impl SccMap {
     }
 
     /// Whether the property can still be fulfilled from a state, as far as the graph was explored.
-    pub(super) fn can_keep(&self, state: u32) -> bool {
-        self.can_keep[self.of(state) as usize]
+    pub(super) fn can_fulfil(&self, state: u32) -> bool {
+        self.can_fulfil[self.of(state) as usize]
     }
 
     /// Whether a run can stay in the component of a state for ever.

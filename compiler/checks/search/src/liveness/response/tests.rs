@@ -3,28 +3,28 @@
 use evc_runtime::rng::Rng;
 
 use super::*;
-use crate::ids::{Id as _, NodeId, SightId};
+use crate::ids::{Id as _, LabelId, NodeId};
 use crate::liveness::state_graph::Event;
 use crate::observer::MonitorState;
 
-/// The sight that triggers the property, the one that fulfils it, and one that does neither.
-const CALL: SightId = SightId::new(0);
-const KEEP: SightId = SightId::new(1);
-const OTHER: SightId = SightId::new(2);
+/// The label that triggers the property, the one that fulfils it, and one that does neither.
+const CALL: LabelId = LabelId::new(0);
+const KEEP: LabelId = LabelId::new(1);
+const OTHER: LabelId = LabelId::new(2);
 
-/// For each explored state, its edges: the next state, the message delivered and the sights.
-type Edges<'a> = &'a [&'a [(u32, Option<u32>, &'a [SightId])]];
+/// For each explored state, its edges: the next state, the message delivered and the labels.
+type Edges<'a> = &'a [&'a [(u32, Option<u32>, &'a [LabelId])]];
 
 fn graph(edges: Edges<'_>, len: usize) -> Graph {
     let mut graph = Graph::default();
     for state in edges {
         let mut own = Vec::new();
-        for (to, arrival, sights) in *state {
+        for (to, arrival, labels) in *state {
             let event = graph.events.push(Event {
                 arrival: arrival.map(MessageId::new),
                 is_strong: false,
                 node: NodeId::new(0),
-                sights: sights.to_vec(),
+                labels: labels.to_vec(),
                 is_lie: false,
             });
             own.push(Edge { to: *to, event });
@@ -36,14 +36,19 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
 }
 
 /// A monitor in which `keep` has to follow `call`.
-pub(crate) fn response(call: SightId, keep: SightId) -> Monitor {
+pub(crate) fn response(call: LabelId, keep: LabelId) -> Monitor {
     let mut rules = Monitor::new(vec![MonitorState::new(None, [call].into(), [keep].into())]);
     rules.due(0);
     rules
 }
 
-fn shortest(graph: &Graph, rules: &Monitor, keeping: Keeping, mut work: usize) -> Option<Broken> {
-    broken(graph, &Product::new(graph, rules), rules, keeping, &mut work)
+fn shortest(
+    graph: &Graph,
+    rules: &Monitor,
+    keeping: Keeping,
+    mut work: usize,
+) -> Option<ViolatingPath> {
+    violating_path(graph, &Product::new(graph, rules), rules, keeping, &mut work)
 }
 
 /// The edges of the run in which `KEEP` does not follow `CALL`, and how many of them repeat.
@@ -96,7 +101,7 @@ fn a_message_is_not_late_for_ever() {
 }
 
 #[test]
-fn a_circle_waits_for_every_message_that_is_due() {
+fn a_cycle_waits_for_every_message_that_is_due() {
     // From the second state, two messages are delivered in separate cycles; both have to be.
     let edges: Edges<'_> = &[
         &[(1, Some(0), &[CALL])],
@@ -112,8 +117,8 @@ struct Naive<'a> {
     graph: &'a Graph,
     /// The states in which the property can be open.
     open: BTreeSet<u32>,
-    /// The sights that fulfil it.
-    until: &'a BTreeSet<SightId>,
+    /// The labels that fulfil it.
+    until: &'a BTreeSet<LabelId>,
 }
 
 impl<'a> Naive<'a> {
@@ -126,13 +131,13 @@ impl<'a> Naive<'a> {
             let mut more = pairs.clone();
             for (state, mark) in &pairs {
                 for (_, edge) in graph.edges(*state) {
-                    let sights = &graph.events[edge.event].sights;
-                    let ends = |mark: usize| sights.iter().any(|at| marks[mark].until.contains(at));
+                    let labels = &graph.events[edge.event].labels;
+                    let ends = |mark: usize| labels.iter().any(|at| marks[mark].until.contains(at));
                     if !mark.is_some_and(ends) {
                         more.insert((edge.to, *mark));
                     }
                     for (next, own) in marks.iter().enumerate() {
-                        if sights.iter().any(|at| own.from.contains(&(*mark, *at))) {
+                        if labels.iter().any(|at| own.from.contains(&(*mark, *at))) {
                             more.insert((edge.to, Some(next)));
                         }
                     }
@@ -148,8 +153,8 @@ impl<'a> Naive<'a> {
         Self { graph, open: open.map(|(state, _)| state).collect(), until: &marks[last].until }
     }
 
-    fn keeps(&self, edge: Edge) -> bool {
-        self.graph.events[edge.event].sights.iter().any(|sight| self.until.contains(sight))
+    fn is_fulfilling(&self, edge: Edge) -> bool {
+        self.graph.events[edge.event].labels.iter().any(|label| self.until.contains(label))
     }
 
     /// The states that a run can reach from `start` without fulfilling the property.
@@ -158,7 +163,7 @@ impl<'a> Naive<'a> {
         let mut next = vec![start];
         while let Some(state) = next.pop() {
             for (_, edge) in self.graph.edges(state) {
-                if !self.keeps(edge) && within.contains(&edge.to) && found.insert(edge.to) {
+                if !self.is_fulfilling(edge) && within.contains(&edge.to) && found.insert(edge.to) {
                     next.push(edge.to);
                 }
             }
@@ -169,7 +174,7 @@ impl<'a> Naive<'a> {
     /// Whether a fair run can stay in exactly these states for ever.
     fn is_fair(&self, states: &BTreeSet<u32>) -> bool {
         let edges = || states.iter().flat_map(|state| self.graph.edges(*state));
-        let inside = |edge: &Edge| states.contains(&edge.to) && !self.keeps(*edge);
+        let inside = |edge: &Edge| states.contains(&edge.to) && !self.is_fulfilling(*edge);
         let arrives = |message: MessageId| {
             edges().any(|(_, edge)| inside(&edge) && self.graph.arrival(edge) == Some(message))
                 || is_excused(self.graph, states, message)
@@ -178,16 +183,17 @@ impl<'a> Naive<'a> {
             && edges().filter_map(|(_, edge)| self.graph.arrival(edge)).all(arrives)
     }
 
-    fn can_keep(&self, state: u32) -> bool {
+    fn can_fulfil(&self, state: u32) -> bool {
         let mut reached = self.from(state, &self.open);
         reached.insert(state);
         reached.iter().any(|state| {
-            !self.graph.is_explored(*state) || self.graph.edges(*state).any(|(_, e)| self.keeps(e))
+            !self.graph.is_explored(*state)
+                || self.graph.edges(*state).any(|(_, e)| self.is_fulfilling(e))
         })
     }
 
     fn is_broken(&self, keeping: Keeping) -> bool {
-        let counts = |state: &u32| keeping == Keeping::Always || !self.can_keep(*state);
+        let counts = |state: &u32| keeping == Keeping::Always || !self.can_fulfil(*state);
         let ends = |state: &u32| {
             self.graph.is_explored(*state) && self.graph.arrivals(*state).next().is_none()
         };
@@ -200,7 +206,7 @@ impl<'a> Naive<'a> {
     }
 
     /// Checks that a run violates the property.
-    fn check(&self, found: &Broken) {
+    fn check(&self, found: &ViolatingPath) {
         let edges: Vec<Edge> = found.edges.iter().map(|edge| self.graph.edge(*edge)).collect();
         let mut at = 0;
         let mut states = vec![0];
@@ -214,7 +220,7 @@ impl<'a> Naive<'a> {
             assert!(self.graph.arrivals(at).next().is_none());
         } else {
             assert_eq!(states[first], at, "it comes back");
-            assert!(!edges[first..].iter().any(|edge| self.keeps(*edge)));
+            assert!(!edges[first..].iter().any(|edge| self.is_fulfilling(*edge)));
             assert_fair(self.graph, &found.edges[first..]);
         }
         assert!(self.open.contains(&states[first]));
@@ -246,20 +252,20 @@ pub(in crate::liveness) fn assert_fair(graph: &Graph, cycle: &[u32]) {
 pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
     let mut graph = Graph::default();
     let strong = rng.below(2) * rng.below(8);
-    for (arrival, sights) in [None, Some(0), Some(1), Some(2)]
+    for (arrival, labels) in [None, Some(0), Some(1), Some(2)]
         .into_iter()
         .flat_map(|arrival| [vec![], vec![CALL], vec![KEEP], vec![OTHER]].map(|own| (arrival, own)))
     {
         let is_strong = arrival.is_some_and(|arrival| strong >> arrival & 1 == 1);
         let arrival = arrival.map(MessageId::new);
         let node = NodeId::new(0);
-        graph.events.push(Event { arrival, is_strong, node, sights, is_lie: false });
+        graph.events.push(Event { arrival, is_strong, node, labels, is_lie: false });
     }
     let len = rng.within(2, 6);
     let explored = if rng.below(4) == 0 { len - 1 } else { len };
     for _ in 0..explored {
         let edges = (0..rng.below(4)).map(|_| {
-            // Most edges have no sights.
+            // Most edges have no labels.
             let seen = if rng.below(3) == 0 { rng.below(4) } else { 0 };
             let event = EventId::new((rng.below(4) * 4 + seen) as u32);
             Edge { to: rng.below(len) as u32, event }
@@ -273,12 +279,12 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
 #[test]
 fn the_definition_says_the_same_of_random_graphs() {
     let mut rng = Rng::new(7);
-    let mark = |after, at: &[SightId], until: &[SightId]| {
+    let mark = |after, at: &[LabelId], until: &[LabelId]| {
         MonitorState::new(after, at.iter().copied().collect(), until.iter().copied().collect())
     };
     let promises = [
         vec![mark(None, &[CALL], &[KEEP])],
-        // Sights before the trigger fulfil it, too.
+        // Labels before the trigger fulfil it, too.
         vec![mark(None, &[], &[KEEP]), mark(Some(0), &[CALL], &[KEEP])],
         vec![mark(None, &[CALL], &[KEEP]), mark(Some(0), &[OTHER], &[KEEP])],
         // Two marks lead to each other.
@@ -305,7 +311,8 @@ fn the_definition_says_the_same_of_random_graphs() {
                 assert_eq!(found.is_some(), naive.is_broken(keeping));
                 assert_eq!(soon.is_some(), found.is_some());
                 found.iter().chain(&soon).for_each(|found| naive.check(found));
-                let length = |found: &Option<Broken>| found.as_ref().map(|own| own.edges.len());
+                let length =
+                    |found: &Option<ViolatingPath>| found.as_ref().map(|own| own.edges.len());
                 assert!(length(&found) <= length(&soon));
                 let kind = found.map(|found| found.repeated.min(3));
                 *counts.entry((keeping == Keeping::Always, kind)).or_insert(0) += 1;
@@ -322,7 +329,7 @@ fn a_search_that_ends_before_its_first_step_shows_no_violation() {
     let mut rules = Monitor::new(vec![open]);
     rules.due(0);
     let mut runs = crate::StateGraph::<()>::new(Vec::new());
-    assert!(runs.breach(&rules, Keeping::Always).is_none());
+    assert!(runs.violating_run(&rules, Keeping::Always).is_none());
 }
 
 #[test]

@@ -33,7 +33,7 @@ pub(super) enum Unknown {
     Conflicts(MessageId),
 }
 
-/// The message or action whose choices are sufficient in a state; `None` if all are needed.
+/// The message or action whose choices are an ample set in a state; `None` if all are needed.
 pub(super) type Selection = Result<Option<MessageId>, Unknown>;
 
 /// Buffers for one selection after another.

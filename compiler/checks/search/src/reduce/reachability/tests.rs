@@ -1,16 +1,20 @@
 use super::*;
 use crate::model::Network;
-use crate::observer::Blind;
+use crate::observer::NullObserver;
 use crate::tests::fixtures::{freely, pair, ring};
 
 fn steps<P: Process>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
-    let reachability =
-        LocalReachability::new(system, &mut Blind(Monitor::default()), steps_max, &mut freely)?;
+    let reachability = LocalReachability::new(
+        system,
+        &mut NullObserver(Monitor::default()),
+        steps_max,
+        &mut freely,
+    )?;
     Some((reachability.steps(), reachability.faults()))
 }
 
 #[test]
-fn a_soup_has_the_steps_of_each_process_alone() {
+fn the_local_analysis_has_the_steps_of_each_process_alone() {
     // a token with 3 hops, then 2, 1 and 0, each at one of two passers that store nothing
     let system = System::new(pair(None, &[(0, 3)], Network::RELIABLE)).unwrap();
     assert_eq!(steps(&system, 4), Some((4, 0)));

@@ -17,7 +17,7 @@ use crate::tests::fixtures::{freely, overflow};
 /// The number of random systems.
 const SYSTEMS: u64 = 600;
 
-/// The number of states of a process, of messages, and of sights.
+/// The number of states of a process, of messages, and of labels.
 const FEW: u64 = 3;
 
 /// The limits of each search.
@@ -26,7 +26,7 @@ const OPTIONS: Options = Options { states_max: Some(3_000), ..Options::SAFE };
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Say {
     Word(u64),
-    /// For the observer: the state before a step, and its sight if it has one.
+    /// For the observer: the state before a step, and its label if it has one.
     Step(u64, Option<u32>),
 }
 
@@ -51,8 +51,8 @@ impl Process for Repeater {
         if rng.below(30) == 0 {
             return Err(overflow());
         }
-        let sight = (rng.below(2) == 0).then(|| rng.below(FEW) as u32);
-        fx.send(loc(self.node), Say::Step(self.state, sight));
+        let label = (rng.below(2) == 0).then(|| rng.below(FEW) as u32);
+        fx.send(loc(self.node), Say::Step(self.state, label));
         if rng.below(3) == 0 {
             self.state = rng.below(FEW);
         }
@@ -88,10 +88,10 @@ struct Eye {
 }
 
 impl Observer<Repeater> for Eye {
-    fn see(&mut self, loc: Loc, msg: &Say, sends: &mut Vec<Send<Say>>) -> Vec<SightId> {
-        let Say::Step(state, sight) = sends.remove(0).msg else { panic!("it comes first") };
+    fn see(&mut self, loc: Loc, msg: &Say, sends: &mut Vec<Send<Say>>) -> Vec<LabelId> {
+        let Say::Step(state, label) = sends.remove(0).msg else { panic!("it comes first") };
         self.steps.insert((loc, state, msg.clone()));
-        sight.map(SightId::new).into_iter().collect()
+        label.map(LabelId::new).into_iter().collect()
     }
 
     fn rules(&self) -> &Monitor {
@@ -127,13 +127,13 @@ fn system(seed: u64, rng: &mut Rng) -> System<Repeater> {
     system.with_clients(clients.into_iter().collect()).unwrap()
 }
 
-/// A monitor for a sequence of random sights, which other sights can interrupt.
+/// A monitor for a sequence of random labels, which other labels can interrupt.
 fn sequence(rng: &mut Rng) -> Monitor {
-    let mut sight = || SightId::new(rng.below(FEW + 1) as u32);
+    let mut label = || LabelId::new(rng.below(FEW + 1) as u32);
     let mark =
-        |mark: usize| MonitorState::new(mark.checked_sub(1), [sight()].into(), [sight()].into());
+        |mark: usize| MonitorState::new(mark.checked_sub(1), [label()].into(), [label()].into());
     let mut rules = Monitor::new((0..3).map(mark).collect());
-    rules.alarm(BadTransition { after: Some(2), at: sight() });
+    rules.add_bad_transition(BadTransition { after: Some(2), at: label() });
     rules
 }
 
@@ -145,7 +145,7 @@ fn automaton(rng: &mut Rng) -> Monitor {
         refined.push((0..FEW as u32).filter_map(step));
     }
     let mut rules = Monitor::refining(refined);
-    (0..FEW as u32).for_each(|sight| _ = rules.take(vec![Some(sight)]));
+    (0..FEW as u32).for_each(|label| _ = rules.take(vec![Some(label)]));
     rules
 }
 
@@ -157,9 +157,10 @@ fn search(
     has_stages: bool,
     mut saturation: Option<&mut Saturation>,
 ) -> Report<Say> {
-    let blind = &mut Eye { rules: Monitor::default(), steps: BTreeSet::new() };
+    let null_observer = &mut Eye { rules: Monitor::default(), steps: BTreeSet::new() };
     let has_symmetry = saturation.is_some() && system.network.copies == 2;
-    let mut symmetry = has_symmetry.then(|| Symmetry::new(system, None, blind, &mut freely));
+    let mut symmetry =
+        has_symmetry.then(|| Symmetry::new(system, None, null_observer, &mut freely));
     loop {
         let orders = saturation.as_deref_mut().map_or(Orders::All, Orders::Saturated);
         let reduction = Reduction { quotient: None, symmetry: symmetry.as_mut(), orders };

@@ -1,16 +1,16 @@
 //! Automorphisms: permutations of nodes that map runs to runs.
 //!
-//! Interchangeable nodes are not recognised in the text of a specification, but by what their
-//! processes do. An automorphism maps each node to a node, and the processes and messages of a node
-//! to those of its image. It starts with the initial state. Whenever a process handles a message,
-//! the image of the process must handle the image of the message, and the result must be the image
-//! of the result. As long as this holds for all steps, the image of a run is a run. Values are
-//! mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps `a` to `b`
-//! maps 1 to 2.
+//! Interchangeable nodes are not recognised in the text of a specification, but by the behaviour of
+//! their processes. An automorphism maps each node to a node, and the processes and messages of a
+//! node to those of its image. It starts with the initial state. Whenever a process handles a
+//! message, the image of the process must handle the image of the message, and the result must be
+//! the image of the result. As long as this holds for all steps, the image of a run is a run.
+//! Values are mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps
+//! `a` to `b` maps 1 to 2.
 
 use evc_runtime::Process;
 
-use crate::bijection::{Pairing, Shown};
+use crate::bijection::{Bijection, LabelImages};
 use crate::ids::{Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages};
 use crate::observer::Observer;
 use crate::space::channel::arrived;
@@ -24,31 +24,31 @@ pub(crate) struct Automorphism {
     /// nodes, and the initial messages.
     first: IdVec<MessageId, MessageId>,
     /// For each node, the images of its processes.
-    processes: IdVec<NodeId, Pairing<ProcessId>>,
-    messages: Pairing<MessageId>,
-    shown: Shown,
+    processes: IdVec<NodeId, Bijection<ProcessId>>,
+    messages: Bijection<MessageId>,
+    label_images: LabelImages,
 }
 
 impl Automorphism {
     /// The automorphism with those images of boot messages and initial messages.
     pub(crate) fn new(first: IdVec<MessageId, MessageId>) -> Self {
         let processes = IdVec::new();
-        let messages = Pairing::new();
-        let shown = Shown::new();
-        Self { first, processes, messages, shown }
+        let messages = Bijection::new();
+        let label_images = LabelImages::new();
+        Self { first, processes, messages, label_images }
     }
 
-    /// Prepares it for a search with new numbers of processes and messages. Sights keep their
+    /// Prepares it for a search with new numbers of processes and messages. Labels keep their
     /// numbers.
     pub(crate) fn begin(&mut self, initial: &PackedState) {
         let process = |node: NodeId| initial.nodes[node].process();
         let processes = initial.nodes.ids().map(|node| {
-            let mut pairing = Pairing::new();
-            pairing.join(process(node), process(self.node(node)));
-            pairing
+            let mut bijection = Bijection::new();
+            bijection.join(process(node), process(self.node(node)));
+            bijection
         });
         self.processes = processes.collect();
-        self.messages = Pairing::new();
+        self.messages = Bijection::new();
         // Boot messages and initial messages have the same numbers in every search.
         for (one, other) in self.first.entries() {
             self.messages.join(one, *other);
@@ -74,9 +74,9 @@ impl Automorphism {
         rest
     }
 
-    /// Pairs of the sights of a step and the sights of its image.
-    pub(crate) fn shown(&self) -> &Shown {
-        &self.shown
+    /// Pairs of the labels of a step and the labels of its image.
+    pub(crate) fn label_images(&self) -> &LabelImages {
+        &self.label_images
     }
 
     /// The image of a message, if it is known.
@@ -120,12 +120,13 @@ impl Automorphism {
         &mut self,
         number: OutcomeId,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> bool {
         let (process, message) = cache.made(number);
         let node = cache.destination(message);
         let images = self.processes[node].get(process).zip(self.message(message));
-        let image = images.and_then(|(process, message)| cache.alone(process, message, watcher));
+        let image =
+            images.and_then(|(process, message)| cache.step_outcome(process, message, observer));
         image.is_some_and(|image| {
             let [after, other] = [number, image].map(|number| cache.outcome(number).process);
             self.join(node, cache.outcome(number), cache.outcome(image), cache)
@@ -148,8 +149,8 @@ impl Automorphism {
         {
             return false;
         }
-        if !(one.effect.sights.is_empty() && other.effect.sights.is_empty()) {
-            self.shown.insert((one.effect.sights.clone(), other.effect.sights.clone()));
+        if !(one.effect.labels.is_empty() && other.effect.labels.is_empty()) {
+            self.label_images.insert((one.effect.labels.clone(), other.effect.labels.clone()));
         }
         let sent = |outcome: &Outcome, to: NodeId| -> Vec<MessageId> {
             let sent = outcome.effect.flights.iter().copied();
@@ -173,16 +174,16 @@ impl Automorphism {
     }
 
     /// The image of a component of a node, if all its parts have one.
-    pub(crate) fn place<P: Process>(
+    pub(crate) fn component<P: Process>(
         &self,
         node: NodeId,
-        place: &[u32],
+        component: &[u32],
         cache: &TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
-        let state = NodeState::of(place);
+        let state = NodeState::of(component);
         let image = self.processes[node].get(state.process())?;
         let mut images = vec![NodeState::new(image, state.boots()).number()];
-        for flight in messages(place) {
+        for flight in messages(component) {
             images = arrived(cache, images, self.message(flight)?);
         }
         Some(images)
@@ -190,6 +191,6 @@ impl Automorphism {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.messages.bytes() + self.processes.iter().map(Pairing::bytes).sum::<u64>()
+        self.messages.bytes() + self.processes.iter().map(Bijection::bytes).sum::<u64>()
     }
 }

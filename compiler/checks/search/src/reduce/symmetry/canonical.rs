@@ -11,7 +11,7 @@ use std::hint::select_unpredictable;
 
 use evc_runtime::Process;
 
-use crate::ids::{ComponentId, Id as _, IdVec, NodeId, component};
+use crate::ids::{ComponentId, Id as _, IdVec, NodeId, component_at};
 use crate::reduce::symmetry::automorphism::Automorphism;
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
@@ -113,13 +113,14 @@ impl Images {
                 // The image of a component may itself be a new component.
                 while images.len() / self.count < collapsed.count(node) {
                     let start = images.len();
-                    let place = images.len() / self.count;
-                    let place = collapsed.place(node, ComponentId::new(place as u32)).to_vec();
+                    let component = images.len() / self.count;
+                    let component =
+                        collapsed.component(node, ComponentId::new(component as u32)).to_vec();
                     // Each placeholder is replaced, here or by `compose`.
                     images.resize(start + self.count, ComponentId::NONE);
                     for at in &whole {
                         let automorphism = &automorphisms[*at];
-                        let Some(image) = automorphism.place(node, &place, cache) else {
+                        let Some(image) = automorphism.component(node, &component, cache) else {
                             return false;
                         };
                         let image =
@@ -143,10 +144,10 @@ impl Images {
                 let between = automorphisms[first].node(node);
                 let known = self.least[node].len();
                 let all = self.components[node].len() / self.count;
-                for place in known..all {
-                    let image = self.place(node, ComponentId::new(place as u32), first);
-                    let image = self.place(between, image, second);
-                    self.components[node][place * self.count + at] = image;
+                for component in known..all {
+                    let image = self.component(node, ComponentId::new(component as u32), first);
+                    let image = self.component(between, image, second);
+                    self.components[node][component * self.count + at] = image;
                 }
             }
         }
@@ -156,14 +157,14 @@ impl Images {
     fn compare(&mut self) {
         let first = self.order[0];
         for node in self.components.ids() {
-            for place in self.least[node].len()..self.components[node].len() / self.count {
-                let place = ComponentId::new(place as u32);
+            for component in self.least[node].len()..self.components[node].len() / self.count {
+                let component = ComponentId::new(component as u32);
                 let mut least = Least::NONE;
                 if node == first {
-                    least.add(place, IDENTITY);
+                    least.add(component, IDENTITY);
                 }
                 for at in (0..self.count).filter(|at| self.sources[*at][first] == node) {
-                    least.add(self.place(node, place, at), 2 << at);
+                    least.add(self.component(node, component, at), 2 << at);
                 }
                 let number = *self.numbers.entry(least.set).or_insert_with(|| {
                     self.sets.push(least.set);
@@ -175,23 +176,23 @@ impl Images {
     }
 
     /// The image of a component under an automorphism.
-    fn place(&self, node: NodeId, place: ComponentId, automorphism: usize) -> ComponentId {
-        self.components[node][place.index() * self.count + automorphism]
+    fn component(&self, node: NodeId, component: ComponentId, automorphism: usize) -> ComponentId {
+        self.components[node][component.index() * self.count + automorphism]
     }
 
     /// The component of a node in the image of a state.
     pub(crate) fn image(&self, row: &[u32], automorphism: usize, node: NodeId) -> ComponentId {
         let source = self.sources[automorphism][node];
-        self.place(source, component(row, source.column()), automorphism)
+        self.component(source, component_at(row, source.column()), automorphism)
     }
 
     /// Replaces a state by the least of its images. Returns the automorphism that produces it,
     /// unless that is the identity.
-    pub(crate) fn settle(&self, row: &mut [u32], room: &mut Vec<u32>) -> Option<usize> {
+    pub(crate) fn canonicalize(&self, row: &mut [u32], buffer: &mut Vec<u32>) -> Option<usize> {
         let (_, others) = self.order.split_first().filter(|_| self.count > 0)?;
         let mut least = Least::NONE;
         for (node, components) in self.least.entries() {
-            let (image, set) = components[component(row, node.column())];
+            let (image, set) = components[component_at(row, node.column())];
             least.add(image, self.sets[set as usize]);
         }
         for node in others {
@@ -202,22 +203,23 @@ impl Images {
             while left != 0 {
                 let bit = left & left.wrapping_neg();
                 let image = |automorphism| self.image(row, automorphism, *node);
-                least.add(first_of(bit).map_or(component(row, node.column()), image), bit);
+                least.add(first_of(bit).map_or(component_at(row, node.column()), image), bit);
                 left ^= bit;
             }
         }
         let automorphism = first_of(least.set)?;
-        room.clear();
-        room.extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
-        row.iter_mut().zip(room).for_each(|(cell, image)| *cell = *image);
+        buffer.clear();
+        buffer
+            .extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
+        row.iter_mut().zip(buffer).for_each(|(cell, image)| *cell = *image);
         Some(automorphism)
     }
 
     /// The memory they take, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let places: usize = self.components.iter().map(Vec::capacity).sum();
+        let images: usize = self.components.iter().map(Vec::capacity).sum();
         let least: usize = self.least.iter().map(IdVec::capacity).sum();
-        ((places + 2 * least) * size_of::<u32>()) as u64
+        ((images + 2 * least) * size_of::<u32>()) as u64
     }
 }
 

@@ -1,9 +1,9 @@
 //! Orbits: of several symmetric states, a search visits one.
 //!
-//! If a state is reachable, so is its image under an [automorphism](Automorphism), and what can
-//! follow the image is the image of what can follow the state. So a search can visit any of the
-//! images of a state instead: it takes the least row. (E. Clarke, R. Enders, T. Filkorn, S. Jha,
-//! "Exploiting symmetry in temporal logic model checking", 1996.)
+//! If a state is reachable, so is its image under an [automorphism](Automorphism), and the
+//! successors of the image are the images of the state's successors. So a search can visit any of
+//! the images of a state instead: it takes the least row. (E. Clarke, R. Enders, T. Filkorn, S.
+//! Jha, "Exploiting symmetry in temporal logic model checking", 1996.)
 //!
 //! The image of a state consists of the images of its components. They are computed together with
 //! the components, so exploring threads only read.
@@ -20,14 +20,14 @@ use crate::space::steps::TransitionCache;
 
 /// Why an automorphism cannot be used.
 #[derive(Clone, Copy)]
-pub(crate) enum Flaw {
+pub(crate) enum Rejection {
     /// The image of the step with that number has another effect.
     Step(OutcomeId),
     /// A message that no process has sent has no image.
     Message,
     /// The initial processes offer other actions.
     Beginning,
-    /// The monitor treats the images of sights differently.
+    /// The monitor treats the images of labels differently.
     Monitor,
 }
 
@@ -42,11 +42,11 @@ pub(crate) struct Orbits {
     marks: Vec<Vec<Vec<usize>>>,
     /// The number of process steps that all automorphisms have mapped.
     followed: usize,
-    /// The number of changes of the monitor, and of mapped sights, when the images of marks were
+    /// The number of changes of the monitor, and of mapped labels, when the images of marks were
     /// last computed.
     judged: Option<(usize, usize)>,
     /// The automorphisms that were removed, and why.
-    lost: Vec<(Automorphism, Flaw)>,
+    rejected: Vec<(Automorphism, Rejection)>,
 }
 
 impl Orbits {
@@ -63,14 +63,14 @@ impl Orbits {
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        self.follow(usize::MAX, cache, watcher);
-        if self.lost.is_empty() {
-            self.judge(watcher.rules());
+        self.follow(usize::MAX, cache, observer);
+        if self.rejected.is_empty() {
+            self.judge(observer.rules());
         }
-        if self.lost.is_empty() && !self.images.learn(&self.automorphisms, cache, collapsed) {
-            self.keep(Flaw::Message, |_| false);
+        if self.rejected.is_empty() && !self.images.learn(&self.automorphisms, cache, collapsed) {
+            self.keep(Rejection::Message, |_| false);
         }
     }
 
@@ -79,22 +79,24 @@ impl Orbits {
         &mut self,
         steps: usize,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         if self.followed == 0 {
-            self.keep(Flaw::Beginning, |automorphism| automorphism.offer(cache));
+            self.keep(Rejection::Beginning, |automorphism| automorphism.offer(cache));
         }
         // Following a step can compute others.
         while self.followed < steps.min(cache.step_count()) {
             let step = OutcomeId::new(self.followed as u32);
-            self.keep(Flaw::Step(step), |automorphism| automorphism.follow(step, cache, watcher));
+            self.keep(Rejection::Step(step), |automorphism| {
+                automorphism.follow(step, cache, observer)
+            });
             self.followed += 1;
         }
     }
 
     /// Takes the automorphisms that were removed.
-    pub(crate) fn lost(&mut self) -> Vec<(Automorphism, Flaw)> {
-        std::mem::take(&mut self.lost)
+    pub(crate) fn rejected(&mut self) -> Vec<(Automorphism, Rejection)> {
+        std::mem::take(&mut self.rejected)
     }
 
     /// Goes through the nodes and messages from the last one, and removes the automorphisms that
@@ -102,9 +104,9 @@ impl Orbits {
     pub(crate) fn choose(
         &mut self,
         max: usize,
-        things: impl DoubleEndedIterator<Item = MessageId>,
+        elements: impl DoubleEndedIterator<Item = MessageId>,
     ) {
-        for last in things.rev() {
+        for last in elements.rev() {
             if self.automorphisms.len() > max {
                 self.automorphisms.retain(|automorphism| automorphism.first()[last] == last);
             }
@@ -112,21 +114,22 @@ impl Orbits {
     }
 
     /// Keeps the automorphisms for which `is_sound` returns true.
-    fn keep(&mut self, flaw: Flaw, mut is_sound: impl FnMut(&mut Automorphism) -> bool) {
-        let lost = self.automorphisms.extract_if(.., |automorphism| !is_sound(automorphism));
-        self.lost.extend(lost.map(|automorphism| (automorphism, flaw)));
+    fn keep(&mut self, rejection: Rejection, mut is_sound: impl FnMut(&mut Automorphism) -> bool) {
+        let rejected = self.automorphisms.extract_if(.., |automorphism| !is_sound(automorphism));
+        self.rejected.extend(rejected.map(|automorphism| (automorphism, rejection)));
     }
 
-    /// Computes the images of marks again, if the monitor or the mapped sights have changed.
+    /// Computes the images of marks again, if the monitor or the mapped labels have changed.
     fn judge(&mut self, rules: &Monitor) {
-        let shown = self.automorphisms.iter().map(|automorphism| automorphism.shown().len()).sum();
-        let judged = Some((rules.changes(), shown));
+        let label_images =
+            self.automorphisms.iter().map(|automorphism| automorphism.label_images().len()).sum();
+        let judged = Some((rules.changes(), label_images));
         if std::mem::replace(&mut self.judged, judged) == judged {
             return;
         }
         let mut all = Vec::new();
-        self.keep(Flaw::Monitor, |automorphism| {
-            let marks = rules.reflected(automorphism.shown());
+        self.keep(Rejection::Monitor, |automorphism| {
+            let marks = rules.mark_images(automorphism.label_images());
             marks.map(|sources| all.push(inverse(&sources))).is_some()
         });
         self.marks = all;

@@ -3,15 +3,15 @@ use std::ops::ControlFlow;
 use evc_runtime::Send;
 
 use super::*;
-use crate::ids::SightId;
+use crate::ids::LabelId;
 use crate::model::{Model, Network};
-use crate::observer::{BadTransition, Blind, Monitor};
+use crate::observer::{BadTransition, Monitor, NullObserver};
 use crate::report::{Limit, Report, Verdict};
 use crate::search::breadth_first::{Options, Reduction, watch};
 use crate::tests::fixtures::{Passer, Say, Token, freely, ring};
 
-fn blind() -> Blind {
-    Blind(Monitor::default())
+fn null_observer() -> NullObserver {
+    NullObserver(Monitor::default())
 }
 
 fn system<P: Process>(model: Model<P>) -> System<P> {
@@ -21,23 +21,23 @@ fn system<P: Process>(model: Model<P>) -> System<P> {
 /// The report of a search with or without symmetry reduction.
 fn search<P: Process<Msg: Sync> + Sync>(
     system: &System<P>,
-    watcher: &mut dyn Observer<P>,
+    observer: &mut dyn Observer<P>,
     symmetry: Option<&mut Symmetry<P>>,
 ) -> Report<P::Msg> {
     let reduction = Reduction { symmetry, ..Reduction::NONE };
-    watch(system, watcher, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(())).unwrap()
+    watch(system, observer, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(())).unwrap()
 }
 
 #[test]
 fn nodes_of_a_ring_without_numbers_can_stand_for_each_other() {
     let [n0, n1, n2] = ["n0", "n1", "n2"].map(Loc::new);
     let system = system(ring(&[1, 1, 1], false, Network::RELIABLE));
-    let mut symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
+    let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     assert_eq!(symmetry.locations(), [[n0, n1, n2]]);
     assert_eq!(symmetry.orbits.automorphisms.len(), 2, "a ring can only be turned");
     assert_eq!(symmetry.obstacle(), None);
-    let all = search(&system, &mut blind(), None);
-    let some = search(&system, &mut blind(), Some(&mut symmetry));
+    let all = search(&system, &mut null_observer(), None);
+    let some = search(&system, &mut null_observer(), Some(&mut symmetry));
     assert_eq!((all.verdict, some.verdict), (Verdict::Verified, Verdict::Verified));
     // Whoever has booted has sent a message, which is in flight or has arrived: 3^3 states, without
     // those in which it has arrived at a node that has not booted, up to rotation.
@@ -47,7 +47,7 @@ fn nodes_of_a_ring_without_numbers_can_stand_for_each_other() {
 #[test]
 fn numbers_tell_nodes_apart() {
     let system = system(ring(&[1, 2, 3], false, Network::RELIABLE));
-    let symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
+    let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     assert_eq!(symmetry.locations(), <[Vec<Loc>; 0]>::default());
     let Some(Obstacle::Step { one: (one, _), other: (other, _) }) = symmetry.obstacle() else {
         panic!("{:?}", symmetry.obstacle());
@@ -72,7 +72,7 @@ fn passers(left: [u32; 2], hops: i64) -> Model<Passer> {
 #[test]
 fn messages_stand_for_each_other_with_nodes_or_without() {
     let system = system(passers([9, 9], 1));
-    let symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
+    let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     let [a, b] = ["a", "b"].map(Loc::new);
     assert_eq!(symmetry.locations(), [[a, b]]);
     let names = symmetry.messages().into_iter().flatten().map(|token| token.name);
@@ -84,10 +84,10 @@ fn messages_stand_for_each_other_with_nodes_or_without() {
 fn a_search_begins_again_if_nodes_turn_out_to_differ() {
     let left = [14, 15];
     let system = system(passers(left, 6));
-    let mut symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
+    let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     assert_eq!(symmetry.locations().len(), 1, "{:?}", symmetry.obstacle());
-    let all = search(&system, &mut blind(), None);
-    let some = search(&system, &mut blind(), Some(&mut symmetry));
+    let all = search(&system, &mut null_observer(), None);
+    let some = search(&system, &mut null_observer(), Some(&mut symmetry));
     assert!(matches!(symmetry.obstacle(), Some(Obstacle::Step { .. })));
     assert_eq!(symmetry.locations(), <[Vec<Loc>; 0]>::default());
     assert_eq!(symmetry.messages().len(), 2, "tokens at the same node are still alike");
@@ -98,9 +98,9 @@ fn a_search_begins_again_if_nodes_turn_out_to_differ() {
 struct Witness(Monitor);
 
 impl Observer<crate::tests::fixtures::Elector> for Witness {
-    fn see(&mut self, loc: Loc, msg: &Say, _: &mut Vec<Send<Say>>) -> Vec<SightId> {
+    fn see(&mut self, loc: Loc, msg: &Say, _: &mut Vec<Send<Say>>) -> Vec<LabelId> {
         let node = (0..3).filter(|node| loc == Loc::new(&format!("n{node}")));
-        node.filter(|_| matches!(msg, Say::Elect(_))).map(SightId::new).collect()
+        node.filter(|_| matches!(msg, Say::Elect(_))).map(LabelId::new).collect()
     }
 
     fn rules(&self) -> &Monitor {
@@ -113,9 +113,9 @@ fn what_must_not_happen_at_one_node_is_found_there() {
     let system = system(ring(&[1, 1, 1], false, Network::RELIABLE));
     for nodes in [vec![2], vec![0, 1, 2]] {
         let mut rules = Monitor::default();
-        nodes
-            .iter()
-            .for_each(|at| rules.alarm(BadTransition { after: None, at: SightId::new(*at) }));
+        nodes.iter().for_each(|at| {
+            rules.add_bad_transition(BadTransition { after: None, at: LabelId::new(*at) })
+        });
         let mut witness = Witness(rules);
         let mut symmetry = Symmetry::new(&system, None, &mut witness, &mut freely);
         let report = search(&system, &mut witness, Some(&mut symmetry));
@@ -128,11 +128,11 @@ fn what_must_not_happen_at_one_node_is_found_there() {
 #[test]
 fn there_are_not_too_many_mirrors() {
     let system = system(ring(&[1; 9], false, Network::RELIABLE));
-    let mut symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
+    let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     assert!(symmetry.orbits.automorphisms.len() <= USED_MAX);
     let options = Options { states_max: Some(500), ..Options::SAFE };
     let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
     let go_on = &mut |_: &_| ControlFlow::Continue(());
-    let report = watch(&system, &mut blind(), reduction, &options, go_on).unwrap();
+    let report = watch(&system, &mut null_observer(), reduction, &options, go_on).unwrap();
     assert_eq!(report.verdict, Verdict::Incomplete(Limit::States(500)));
 }

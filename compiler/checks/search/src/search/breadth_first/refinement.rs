@@ -12,11 +12,11 @@ use crate::search::witness::Goal;
 use crate::system::System;
 
 /// Checks whether the automaton of the observer's [monitor](crate::Monitor::refining) accepts the
-/// sights of every run: visits the pairs of a state of the system and a state of the automaton,
+/// labels of every run: visits the pairs of a state of the system and a state of the automaton,
 /// breadth first. The coverage is that of the system.
 ///
-/// For a partial-order reduction, all sights must be [global](crate::Visibility::Global). Of a
-/// symmetry, it uses the automorphisms that change no sight. After
+/// For a partial-order reduction, all labels must be [global](crate::Visibility::Global). Of a
+/// symmetry, it uses the automorphisms that change no label. After
 /// [`Limit::Misled`](crate::Limit::Misled), search again with the same reduction.
 ///
 /// # Errors
@@ -31,8 +31,8 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
     let mut search = Search::new(system, quotient, &[], options, observer, progress);
     // Otherwise messages overtake idle ones, and the path that is found need not be a run of the
     // system.
-    search.cache.hinder();
-    search.pursue(Goal::Refusal);
+    search.cache.keep_idle_messages();
+    search.begin_witness_search(Goal::Refusal);
     match orders {
         Orders::All => search.reduce(None, symmetry),
         Orders::Reduced(ample) => search.reduce(ample, symmetry),
@@ -51,8 +51,8 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
             if has_symmetry || search.is_pruned =>
         {
             let coverage = search.coverage();
-            // With symmetry, the path is no run.
-            let known = (!has_symmetry).then(|| search.told(violation.clone(), at, last));
+            // With symmetry, the path is not a run of the system.
+            let known = (!has_symmetry).then(|| search.counterexample(violation.clone(), at, last));
             let verdict = match (search.witness_search(Goal::Refusal, violation)?, known) {
                 (Verdict::Unshown(..), Some(run)) => {
                     Verdict::Violated(Counterexample { is_shortest: false, ..run? })
@@ -62,7 +62,7 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
             Report { verdict, coverage }
         }
         end => {
-            // Every violation that is left has a shortest path.
+            // No choice was left out, so the path to a violation is a shortest one.
             search.ample = None;
             search.report(end)?
         }

@@ -371,10 +371,10 @@ fn states_left_out_are_images_of_those_visited() {
     let crashing = Network { crash: 2, copies: 1, ..Network::RELIABLE };
     for model in [equal(2, network(1, 1)), equal(3, network(1, 1)), equal(3, crashing)] {
         let system = System::new(model.clone()).unwrap();
-        let mut blind = Blind(Monitor::default());
-        let mut symmetry = Symmetry::new(&system, None, &mut blind, &mut freely);
+        let mut null_observer = NullObserver(Monitor::default());
+        let mut symmetry = Symmetry::new(&system, None, &mut null_observer, &mut freely);
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
-        let mut search = Search::new(&system, None, &[], &Options::SAFE, &mut blind, go_on);
+        let mut search = Search::new(&system, None, &[], &Options::SAFE, &mut null_observer, go_on);
         search.reduce(None, Some(&mut symmetry));
         assert!(search.run().is_continue());
         let orbits = &search.symmetry.as_ref().unwrap().orbits;
@@ -385,7 +385,7 @@ fn states_left_out_are_images_of_those_visited() {
                 let row = &*search.visited.row(id);
                 let mut least = row.to_vec();
                 assert_eq!(
-                    orbits.images.settle(&mut least, &mut room),
+                    orbits.images.canonicalize(&mut least, &mut room),
                     None,
                     "it is the least image"
                 );

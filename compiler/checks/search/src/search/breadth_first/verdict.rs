@@ -23,9 +23,9 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             ControlFlow::Break(End::Violated { violation, at, last })
                 if is_reduced && self.transactions.is_none() =>
             {
-                match self.is_way_known(&violation) {
+                match self.is_path_a_run(&violation) {
                     true => {
-                        let run = self.told(violation, at, last)?;
+                        let run = self.counterexample(violation, at, last)?;
                         Verdict::Violated(Counterexample { is_shortest: false, ..run })
                     }
                     false => Verdict::Unshown(violation, Limit::Reduced),
@@ -35,15 +35,17 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                 let has_symmetry = self.symmetry.is_some();
                 let goal = match &violation {
                     // The shortest path to the state may not have set the mark.
-                    Violation::BadTransition(alarm) if alarm.after.is_some() || has_symmetry => {
-                        Some(Goal::BadTransition(*alarm))
+                    Violation::BadTransition(bad_transition)
+                        if bad_transition.after.is_some() || has_symmetry =>
+                    {
+                        Some(Goal::BadTransition(*bad_transition))
                     }
                     Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
                     _ => None,
                 };
                 match goal {
                     Some(goal) => self.witness_search(goal, violation)?,
-                    None => Verdict::Violated(self.told(violation, at, last)?),
+                    None => Verdict::Violated(self.counterexample(violation, at, last)?),
                 }
             }
         };
@@ -52,11 +54,10 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
 
     /// Whether the path by which the search reached a violation is a run that ends in this
     /// violation.
-    fn is_way_known(&self, violation: &Violation) -> bool {
+    fn is_path_a_run(&self, violation: &Violation) -> bool {
         // Another path to the state may have set the mark. With symmetry, or if idle messages are
         // skipped, the path is not a run of the system.
-        let is_marked =
-            matches!(violation, Violation::BadTransition(alarm) if alarm.after.is_some());
+        let is_marked = matches!(violation, Violation::BadTransition(bad) if bad.after.is_some());
         !is_marked && self.symmetry.is_none() && !self.cache.skips_idle()
     }
 
@@ -66,10 +67,10 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         goal: Goal,
         known: Violation,
     ) -> Result<Verdict<P::Msg>, Unrepeatable> {
-        self.pursue(goal);
+        self.begin_witness_search(goal);
         match self.run() {
             ControlFlow::Break(End::Violated { violation, at, last }) => {
-                Ok(Verdict::Violated(self.told(violation, at, last)?))
+                Ok(Verdict::Violated(self.counterexample(violation, at, last)?))
             }
             _ if self.has_many_transactions() => Ok(Verdict::Unshown(known, Limit::Reduced)),
             ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
@@ -78,7 +79,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     }
 
     /// The run by which the search has reached a violation.
-    pub(super) fn told(
+    pub(super) fn counterexample(
         &self,
         violation: Violation,
         at: StateId,
@@ -86,7 +87,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
         let Self { cache, collapsed, visited, first, .. } = self;
         let witness_search = self.witness_search.as_ref();
-        let rules = self.watcher.rules();
+        let rules = self.observer.rules();
         let has_transactions = self.transactions.is_some();
         let path = Path {
             cache,

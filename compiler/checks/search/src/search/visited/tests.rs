@@ -52,7 +52,7 @@ fn states_with_new_marks_are_explored_again() {
 }
 
 #[test]
-fn a_state_takes_four_bytes_a_place_and_a_few_more() {
+fn a_state_takes_four_bytes_a_component_and_a_few_more() {
     let mut visited = Visited::new(5, 0);
     (0..100_000).for_each(|number| {
         visited.add(reached(&[number, 0, 0, 0, 0], 0, &[]));

@@ -4,7 +4,7 @@ use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
 use super::CollapsedStates;
-use crate::ids::{NodeId, NodeState, component};
+use crate::ids::{NodeId, NodeState, component_at};
 use crate::observer::Observer;
 use crate::space::component::LocalTransition;
 use crate::space::environment;
@@ -19,13 +19,13 @@ impl CollapsedStates {
         row: &[u32],
         found: &mut Vec<LocalTransition>,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         if !cache.has_lies() {
             return;
         }
-        for (lie, needs) in cache.distinct_lies(node, NodeState::of(row).process(), watcher) {
-            let transition = self.step(node, Kind::Lie, row.to_vec(), lie, cache, watcher);
+        for (lie, needs) in cache.distinct_lies(node, NodeState::of(row).process(), observer) {
+            let transition = self.step(node, Kind::Lie, row.to_vec(), lie, cache, observer);
             let first = self.facts.len() as u32;
             let event = &mut self.events[transition.event];
             if event.facts == (0, 0) && !needs.is_empty() {
@@ -36,13 +36,14 @@ impl CollapsedStates {
         }
     }
 
-    /// Replaces `told` by the facts that liars know in a state.
-    pub(super) fn tell(&self, row: &[u32], told: &mut FixedBitSet) {
-        told.clear();
+    /// Replaces `known_facts` by the facts that liars know in a state.
+    pub(super) fn read_facts(&self, row: &[u32], known_facts: &mut FixedBitSet) {
+        known_facts.clear();
         if !self.facts.is_empty() {
             let environment = self.environment();
-            let place = self.columns[environment].row(component(row, environment));
-            environment::facts(place).for_each(|fact| told.grow_and_insert(fact as usize));
+            let component = self.columns[environment].row(component_at(row, environment));
+            environment::facts(component)
+                .for_each(|fact| known_facts.grow_and_insert(fact as usize));
         }
     }
 }

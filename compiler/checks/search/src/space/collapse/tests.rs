@@ -4,7 +4,7 @@ use evc_runtime::Loc;
 
 use super::*;
 use crate::model::Model;
-use crate::observer::{Blind, Monitor};
+use crate::observer::{Monitor, NullObserver};
 use crate::state::State;
 use crate::system::System;
 use crate::tests::fixtures::{Elector, pair, ring};
@@ -22,7 +22,7 @@ fn successors<P: Process>(
             return found.rows.chunks_exact(row.len()).map(<[u32]>::to_vec).collect();
         }
         for missing in found.missing {
-            collapsed.work_out(missing, cache, &mut Blind(Monitor::default()));
+            collapsed.compute(missing, cache, &mut NullObserver(Monitor::default()));
         }
     }
 }
@@ -62,7 +62,7 @@ fn agree<P: Process>(model: &Model<P>) -> usize {
 const HARMFUL: Network = Network { drop: 1, duplicate: 1, crash: 1, ..Network::RELIABLE };
 
 #[test]
-fn places_lead_where_choices_lead() {
+fn collapsed_states_have_the_successors_of_whole_states() {
     let halting = pair(Some(2), &[(0, 2), (1, 3)], Network { copies: 1, ..HARMFUL });
     assert!(agree(&halting) > 100);
     assert!(agree(&pair(Some(9), &[(0, 2), (0, 2), (1, -1)], Network::RELIABLE)) > 10);

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Fault, Process};
 
-use super::{Cause, CollapsedStates, Event, Lack, Missing};
+use super::{Cause, CollapsedStates, Event, Missing, MissingEntry};
 use crate::flight::DeliveryConstraint;
 use crate::ids::{
-    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, TickId, component,
-    messages,
+    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, TickId,
+    component_at, messages,
 };
 use crate::model::{Links, Network};
 use crate::observer::Observer;
@@ -24,19 +24,19 @@ use crate::space::steps::{Effect, Outcome, TransitionCache};
 
 impl CollapsedStates {
     /// Computes a missing cache entry.
-    pub(crate) fn work_out<P: Process>(
+    pub(crate) fn compute<P: Process>(
         &mut self,
         missing: Missing,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        let Missing { column, place, what } = missing;
+        let Missing { column, component, what } = missing;
         let table = &self.columns[column];
-        let row = table.row(place).to_vec();
+        let row = table.row(component).to_vec();
         match what {
-            Lack::After(what) if table.added(place, what).is_none() => {
+            MissingEntry::After(what) if table.added(component, what).is_none() => {
                 let after = match column == self.environment() {
-                    true if Some(place) == self.refused => row,
+                    true if Some(component) == self.refused => row,
                     true if let Some(tick) = what.as_tick() => {
                         match cache.ticked(environment::timing(&row), tick) {
                             Ticked::To(timing) => environment::with_timing(&row, timing),
@@ -44,48 +44,57 @@ impl CollapsedStates {
                         }
                     }
                     true => environment::after(row, what),
-                    false => without_idle(self.changed(&row, what, cache), cache, watcher),
+                    false => without_idle(self.changed(&row, what, cache), cache, observer),
                 };
                 let after = self.number(cache, column, &after);
-                self.columns[column].add(place, what, after);
+                self.columns[column].add(component, what, after);
             }
-            Lack::Steps if table.local_transitions(place).is_none() => {
-                self.look(NodeId::new(column.number()), place, None, cache, watcher);
+            MissingEntry::Steps if table.local_transitions(component).is_none() => {
+                self.compute_transitions(
+                    NodeId::new(column.number()),
+                    component,
+                    None,
+                    cache,
+                    observer,
+                );
             }
-            Lack::Transactions | Lack::Stage(..) => panic!("this is not part of a component"),
-            Lack::After(_) | Lack::Steps => {}
+            MissingEntry::Transactions | MissingEntry::Stage(..) => {
+                panic!("this is not part of a component")
+            }
+            MissingEntry::After(_) | MissingEntry::Steps => {}
         }
     }
 
     /// The components in `rows` that have no known local transitions yet, and whose actions can be
     /// [taken on any thread](Actions).
-    pub(crate) fn leaping<'r, P: Process>(
+    pub(crate) fn with_uncached_actions<'r, P: Process>(
         &self,
         rows: impl Iterator<Item = &'r [u32]>,
         cache: &TransitionCache<'_, P>,
     ) -> BTreeSet<(NodeId, ComponentId)> {
-        let places = rows.flat_map(|row| {
-            self.node_columns().map(|(node, places)| (node, places, component(row, node.column())))
+        let components = rows.flat_map(|row| {
+            self.node_columns().map(|(node, table)| (node, table, component_at(row, node.column())))
         });
-        let leaps = places.filter(|(_, places, place)| {
-            places.local_transitions(*place).is_none() && cache.leaps(places.row(*place))
+        let uncached = components.filter(|(_, table, component)| {
+            table.local_transitions(*component).is_none()
+                && cache.has_uncached_actions(table.row(*component))
         });
-        leaps.map(|(node, _, place)| (node, place)).collect()
+        uncached.map(|(node, _, component)| (node, component)).collect()
     }
 
     /// Computes the local transitions of a component. The steps of its actions may have been
     /// computed before.
-    pub(crate) fn look<P: Process>(
+    pub(crate) fn compute_transitions<P: Process>(
         &mut self,
         node: NodeId,
-        place: ComponentId,
+        component: ComponentId,
         steps: Option<Steps<P>>,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        let row = self.place(node, place).to_vec();
-        let local_transitions = self.local_transitions(node, &row, steps, cache, watcher);
-        self.columns[node.column()].know(place, &local_transitions);
+        let row = self.component(node, component).to_vec();
+        let local_transitions = self.local_transitions(node, &row, steps, cache, observer);
+        self.columns[node.column()].know(component, &local_transitions);
     }
 
     /// The component of a node after an external change: an arrived message, cut links, elapsed
@@ -117,7 +126,7 @@ impl CollapsedStates {
         row: &[u32],
         steps: Option<Steps<P>>,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Vec<LocalTransition> {
         let state = NodeState::of(row);
         let network = self.network;
@@ -131,7 +140,7 @@ impl CollapsedStates {
             let mut booted = row.to_vec();
             booted[0] = NodeState::new(state.process(), false).number();
             let boot = MessageId::boot(node);
-            found.push(self.step(node, Kind::Boot, booted, boot, cache, watcher));
+            found.push(self.step(node, Kind::Boot, booted, boot, cache, observer));
         }
         let next = next(cache, row);
         let is_ready = cache.is_ready(state);
@@ -146,11 +155,11 @@ impl CollapsedStates {
                     _ => without(*at),
                 },
             };
-            found.push(self.step(node, Kind::Deliver, left, *flight, cache, watcher));
+            found.push(self.step(node, Kind::Deliver, left, *flight, cache, observer));
         }
         if is_ready {
-            self.act(node, row, steps, &mut found, cache, watcher);
-            self.lie(node, row, &mut found, cache, watcher);
+            self.act(node, row, steps, &mut found, cache, observer);
+            self.lie(node, row, &mut found, cache, observer);
         }
         for (at, flight) in next {
             if !cache.can_be_lost(flight) {
@@ -158,7 +167,7 @@ impl CollapsedStates {
             }
             let repeats = network.duplicate > 0 && !cache.keeps(flight);
             if is_ready && repeats && cache.turn(flight) == DeliveryConstraint::Free {
-                found.push(self.step(node, Kind::Duplicate, row.to_vec(), flight, cache, watcher));
+                found.push(self.step(node, Kind::Duplicate, row.to_vec(), flight, cache, observer));
             }
             let loss = cache.loss(flight);
             if loss == Kind::Cut || network.drop > 0 {
@@ -204,23 +213,23 @@ impl CollapsedStates {
         steps: Option<Steps<P>>,
         found: &mut Vec<LocalTransition>,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         let process = NodeState::of(row).process();
-        let fault = if cache.leaps(row) {
+        let fault = if cache.has_uncached_actions(row) {
             let actions = Actions { cache: cache.interned(), collapsed: self };
             let steps = steps.unwrap_or_else(|| actions.steps(node, process));
             let steps = steps.map(|steps| {
                 found.extend(steps.into_iter().map(|step| match step {
                     Step::Known(transition) => transition,
-                    Step::New(new) => self.leap_on(node, row, *new, cache, watcher),
+                    Step::New(new) => self.uncached_action(node, row, *new, cache, observer),
                 }));
             });
             steps.err()
         } else {
             let offers = cache.offers(node, process);
             for action in &offers.actions {
-                found.push(self.step(node, Kind::Act, row.to_vec(), *action, cache, watcher));
+                found.push(self.step(node, Kind::Act, row.to_vec(), *action, cache, observer));
             }
             offers.fault.clone()
         };
@@ -231,23 +240,23 @@ impl CollapsedStates {
     }
 
     /// The local transition of an action whose step is not cached.
-    fn leap_on<P: Process>(
+    fn uncached_action<P: Process>(
         &mut self,
         node: NodeId,
         row: &[u32],
         NewStep { action, taken }: NewStep<P>,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> LocalTransition {
-        let pending = cache.pend(action);
+        let pending = cache.intern_input(action);
         match taken {
             Ok(taken) => {
-                let (process, number) = cache.enter(pending, taken, watcher);
+                let (process, number) = cache.enter(pending, taken, observer);
                 let effect = cache.done(number);
                 let key = (Kind::Act, pending, Cause::Action(number));
                 let (row, event) = self.follow(key, row.to_vec(), process, effect, None, cache);
                 if !effect.flights.iter().any(|flight| cache.destination(*flight) == node) {
-                    self.leaps.insert(number, event);
+                    self.action_events.insert(number, event);
                 }
                 LocalTransition { after: self.number(cache, node.column(), &row), event }
             }
@@ -267,11 +276,11 @@ impl CollapsedStates {
         row: Vec<u32>,
         pending: MessageId,
         cache: &mut TransitionCache<'_, P>,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> LocalTransition {
         let process = NodeState::of(&row).process();
-        let number = cache.alone(process, pending, watcher);
-        let number = number.expect("a message is only handled by who listens");
+        let number = cache.step_outcome(process, pending, observer);
+        let number = number.expect("the process listens");
         let key = (kind, pending, Cause::Step(number));
         let mut tick = None;
         if cache.has_deadlines() && !self.numbers.contains_key(&key) {
@@ -280,7 +289,7 @@ impl CollapsedStates {
         }
         let Outcome { process, effect } = cache.outcome(number);
         let (row, event) = self.follow(key, row, *process, effect, tick, cache);
-        let row = without_idle(row, cache, watcher);
+        let row = without_idle(row, cache, observer);
         LocalTransition { after: self.number(cache, node.column(), &row), event }
     }
 
@@ -322,10 +331,10 @@ impl CollapsedStates {
             return (row, *event);
         }
         additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
-        let sights = self.sights.len() as u32;
-        self.sights.extend_from_slice(&effect.sights);
-        let sights = (sights, self.sights.len() as u32);
-        let event = self.new_event(key, effect.fault.clone(), sights, additions);
+        let labels = self.labels.len() as u32;
+        self.labels.extend_from_slice(&effect.labels);
+        let labels = (labels, self.labels.len() as u32);
+        let event = self.new_event(key, effect.fault.clone(), labels, additions);
         (row, event)
     }
 
@@ -364,7 +373,7 @@ impl CollapsedStates {
         &mut self,
         key: (Kind, MessageId, Cause),
         fault: Option<Fault>,
-        sights: (u32, u32),
+        labels: (u32, u32),
         mut additions: Vec<(ColumnId, Addition)>,
     ) -> EventId {
         let (kind, pending, _) = key;
@@ -378,7 +387,7 @@ impl CollapsedStates {
         let additions = (first, self.additions.len() as u32);
         let needs = budget.map_or(0, |bit| 1 << bit);
         let faults = fault.is_some();
-        let event = Event { kind, pending, faults, needs, additions, sights, facts: (0, 0) };
+        let event = Event { kind, pending, faults, needs, additions, labels, facts: (0, 0) };
         let number = self.events.push(event);
         self.numbers.insert(key, number);
         self.faults.extend(fault.map(|fault| (number, fault)));

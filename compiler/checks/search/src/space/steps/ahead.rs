@@ -6,12 +6,12 @@ use evc_runtime::{Effects, Fault, Process, Send};
 
 use super::TransitionCache;
 use crate::ids::{MessageId, ProcessId};
-use crate::threads::at_once;
+use crate::threads::in_parallel;
 
 /// For fewer steps, waking threads costs more than it saves.
 const SHARED_MIN: usize = 16;
 
-/// A process after a step and what it has sent, or its fault.
+/// A process after a step and its messages, or its fault.
 pub(super) type Taken<P> = Result<(P, Vec<Send<<P as Process>::Msg>>), Fault>;
 
 /// Steps of one process that were computed and not yet used, by their messages.
@@ -79,7 +79,7 @@ impl<P: Process> TransitionCache<'_, P> {
             taken: Vec::new(),
         };
         let mut parts: Vec<Part<P>> = (0..threads).map(part).collect();
-        at_once(threads, parts.iter_mut(), Part::compute);
+        in_parallel(threads, parts.iter_mut(), Part::compute);
         self.ahead.taken = parts.into_iter().flat_map(|part| part.taken).collect();
     }
 }

@@ -45,11 +45,11 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 
     /// Computes an entry.
-    pub(crate) fn compute(&mut self, entry: Uncached, watcher: &mut dyn Observer<P>) {
+    pub(crate) fn compute(&mut self, entry: Uncached, observer: &mut dyn Observer<P>) {
         match entry {
             Uncached::Offers(node, process) => drop(self.offers(node, process)),
             Uncached::Step(process, pending) => {
-                let step = self.alone(process, pending, watcher);
+                let step = self.step_outcome(process, pending, observer);
                 step.expect("a message is only delivered to a process that listens");
             }
         }
@@ -108,8 +108,8 @@ impl Choices<'_> {
         self.routes[pending].turn.is_request()
     }
 
-    /// Whether the delivery of a message changes nothing: it stays in flight, and what its receiver
-    /// sends is in flight already.
+    /// Whether the delivery of a message changes nothing: it stays in flight, and the messages that
+    /// its receiver sends are in flight already.
     pub(crate) fn changes_nothing(
         &self,
         state: &PackedState,
@@ -125,7 +125,7 @@ impl Choices<'_> {
         let is_there = |sent: &MessageId| {
             self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
         };
-        Ok(*after == process && effect.sights.is_empty() && effect.flights.iter().all(is_there))
+        Ok(*after == process && effect.labels.is_empty() && effect.flights.iter().all(is_there))
     }
 
     /// Whether a message stays in flight after it is delivered.

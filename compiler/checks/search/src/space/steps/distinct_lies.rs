@@ -7,7 +7,7 @@ use std::sync::Arc;
 use evc_runtime::{Process, Send};
 
 use super::{Outcome, TransitionCache};
-use crate::ids::{MessageId, NodeId, OutputId, ProcessId, SightId};
+use crate::ids::{LabelId, MessageId, NodeId, OutputId, ProcessId};
 use crate::lies::{Fact, Lie};
 use crate::model::Network;
 use crate::observer::Observer;
@@ -15,15 +15,15 @@ use crate::space::interned::Pending;
 use crate::space::lies::Numbered;
 
 /// All effects of a step: the process after it, the messages and outputs that it sends, the facts
-/// that liars learn, its sights and its fault.
-type Effects = (ProcessId, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<SightId>, Option<String>);
+/// that liars learn, its labels and its fault.
+type Effects = (ProcessId, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<LabelId>, Option<String>);
 
 impl<P: Process> TransitionCache<'_, P> {
     /// Numbers the lies of the system.
-    pub(super) fn pend_lies(&mut self) {
+    pub(super) fn intern_lies(&mut self) {
         for (index, (lie, _)) in self.system.lies.clone().all().iter().enumerate() {
             let to = self.node(lie.to).expect("lies go to nodes");
-            let number = self.pend(Pending::Lie(to, lie.clone()));
+            let number = self.intern_input(Pending::Lie(to, lie.clone()));
             self.lies.all.entry(to).or_default().push((number, index));
         }
     }
@@ -33,7 +33,7 @@ impl<P: Process> TransitionCache<'_, P> {
         !self.lies.all.is_empty()
     }
 
-    /// Whether states contain what liars have said or know.
+    /// Whether states contain the number of lies, or the facts that liars know.
     pub(crate) fn remembers_lies(&self) -> bool {
         let is_counted = self.system.network.lies != Network::ANY;
         self.has_lies() && (is_counted || self.system.lies.need_facts())
@@ -60,24 +60,24 @@ impl<P: Process> TransitionCache<'_, P> {
         &mut self,
         node: NodeId,
         process: ProcessId,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Vec<(MessageId, Vec<Fact>)> {
-        let known = self.lies.told.get(&(node, process)).map(Arc::clone);
-        let told = known.unwrap_or_else(|| {
-            let told = Arc::new(self.distinct(node, process, watcher));
-            self.lies.told.insert((node, process), Arc::clone(&told));
-            told
+        let known = self.lies.distinct.get(&(node, process)).map(Arc::clone);
+        let distinct = known.unwrap_or_else(|| {
+            let distinct = Arc::new(self.distinct(node, process, observer));
+            self.lies.distinct.insert((node, process), Arc::clone(&distinct));
+            distinct
         });
         let lies = self.system.lies.all();
         let needs = |(lie, index): &Numbered| (*lie, lies[*index].1.iter().copied().collect());
-        told.iter().map(needs).collect()
+        distinct.iter().map(needs).collect()
     }
 
     fn distinct(
         &mut self,
         node: NodeId,
         process: ProcessId,
-        watcher: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) -> Vec<Numbered> {
         let all = self.system.lies.clone();
         let mut kept: BTreeMap<Effects, Vec<Numbered>> = BTreeMap::new();
@@ -85,7 +85,7 @@ impl<P: Process> TransitionCache<'_, P> {
         let messages: Vec<MessageId> = lies.iter().map(|(lie, _)| *lie).collect();
         self.step_ahead(process, &messages);
         for (lie, index) in lies {
-            let Some(step) = self.alone(process, lie, watcher) else { continue };
+            let Some(step) = self.step_outcome(process, lie, observer) else { continue };
             let effects = effects(self.outcome(step));
             if effects == (process, Vec::new(), Vec::new(), Vec::new(), Vec::new(), None) {
                 continue;
@@ -97,12 +97,12 @@ impl<P: Process> TransitionCache<'_, P> {
                 alike.push((lie, index));
             }
         }
-        let mut told: Vec<Numbered> = kept.into_values().flatten().collect();
-        told.sort_unstable();
-        told
+        let mut distinct: Vec<Numbered> = kept.into_values().flatten().collect();
+        distinct.sort_unstable();
+        distinct
     }
 
-    /// The facts that liars learn from what a process sends, sorted.
+    /// The facts that liars learn from the messages of a step, sorted.
     pub(super) fn learned(&self, sends: &[Send<P::Msg>]) -> Vec<Fact> {
         let lies = &self.system.lies;
         let mut facts = Vec::new();
@@ -119,5 +119,5 @@ fn effects(Outcome { process, effect }: &Outcome) -> Effects {
     let fault = effect.fault.as_ref().map(ToString::to_string);
     let flights = effect.flights.clone();
     let outputs = effect.outputs.clone();
-    (*process, flights, outputs, effect.facts.clone(), effect.sights.clone(), fault)
+    (*process, flights, outputs, effect.facts.clone(), effect.labels.clone(), fault)
 }

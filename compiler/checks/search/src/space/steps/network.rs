@@ -66,10 +66,10 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 
     /// The number of the same message with another delivery constraint.
-    pub(crate) fn turned(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
+    pub(crate) fn with_turn(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
         match Pending::clone(self.pending.get(pending)) {
             Pending::Flight(to, flight) if flight.turn != turn => {
-                self.pend(Pending::Flight(to, Flight { turn, ..flight }))
+                self.intern_input(Pending::Flight(to, Flight { turn, ..flight }))
             }
             _ => pending,
         }
@@ -77,14 +77,14 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// The number of a message after its delivery, if it stays in flight.
     pub(crate) fn delivered(&mut self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_again(self.turn(pending));
-        self.keeps(pending).then(|| self.turned(pending, turn))
+        let turn = self.system.network.turn_after_delivery(self.turn(pending));
+        self.keeps(pending).then(|| self.with_turn(pending, turn))
     }
 
     /// The number of the same message after its first delivery, if it stays in flight and has been
     /// delivered in some state.
     pub(crate) fn again(&self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_again(self.turn(pending));
+        let turn = self.system.network.turn_after_delivery(self.turn(pending));
         if turn == self.turn(pending) || !self.keeps(pending) {
             return None;
         }

@@ -6,16 +6,16 @@ use std::ops::ControlFlow;
 use evc_runtime::{Fault, Loc, Process, Send};
 
 use crate::automaton::Automaton;
-use crate::ids::{Id as _, NodeId, SightId};
+use crate::ids::{Id as _, LabelId, NodeId};
 use crate::model::{Model, Network, Outputs};
 use crate::observer::{Monitor, Observer};
 use crate::report::{Limit, Progress};
 use crate::search::breadth_first::{End, Options, Search};
 use crate::system::System;
 
-/// Why a process has no finite description.
+/// Why no automaton was found for a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Endless {
+pub enum NoAutomaton {
     /// A limit ended the search after this number of states.
     Limit(Limit, u64),
     /// One of its steps faults, or it cannot determine its actions.
@@ -23,18 +23,18 @@ pub enum Endless {
 }
 
 /// The automaton of a process, and the numbers of its actions.
-type Described<M> = (Automaton, BTreeMap<M, u32>);
+type NumberedAutomaton<M> = (Automaton, BTreeMap<M, u32>);
 
 /// Visits the states that a process reaches by its actions, whatever messages it sends.
 ///
 /// # Errors
 /// If a limit ends the search, or a step faults.
-pub fn alone<P: Process<Msg: Sync> + Sync>(
+pub fn explore_process<P: Process<Msg: Sync> + Sync>(
     loc: Loc,
     process: P,
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
-) -> Result<Described<P::Msg>, Endless> {
+) -> Result<NumberedAutomaton<P::Msg>, NoAutomaton> {
     let model = Model {
         nodes: vec![(loc, Some(process))],
         initial: Vec::new(),
@@ -43,13 +43,13 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
         outputs: Outputs::Forgotten,
     };
     let system = System::new(model).expect("a node without messages is a system");
-    let mut watcher = Discarding(Monitor::default());
-    let mut search = Search::new(&system, None, &[], options, &mut watcher, progress);
+    let mut observer = Discarding(Monitor::default());
+    let mut search = Search::new(&system, None, &[], options, &mut observer, progress);
     match search.run() {
         ControlFlow::Break(End::Limit(limit)) => {
-            return Err(Endless::Limit(limit, search.visited.len()));
+            return Err(NoAutomaton::Limit(limit, search.visited.len()));
         }
-        end => assert!(end.is_continue(), "nothing was to be found"),
+        end => assert!(end.is_continue(), "the search has no property"),
     }
     let mut automaton = Automaton::default();
     let mut actions = BTreeMap::new();
@@ -58,7 +58,7 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
     for outgoing in collapsed.transitions(NodeId::new(0)) {
         for transition in outgoing {
             if let Some(fault) = collapsed.fault(transition.event) {
-                return Err(Endless::Fault(fault.clone()));
+                return Err(NoAutomaton::Fault(fault.clone()));
             }
         }
         let step = |transition: &crate::space::component::LocalTransition| {
@@ -76,7 +76,7 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
 struct Discarding(Monitor);
 
 impl<P: Process> Observer<P> for Discarding {
-    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<SightId> {
+    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
         sends.clear();
         Vec::new()
     }

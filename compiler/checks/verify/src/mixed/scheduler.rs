@@ -1,13 +1,13 @@
-//! The turbulent part of a run: random choices, weighted by a policy.
+//! The scheduler of the random phase of a run: random choices, weighted by a policy.
 
 use std::hash::BuildHasher;
 
 use evc_runtime::rng::Rng;
-use evc_search::{Stops, Stride, Work};
+use evc_search::{Stops, Transition, Work};
 use foldhash::quality::FixedState;
 use indexmap::IndexMap;
 
-use super::policy::{Headers, Policy, Traits, header};
+use super::policy::{Attributes, Headers, Policy, header};
 use super::runner::{Alarm, Job, Runner};
 
 /// The greatest slowness that makes a difference. The sum of all weights fits into 64 bits.
@@ -22,33 +22,34 @@ const IDLE_STEPS_MAX: u32 = 96;
 
 /// The number of steps for which a request is put off if it would have no effect, for example
 /// because its node is not the leader.
-const REST_STEPS: u32 = 12;
+const DEFERRAL_STEPS: u32 = 12;
 
 /// One in this many requests and lies arrives although it has no effect: claims may observe it.
-const VAIN_GAP: u64 = 32;
+const NO_OP_GAP: u64 = 32;
 
 /// The number of lies that are tried at one step.
 const LIES_TRIED: usize = 8;
 
-/// How a run ends.
+/// The continuation of a run after its random phase.
 #[derive(Clone, Copy)]
-pub(super) enum Sequel<'a> {
+pub(super) enum Continuation<'a> {
     /// The messages in flight arrive, but not the answers to them.
-    Release,
-    /// Nothing follows, and boots and losses count as steps too: the user has limited the length.
+    Drain,
+    /// Nothing follows, and boots and losses count as steps too, because the caller limits the
+    /// length.
     Nothing,
-    /// A calm part follows, so only the budgets of the network lose messages, and these nodes may
+    /// A calm phase follows, so only the budgets of the network lose messages, and these nodes may
     /// stop.
     Calm(&'a Stops),
 }
 
-/// The scheduler of the turbulent part of one run.
-pub(super) struct Turbulence<'a, 'r> {
+/// The scheduler of the random phase of one run.
+pub(super) struct Scheduler<'a, 'r> {
     runner: &'a mut Runner<'r>,
     rng: &'a mut Rng,
     policy: &'a Policy,
-    sequel: Sequel<'a>,
-    /// The headers so far, if they are wanted.
+    continuation: Continuation<'a>,
+    /// The headers of the delivered messages, if the caller collects them.
     headers: Option<&'a mut Headers>,
     /// For each message of the run, by its hash, whether it has been delivered. The order of the
     /// entries numbers the messages, so the run does not depend on the values of hashes.
@@ -61,17 +62,17 @@ pub(super) struct Turbulence<'a, 'r> {
     sums: Vec<u64>,
 }
 
-impl<'a, 'r> Turbulence<'a, 'r> {
+impl<'a, 'r> Scheduler<'a, 'r> {
     pub(super) fn new(
         runner: &'a mut Runner<'r>,
         rng: &'a mut Rng,
         policy: &'a Policy,
-        sequel: Sequel<'a>,
+        continuation: Continuation<'a>,
         headers: Option<&'a mut Headers>,
     ) -> Self {
         let messages = IndexMap::default();
         let sums = Vec::new();
-        Self { runner, rng, policy, sequel, headers, messages, step: 0, idle_steps: 0, sums }
+        Self { runner, rng, policy, continuation, headers, messages, step: 0, idle_steps: 0, sums }
     }
 
     /// The run so far.
@@ -79,10 +80,10 @@ impl<'a, 'r> Turbulence<'a, 'r> {
         self.runner
     }
 
-    /// Extends the run to at most `length` steps, and then ends it as its sequel says. With
-    /// [`Sequel::Nothing`], a further call can extend it again.
+    /// Extends the run to at most `length` steps, and then adds its continuation. With
+    /// [`Continuation::Nothing`], a further call can extend it again.
     pub(super) fn run(&mut self, length: u32) -> Result<(), Alarm> {
-        let is_limited = matches!(self.sequel, Sequel::Nothing);
+        let is_limited = matches!(self.continuation, Continuation::Nothing);
         if !self.policy.is_uniform && !is_limited {
             self.boot()?;
         }
@@ -92,21 +93,21 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             if is_limited && self.runner.choices.len() >= length as usize {
                 break;
             }
-            let stride = match self.failure(total == 0) {
-                Some(stride) => stride,
+            let transition = match self.failure(total == 0) {
+                Some(transition) => transition,
                 None if total == 0 && self.wake() => continue,
                 None if total == 0 => break,
                 None => match self.choose(total) {
-                    Some(stride) => stride,
+                    Some(transition) => transition,
                     None => continue,
                 },
             };
-            self.make(stride)?;
+            self.make(transition)?;
             self.step += 1;
         }
-        match self.sequel {
-            Sequel::Release => self.release(),
-            Sequel::Nothing | Sequel::Calm(_) => Ok(()),
+        match self.continuation {
+            Continuation::Drain => self.drain(),
+            Continuation::Nothing | Continuation::Calm(_) => Ok(()),
         }
     }
 
@@ -117,14 +118,15 @@ impl<'a, 'r> Turbulence<'a, 'r> {
     /// Boots all nodes.
     fn boot(&mut self) -> Result<(), Alarm> {
         while let Some(index) = self.jobs().iter().position(|job| job.work == Work::Boot) {
-            self.runner.make(Stride::Take(index))?;
+            self.runner.make(Transition::Take(index))?;
         }
         Ok(())
     }
 
-    /// Lets a node stop for good, about twice in a run of that length if so many may.
+    /// Stops a random node for good. That happens about twice in `length` steps, as far as the
+    /// bounds allow.
     fn stop(&mut self, length: u32) {
-        let Sequel::Calm(stops) = self.sequel else { return };
+        let Continuation::Calm(stops) = self.continuation else { return };
         if self.runner.stopped.len() >= stops.count as usize || self.rng.below(length.into()) >= 2 {
             return;
         }
@@ -142,7 +144,7 @@ impl<'a, 'r> Turbulence<'a, 'r> {
         while let Some(job) = self.jobs().get(self.sums.len()) {
             let index = self.sums.len();
             let is_ready = self.runner.walk.is_ready(job) && !self.runner.stopped.contains(&job.to);
-            if is_ready && job.tag.pace.until <= self.step && self.renew(index) {
+            if is_ready && job.tag.slowdown.until <= self.step && self.renew(index) {
                 self.discard(index)?;
                 if self.runner.walk.system().network().waits() {
                     // Other messages may have become ready.
@@ -161,10 +163,10 @@ impl<'a, 'r> Turbulence<'a, 'r> {
 
     #[inline]
     fn weight(&self, job: &Job) -> u64 {
-        if job.tag.rests_until > self.step {
+        if job.tag.deferred_until > self.step {
             return 0;
         }
-        let mut slowness = job.tag.pace.slowness;
+        let mut slowness = job.tag.slowdown.slowness;
         if !self.policy.is_uniform && job.tag.number.is_some_and(|number| self.messages[number]) {
             slowness += self.idle_steps / FADING_STEPS;
             slowness += if is_spontaneous(job) { 0 } else { self.policy.repetition };
@@ -172,7 +174,8 @@ impl<'a, 'r> Turbulence<'a, 'r> {
         1 << (SLOWEST - slowness.min(SLOWEST))
     }
 
-    /// Gives a job its pace from this step on. Returns whether it is a new message that gets lost.
+    /// Gives a job its slowdown from this step on. Returns whether it is a new message that gets
+    /// lost.
     fn renew(&mut self, index: usize) -> bool {
         let job = &self.runner.walk.pending()[index];
         let is_new = job.tag.number.is_none();
@@ -185,7 +188,7 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             entry.or_insert(false);
             number
         });
-        let traits = Traits {
+        let attributes = Attributes {
             header: header(job.msg()),
             from: job.from.filter(|_| job.is_between_nodes()),
             to: job.to,
@@ -193,7 +196,7 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             is_spontaneous: is_spontaneous(job),
             is_request: job.from.is_none(),
         };
-        let pace = self.policy.pace(traits, self.step);
+        let slowdown = self.policy.slowdown(attributes, self.step);
         let is_copy = || {
             let mut others = self.runner.walk.pending().iter();
             self.policy.merges && others.any(|other| other.tag.number == Some(number))
@@ -202,21 +205,24 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             && job.flight().is_some()
             && self.may_discard(index)
             && (is_copy()
-                || pace.is_held && traits.from.is_some() && self.rng.below(64) < self.policy.loss);
+                || slowdown.is_held
+                    && attributes.from.is_some()
+                    && self.rng.below(64) < self.policy.loss);
         let tag = self.runner.walk.tag(index);
         tag.number = Some(number);
-        tag.pace = pace;
+        tag.slowdown = slowdown;
         is_lost
     }
 
     /// Whether a message that is never delivered counts as lost: no other message waits for it, and
     /// the run need not be complete.
     fn may_forget(&self) -> bool {
-        !matches!(self.sequel, Sequel::Calm(_)) && !self.runner.walk.system().network().waits()
+        !matches!(self.continuation, Continuation::Calm(_))
+            && !self.runner.walk.system().network().waits()
     }
 
     fn may_discard(&self, index: usize) -> bool {
-        self.may_forget() || self.runner.walk.allows(Stride::Lose(index))
+        self.may_forget() || self.runner.walk.allows(Transition::Lose(index))
     }
 
     fn discard(&mut self, index: usize) -> Result<(), Alarm> {
@@ -224,20 +230,22 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             self.runner.walk.forget(index);
             return Ok(());
         }
-        self.runner.make(Stride::Lose(index))
+        self.runner.make(Transition::Lose(index))
     }
 
-    /// A crash or a lie, if one is due. If nothing else can happen, one usually is.
-    fn failure(&mut self, is_last: bool) -> Option<Stride> {
+    /// A crash or a lie, drawn at the rates of the policy. `is_last` says that nothing else can
+    /// happen; each then has a chance of at least three in four.
+    fn failure(&mut self, is_last: bool) -> Option<Transition> {
         let network = self.runner.walk.system().network();
         let is_due = |rng: &mut Rng, gap: u64| rng.below(gap) == 0 || is_last && rng.below(4) > 0;
         if network.crash > 0 && is_due(self.rng, self.policy.crash_gap) {
             let crashes = |node: &usize| {
-                self.runner.walk.allows(Stride::Crash(*node)) && !self.runner.stopped.contains(node)
+                self.runner.walk.allows(Transition::Crash(*node))
+                    && !self.runner.stopped.contains(node)
             };
             let nodes: Vec<usize> = (0..self.runner.locs().len()).filter(crashes).collect();
             if let Some(node) = nodes.get(self.rng.below(nodes.len() as u64) as usize) {
-                return Some(Stride::Crash(*node));
+                return Some(Transition::Crash(*node));
             }
         }
         let lies = self.runner.walk.system().lies().all();
@@ -248,42 +256,45 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             let index = self.rng.below(lies.len() as u64) as usize;
             let (lie, _) = &lies[index];
             let node = self.runner.walk.node(lie.to).expect("lies go to nodes");
-            let is_told = self.runner.walk.allows(Stride::Lie(index))
+            let is_told = self.runner.walk.allows(Transition::Lie(index))
                 && !self.runner.stopped.contains(&node)
-                && (is_last || self.rng.below(VAIN_GAP) == 0 || self.runner.reacts(node, &lie.msg));
-            is_told.then_some(Stride::Lie(index))
+                && (is_last
+                    || self.rng.below(NO_OP_GAP) == 0
+                    || self.runner.reacts(node, &lie.msg));
+            is_told.then_some(Transition::Lie(index))
         })
     }
 
     /// Lets the requests that were put off be chosen again. Returns whether there are any.
     fn wake(&mut self) -> bool {
-        let mut has_rested = false;
+        let mut has_deferred = false;
         for index in 0..self.jobs().len() {
-            has_rested |= std::mem::take(&mut self.runner.walk.tag(index).rests_until) > self.step;
+            has_deferred |=
+                std::mem::take(&mut self.runner.walk.tag(index).deferred_until) > self.step;
         }
-        has_rested
+        has_deferred
     }
 
     /// Chooses a job by its weight. Returns `None` if it is a request that is put off.
-    fn choose(&mut self, total: u64) -> Option<Stride> {
+    fn choose(&mut self, total: u64) -> Option<Transition> {
         let drawn = self.rng.below(total);
         let index = self.sums.partition_point(|sum| *sum <= drawn);
         let job = &self.runner.walk.pending()[index];
         if let Some(msg) = job.msg().filter(|_| job.from.is_none())
-            && self.rng.below(VAIN_GAP) > 0
+            && self.rng.below(NO_OP_GAP) > 0
             && !self.runner.reacts(job.to, msg)
         {
-            self.runner.walk.tag(index).rests_until = self.step + REST_STEPS;
+            self.runner.walk.tag(index).deferred_until = self.step + DEFERRAL_STEPS;
             return None;
         }
-        let duplicates = self.runner.walk.allows(Stride::Duplicate(index))
+        let duplicates = self.runner.walk.allows(Transition::Duplicate(index))
             && self.rng.below(64) < self.policy.duplication;
-        Some(if duplicates { Stride::Duplicate(index) } else { Stride::Take(index) })
+        Some(if duplicates { Transition::Duplicate(index) } else { Transition::Take(index) })
     }
 
-    fn make(&mut self, stride: Stride) -> Result<(), Alarm> {
+    fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
         let mut linked = None;
-        if let Stride::Take(index) | Stride::Duplicate(index) = stride {
+        if let Transition::Take(index) | Transition::Duplicate(index) = transition {
             let job = &self.runner.walk.pending()[index];
             let number = job.tag.number.expect("a job that has a weight has a number");
             let is_known = std::mem::replace(&mut self.messages[number], true);
@@ -291,7 +302,7 @@ impl<'a, 'r> Turbulence<'a, 'r> {
             self.idle_steps = if fades { self.idle_steps + 1 } else { 0 };
             linked = job.is_between_nodes().then(|| header(job.msg()));
         }
-        self.runner.make(stride)?;
+        self.runner.make(transition)?;
         if let Some((headers, header)) = self.headers.as_mut().zip(linked) {
             headers.linked.insert(header);
             headers.observed.extend(self.runner.has_facts.then_some(header));
@@ -301,15 +312,15 @@ impl<'a, 'r> Turbulence<'a, 'r> {
 
     /// Delivers the messages in flight, but not the answers to them. A message that was held may be
     /// the one that a claim observes.
-    fn release(&mut self) -> Result<(), Alarm> {
+    fn drain(&mut self) -> Result<(), Alarm> {
         for index in 0..self.jobs().len() {
-            let is_released = !is_spontaneous(&self.jobs()[index]);
-            self.runner.walk.tag(index).due_ms = is_released.then_some(0);
+            let is_drained = !is_spontaneous(&self.jobs()[index]);
+            self.runner.walk.tag(index).due_ms = is_drained.then_some(0);
         }
         let is_next =
             |runner: &Runner<'_>, job: &Job| job.tag.due_ms.is_some() && runner.walk.is_ready(job);
         while let Some(index) = self.jobs().iter().position(|job| is_next(self.runner, job)) {
-            self.runner.make(Stride::Take(index))?;
+            self.runner.make(Transition::Take(index))?;
         }
         Ok(())
     }

@@ -14,7 +14,7 @@ use super::versions::Upgrade;
 
 /// A node in an upgrade.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Mixed {
+pub(crate) struct UpgradingNode {
     shared: Fixed<Shared>,
     /// Its location, which tells nodes apart even if they have no process.
     loc: Loc,
@@ -56,7 +56,7 @@ pub(super) struct Handled {
     pub states: Option<States>,
 }
 
-impl Mixed {
+impl UpgradingNode {
     /// The node at a location. With a shadow, it also sends observations.
     pub(crate) fn at(
         upgrade: &Arc<Upgrade>,
@@ -99,13 +99,13 @@ impl Mixed {
         Ok(handled)
     }
 
-    /// The places of the messages of the node's version in the common table.
+    /// The numbers of the messages of the node's version in the common table.
     fn numbering(&self) -> &Numbering {
         let Upgrade { old, new, .. } = &*self.shared.upgrade;
         if self.stage == Stage::New { &new.numbering } else { &old.numbering }
     }
 
-    /// Adds what the node's version sends or offers, as messages of the common table.
+    /// Adds the messages or offers of the node's version, with the numbers of the common table.
     fn sent(&self, mut sent: Effects<Message>, fx: &mut Effects<Message>) {
         for Send { delay_ms, to, msg } in sent.drain() {
             fx.send_after(delay_ms, to, self.numbering().sent(msg));
@@ -189,7 +189,7 @@ impl Mixed {
     }
 }
 
-impl Process for Mixed {
+impl Process for UpgradingNode {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {

@@ -1,7 +1,7 @@
 //! The properties of local transitions that transactions need.
 
 use super::{CollapsedStates, Event, Successors};
-use crate::ids::{ComponentId, EventId, Id as _, NodeId, component};
+use crate::ids::{ComponentId, EventId, Id as _, NodeId, component_at};
 use crate::lies::Fact;
 use crate::space::component::LocalTransition;
 use crate::space::environment;
@@ -9,16 +9,16 @@ use crate::space::environment;
 impl CollapsedStates {
     /// The component of each node in a state.
     pub(crate) fn nodes_of(&self, row: &[u32]) -> impl Iterator<Item = (NodeId, ComponentId)> {
-        self.node_columns().map(|(node, _)| (node, component(row, node.column())))
+        self.node_columns().map(|(node, _)| (node, component_at(row, node.column())))
     }
 
     /// The local transitions of a component, if they were computed.
     pub(crate) fn known_steps(
         &self,
         node: NodeId,
-        place: ComponentId,
+        component: ComponentId,
     ) -> Option<&[LocalTransition]> {
-        self.columns[node.column()].local_transitions(place)
+        self.columns[node.column()].local_transitions(component)
     }
 
     /// Appends the state after the last step of a transaction, for which the budgets must suffice.
@@ -37,7 +37,7 @@ impl CollapsedStates {
     /// Appends the successors of a state by the local transitions of one node, as far as these
     /// transitions are known.
     pub(crate) fn successors_at(&self, node: NodeId, row: &[u32], found: &mut Successors) {
-        let steps = self.known_steps(node, component(row, node.column())).unwrap_or_default();
+        let steps = self.known_steps(node, component_at(row, node.column())).unwrap_or_default();
         for step in steps.iter().filter(|step| self.are_known(self.needs(step.event), row)) {
             self.end(node, *step, row, found);
         }
@@ -46,11 +46,11 @@ impl CollapsedStates {
     /// Calls `see` with the facts in the components of the environment from the index `first` on.
     /// Returns the number of these components.
     pub(crate) fn facts_from(&self, first: usize, see: &mut dyn FnMut(Fact)) -> usize {
-        let places = &self.columns[self.environment()];
-        for place in (first..places.len()).map(|at| ComponentId::new(at as u32)) {
-            environment::facts(places.row(place)).for_each(&mut *see);
+        let table = &self.columns[self.environment()];
+        for component in (first..table.len()).map(|at| ComponentId::new(at as u32)) {
+            environment::facts(table.row(component)).for_each(&mut *see);
         }
-        places.len() - first
+        table.len() - first
     }
 
     /// The facts that an event needs if it is a lie, sorted.
@@ -63,7 +63,7 @@ impl CollapsedStates {
     pub(crate) fn are_known(&self, facts: &[Fact], row: &[u32]) -> bool {
         let environment = self.environment();
         let known = || {
-            environment::knows(self.columns[environment].row(component(row, environment)), facts)
+            environment::knows(self.columns[environment].row(component_at(row, environment)), facts)
         };
         facts.is_empty() || known()
     }
@@ -80,6 +80,6 @@ impl CollapsedStates {
         let additions = |(first, end): (u32, u32)| &self.additions[first as usize..end as usize];
         (one.kind, one.pending, one.faults) == (other.kind, other.pending, other.faults)
             && additions(one.additions) == additions(other.additions)
-            && self.sights(one) == self.sights(other)
+            && self.labels(one) == self.labels(other)
     }
 }

@@ -1,5 +1,5 @@
-//! The extra work for a search that has become large: long runs that show what grows, and the turns
-//! of mixed runs.
+//! The extra work for a search that has become large: long runs for the report on growth, and the
+//! turns of mixed runs.
 
 use std::ops::ControlFlow;
 
@@ -18,7 +18,7 @@ pub(crate) const LARGE_STATES: u64 = 200_000;
 const LARGE_BYTES: u64 = 128 << 20;
 
 /// A meter that does this work when a search reports its progress.
-pub(crate) struct Probing<'a> {
+pub(crate) struct LargeSearchMeter<'a> {
     pub(crate) meter: &'a mut dyn Meter,
     pub(crate) task: &'a Task<'a>,
     /// The parts that grow, once they are known.
@@ -27,7 +27,7 @@ pub(crate) struct Probing<'a> {
     pub(crate) portfolio: Option<(&'a mut Portfolio, &'a Task<'a>)>,
 }
 
-impl Meter for Probing<'_> {
+impl Meter for LargeSearchMeter<'_> {
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
         let is_large = progress.work() >= LARGE_STATES || progress.memory_bytes >= LARGE_BYTES;
         if self.growth.is_none() && (is_large || self.meter.is_slow()) {

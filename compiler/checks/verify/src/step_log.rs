@@ -1,8 +1,8 @@
 //! Records the steps that the processes of a search take, each with a history that leads to it.
 //!
-//! A ledger keeps the histories with the least digests (a bottom-k sample; E. Cohen, H. Kaplan,
+//! A step log keeps the histories with the least digests (a bottom-k sample; E. Cohen, H. Kaplan,
 //! 2007). The sample is uniform, and does not depend on the order in which threads take steps. It
-//! would miss rare branches, so the ledger also keeps each step that takes a branch first.
+//! would miss rare branches, so the step log also keeps each step that takes a branch first.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -13,14 +13,14 @@ use evc_runtime::{Fault, Loc};
 
 use crate::history::History;
 
-/// The greatest size of a sample.
+/// The maximum size of a sample.
 const SAMPLE_MAX: usize = 1 << 14;
 
-/// The greatest number of steps that are kept because they fault.
+/// The maximum number of steps that are kept because they fault.
 const FAULTS_MAX: usize = 64;
 
 /// The recorded steps of some programs. A step is the last message of a history.
-pub(crate) struct Ledger {
+pub(crate) struct StepLog {
     /// The counters of the programs.
     branches: Vec<Branches>,
     /// The greatest digest that can still enter the sample.
@@ -31,15 +31,15 @@ pub(crate) struct Ledger {
 #[derive(Default)]
 struct Entries {
     sample: BTreeMap<u64, History>,
-    first_takers: Vec<History>,
+    new_branches: Vec<History>,
     faults: Vec<History>,
 }
 
-/// The part of a process that records its steps. It does not distinguish processes, so a state has
-/// the history on which a search has found it first.
+/// The part of a process that records its steps. Comparisons of processes ignore it, so a state
+/// keeps the history on which a search has first found it.
 #[derive(Clone)]
 pub(crate) struct Recorder {
-    ledger: Arc<Ledger>,
+    step_log: Arc<StepLog>,
     history: History,
 }
 
@@ -51,8 +51,8 @@ pub(crate) struct Pending {
     branches: usize,
 }
 
-impl Ledger {
-    /// An empty ledger for processes that run these programs, which must count their branches.
+impl StepLog {
+    /// An empty step log for processes that run these programs, which must count their branches.
     pub(crate) fn new<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Arc<Self> {
         let counter = |program: &Program| program.branches().expect("it counts them").clone();
         Arc::new(Self {
@@ -72,11 +72,11 @@ impl Ledger {
         self.threshold.load(Ordering::Relaxed) == u64::MAX
     }
 
-    /// The steps that took a branch first or offered actions by it, and the first steps that
-    /// faulted. With several threads, any step that takes a branch may be the first.
-    pub(crate) fn landmarks(&self) -> Vec<History> {
+    /// The steps for branch coverage: the first step or offer that took each branch, and the first
+    /// steps that faulted. With several threads, any step that takes a branch may be the first.
+    pub(crate) fn branch_coverage(&self) -> Vec<History> {
         let entries = self.entries();
-        entries.first_takers.iter().chain(&entries.faults).cloned().collect()
+        entries.new_branches.iter().chain(&entries.faults).cloned().collect()
     }
 
     /// Runs an analysis. If it gives up, no verdict depends on its steps, and they leave the
@@ -96,10 +96,11 @@ impl Ledger {
         self.branches.iter().map(Branches::reached).sum()
     }
 
-    /// Adds a history to the landmarks if more than `before` branches have been taken by now.
+    /// Adds a history to the steps for branch coverage if more than `before` branches have been
+    /// taken by now.
     fn note_branches(&self, history: &History, before: usize) {
         if self.branches() > before {
-            self.entries().first_takers.push(history.clone());
+            self.entries().new_branches.push(history.clone());
         }
     }
 
@@ -127,30 +128,30 @@ impl Ledger {
 
 impl Recorder {
     /// The recorder of a process that was just installed.
-    pub(crate) fn new(loc: Loc, ledger: &Arc<Ledger>) -> Self {
-        Self { ledger: Arc::clone(ledger), history: History::empty(loc) }
+    pub(crate) fn new(loc: Loc, step_log: &Arc<StepLog>) -> Self {
+        Self { step_log: Arc::clone(step_log), history: History::empty(loc) }
     }
 
     /// Begins the step in which the process handles a message.
     pub(crate) fn begin(&self, msg: &Message) -> Pending {
-        Pending { history: self.history.then(msg.clone()), branches: self.ledger.branches() }
+        Pending { history: self.history.then(msg.clone()), branches: self.step_log.branches() }
     }
 
     /// Records a step. A step that faults is no part of later histories.
     pub(crate) fn end(&mut self, Pending { history, branches }: Pending, faults: bool) {
-        self.ledger.note_step(&history);
-        self.ledger.note_branches(&history, branches);
+        self.step_log.note_step(&history);
+        self.step_log.note_branches(&history, branches);
         match faults {
-            true => self.ledger.note_fault(history),
+            true => self.step_log.note_fault(history),
             false => self.history = history,
         }
     }
 
     /// Records that the process computes its offers.
     pub(crate) fn offer(&self, offer: impl FnOnce() -> Result<(), Fault>) -> Result<(), Fault> {
-        let branches = self.ledger.branches();
+        let branches = self.step_log.branches();
         let offered = offer();
-        self.ledger.note_branches(&self.history, branches);
-        offered.inspect_err(|_| self.ledger.note_fault(self.history.clone()))
+        self.step_log.note_branches(&self.history, branches);
+        offered.inspect_err(|_| self.step_log.note_fault(self.history.clone()))
     }
 }

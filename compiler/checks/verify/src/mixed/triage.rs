@@ -1,18 +1,19 @@
-//! Leads: runs at which a monitor has raised an alarm.
+//! Triage of the runs in which a monitor has raised an alarm.
 //!
-//! The monitors shorten a lead, which is fast. Then the simulator replays it, and the definition of
-//! the language decides whether it is a counterexample.
+//! First the run is shortened with the monitors as the test, which is fast. Then the simulator
+//! replays it, and the definition of the language decides whether it is a counterexample.
 
 use std::convert::Infallible;
 use std::mem::discriminant;
 
 use evc_interp::Message;
 use evc_reference::Claim;
-use evc_search::{Breach, Choice};
+use evc_search::{Choice, ViolatingRun};
 
 use super::calm::Latency;
+use super::instrumented::network;
 use super::runner::Alarm;
-use super::subject::{Ended, Rig, network};
+use super::worker::{Ended, Worker};
 use crate::counterexample::{End, Found, Length, Stall, Suspect};
 use crate::error::Outcome;
 
@@ -22,26 +23,26 @@ const SHOWN_STEPS: usize = 12;
 /// The number of calm steps of a stall that the definition judges.
 const JUDGED_STEPS: usize = 500;
 
-/// What a lead turns out to be.
+/// A confirmed alarm.
 pub(super) enum Finding {
     Violation(Box<Found>),
     Stall(Box<Stall>),
 }
 
-impl Rig<'_> {
+impl Worker<'_> {
     /// The finding of a run with an alarm; `None` if the definition refutes it.
-    pub(super) fn follow(&mut self, lead: &Ended) -> Outcome<Option<Finding>> {
+    pub(super) fn triage(&mut self, suspect: &Ended) -> Outcome<Option<Finding>> {
         // The monitors may accept a shorter run for which the definition has another verdict.
-        let shorter = self.shortened(lead);
+        let shorter = self.shortened(suspect);
         match shorter.map(|shorter| self.confirm(&shorter)).transpose()?.flatten() {
             Some(finding) => Ok(Some(finding)),
-            None => self.confirm(lead),
+            None => self.confirm(suspect),
         }
     }
 
     /// A run with an alarm of the same kind, without the choices and stops that it does not need.
-    fn shortened(&mut self, lead: &Ended) -> Option<Ended> {
-        let alarm = lead.alarm.expect("a lead has an alarm");
+    fn shortened(&mut self, suspect: &Ended) -> Option<Ended> {
+        let alarm = suspect.alarm.expect("the run has an alarm");
         let is_alike = |run: &Ended| {
             let kind = |alarm: Alarm| (discriminant(&alarm), alarm.claim());
             run.alarm.map(kind) == Some(kind(alarm))
@@ -51,26 +52,26 @@ impl Rig<'_> {
             Alarm::End(_) | Alarm::Cycle { .. } => Some(Latency::Equal),
             Alarm::Stall { .. } => Some(Latency::Random),
         };
-        let first_part = |run: &Ended| match run.calm_from.filter(|_| calm.is_some()) {
+        let first_phase = |run: &Ended| match run.calm_from.filter(|_| calm.is_some()) {
             Some(length) => run.choices[..length].to_vec(),
             None => run.choices.clone(),
         };
         let mut rerun = |choices: &[Choice<Message>], stopped: &[_]| {
             let is_over = self.task.supervisor.is_over();
-            (!is_over).then(|| self.rerun(lead.seed, choices, stopped, calm)).filter(is_alike)
+            (!is_over).then(|| self.rerun(suspect.seed, choices, stopped, calm)).filter(is_alike)
         };
-        // A run that ends needs no calm part to end again.
-        let mut best = rerun(&first_part(lead), &lead.stopped).or_else(|| {
-            matches!(alarm, Alarm::End(_)).then(|| rerun(&lead.choices, &lead.stopped))?
+        // A run that ends needs no calm phase to end again.
+        let mut best = rerun(&first_phase(suspect), &suspect.stopped).or_else(|| {
+            matches!(alarm, Alarm::End(_)).then(|| rerun(&suspect.choices, &suspect.stopped))?
         })?;
-        let Ok(_) = evc_search::shorten::<_, Infallible>(first_part(&best), |choices| {
-            let Some(run) = rerun(choices, &lead.stopped) else { return Ok(None) };
+        let Ok(_) = evc_search::shorten::<_, Infallible>(first_phase(&best), |choices| {
+            let Some(run) = rerun(choices, &suspect.stopped) else { return Ok(None) };
             best = run;
-            Ok(Some(first_part(&best)))
+            Ok(Some(first_phase(&best)))
         });
-        for node in &lead.stopped {
+        for node in &suspect.stopped {
             let others: Vec<_> = best.stopped.iter().copied().filter(|it| it != node).collect();
-            best = rerun(&first_part(&best), &others).unwrap_or(best);
+            best = rerun(&first_phase(&best), &others).unwrap_or(best);
         }
         Some(best)
     }
@@ -78,7 +79,7 @@ impl Rig<'_> {
     fn confirm(&self, run: &Ended) -> Outcome<Option<Finding>> {
         let task = self.task;
         let network = network(task);
-        let alarm = run.alarm.expect("a lead has an alarm");
+        let alarm = run.alarm.expect("the run has an alarm");
         let found = match alarm {
             Alarm::Fault | Alarm::Violation(_) | Alarm::End(_) => {
                 // After a fault in an observed class, the program without it may take other steps.
@@ -90,9 +91,9 @@ impl Rig<'_> {
                 };
                 let end = if is_end { End::Over } else { End::Any };
                 let choices = &replayed.choices;
-                let suspect =
+                let candidate =
                     Suspect { network, claim: alarm.claim(), end, choices, is_shortest: false };
-                if is_real { task.confirm(&suspect)?.ok() } else { None }
+                if is_real { task.confirm(&candidate)?.ok() } else { None }
             }
             Alarm::Cycle { claim, steps } => self.confirm_cycle(run, claim, steps)?,
             Alarm::Stall { claim, since } => {
@@ -122,14 +123,14 @@ impl Rig<'_> {
         if self.task.setup(network).try_replay(&twice, &[])?.choices.len() < twice.len() {
             return Ok(None);
         }
-        let breach = Breach {
+        let violating_run = ViolatingRun {
             choices: run.choices.clone(),
             is_complete: true,
             repeated: steps,
             could_keep: true,
             stopped: run.stopped.clone(),
         };
-        let mut found = self.task.replay_lasso(claim, &breach, cycle, network)?.ok();
+        let mut found = self.task.replay_lasso(claim, &violating_run, cycle, network)?.ok();
         // One run shows neither what other steps could do, nor that no run is shorter.
         if let Some(Found { end: End::Repeated { could_keep, .. }, length, .. }) = &mut found {
             *could_keep = None;

@@ -10,46 +10,46 @@ use evc_ir::System;
 use evc_runtime::Loc;
 
 use crate::error::Outcome;
-use crate::ledger::Ledger;
 use crate::process::DifferentialProcess;
+use crate::step_log::StepLog;
 
 /// The initial processes of a program at each location.
 pub(crate) type Nodes = Vec<(Loc, Option<DifferentialProcess>)>;
 
-/// Compiled specifications with their processes, which remember their steps. All of this depends on
+/// Compiled specifications with their processes, which memoize their steps. All of this depends on
 /// the values of parameters, so it is valid for only one deployment.
 #[derive(Default)]
-pub struct Memory {
+pub struct ProgramCache {
     programs: Mutex<Vec<Compiled>>,
 }
 
 struct Compiled {
     system: System,
     program: Program,
-    /// The steps of the program in all searches. A remembered step takes no branch again.
-    ledger: Arc<Ledger>,
+    /// The steps of the program in all searches. A memoized step takes no branch again.
+    step_log: Arc<StepLog>,
     nodes: Option<Nodes>,
 }
 
-impl Memory {
-    /// The program of a system with its ledger. `compile` makes them if the system is new.
+impl ProgramCache {
+    /// The program of a system with its step log. `compile` makes them if the system is new.
     pub(crate) fn program(
         &self,
         system: &System,
-        compile: impl FnOnce() -> Outcome<(Program, Arc<Ledger>)>,
-    ) -> Outcome<(Program, Arc<Ledger>)> {
+        compile: impl FnOnce() -> Outcome<(Program, Arc<StepLog>)>,
+    ) -> Outcome<(Program, Arc<StepLog>)> {
         let mut programs = lock(&self.programs);
         if let Some(known) = programs.iter().find(|known| known.system == *system) {
-            return Ok((known.program.clone(), Arc::clone(&known.ledger)));
+            return Ok((known.program.clone(), Arc::clone(&known.step_log)));
         }
-        let (program, ledger) = compile()?;
+        let (program, step_log) = compile()?;
         programs.push(Compiled {
             system: system.clone(),
             program: program.clone(),
-            ledger: Arc::clone(&ledger),
+            step_log: Arc::clone(&step_log),
             nodes: None,
         });
-        Ok((program, ledger))
+        Ok((program, step_log))
     }
 
     /// The initial processes of a program. If it was compiled here, they are created only once.

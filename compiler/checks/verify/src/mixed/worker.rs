@@ -1,4 +1,4 @@
-//! The subject of mixed runs: the processes, the network and the claims.
+//! Workers: the processes and monitors with which one thread makes mixed runs.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,89 +9,36 @@ use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Schema};
-use evc_search::{Choice, Keeping, Network, System};
+use evc_search::{Choice, Keeping, System};
 
 use super::calm::{Calm, Latency};
+use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
 use super::policy::{Headers, Policy, any};
 use super::runner::{Alarm, Runner};
-use super::turbulence::{Sequel, Turbulence};
+use super::scheduler::{Continuation, Scheduler};
 use crate::error::{Outcome, input};
 use crate::fairness;
 use crate::process::DifferentialProcess;
-use crate::task::{Lowered, Task};
+use crate::task::Task;
 
-/// The number of duplicates and of lies in a run, if the scope allows any number.
-const REPETITIONS_MAX: u32 = 1_000;
-
-/// The lengths of the turbulent part of a run that ends calmly.
+/// The lengths of the random phase of a run that ends calmly.
 const LENGTHS_BEFORE_CALM: [u32; 4] = [25, 100, 200, 400];
-
-/// The claims of mixed runs, and the specification with the observations of their monitors.
-pub(super) struct Subject {
-    /// All claims that runs can violate.
-    pub(super) claims: Vec<Claim>,
-    /// Those that have monitors.
-    monitored: Vec<Claim>,
-    lowered: Option<Lowered>,
-}
-
-impl Subject {
-    /// The subject in which as many claims as possible have monitors.
-    pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
-        let universe = task.universe()?;
-        let mut claims = claims.to_vec();
-        claims.retain(|claim| !task.reference.is_convergence(*claim));
-        let has_automaton = |claim: &&Claim| !matches!(claim, Claim::Refinement(_));
-        let monitor = |claim: &Claim| {
-            Some((*claim, Monitor::new(&task.reference, universe.clone(), *claim).ok()?))
-        };
-        let mut all: Vec<_> = claims.iter().filter(has_automaton).filter_map(monitor).collect();
-        let lower = |all: &[(Claim, Monitor)]| {
-            let observed: Vec<_> = all.iter().flat_map(|(_, it)| it.observed().to_vec()).collect();
-            // An observed class may have no initial state.
-            task.lower(&observed).ok().filter(|it| task.walked(it, network(task)).is_ok())
-        };
-        let mut lowered = lower(&all);
-        if lowered.is_none() {
-            all.retain(|one| lower(std::slice::from_ref(one)).is_some());
-            lowered = lower(&all);
-        }
-        let monitored = all.iter().map(|(claim, _)| *claim).filter(|_| lowered.is_some()).collect();
-        Ok(Self { claims, monitored, lowered })
-    }
-
-    /// The same claims without monitors.
-    pub(super) fn unmonitored(&self) -> Self {
-        Self { claims: self.claims.clone(), monitored: Vec::new(), lowered: None }
-    }
-}
-
-/// The network of mixed runs. All its runs are in the scope, and so are its complete runs.
-pub(super) fn network(task: &Task<'_>) -> Network {
-    let given = task.bounds.given;
-    Network {
-        duplicate: given.duplicate.min(REPETITIONS_MAX),
-        lies: given.lies.min(REPETITIONS_MAX),
-        expects: true,
-        ..given
-    }
-}
 
 /// A run that has ended.
 pub(super) struct Ended {
     pub(super) seed: u64,
     pub(super) choices: Vec<Choice<Message>>,
-    /// The number of choices before the calm part, if there is one.
+    /// The number of choices before the calm phase, if there is one.
     pub(super) calm_from: Option<usize>,
     /// The nodes that have stopped for good.
     pub(super) stopped: Vec<Loc>,
     pub(super) alarm: Option<Alarm>,
 }
 
-/// The processes and the monitors of a subject, for one thread. Threads that shared a program would
-/// wait for each other's reference counts.
-pub(super) struct Rig<'a> {
+/// The processes and the monitors of one thread. Threads that shared a program would wait for each
+/// other's reference counts.
+pub(super) struct Worker<'a> {
     pub(super) task: &'a Task<'a>,
     system: System<DifferentialProcess>,
     filter: Option<Arc<MessageFilter>>,
@@ -99,22 +46,26 @@ pub(super) struct Rig<'a> {
     schema: Messages,
     /// The headers of the fair actions.
     fair: BTreeSet<Header>,
-    /// Whether half of the runs are made for a calm part.
+    /// Whether half of the runs are made for a calm phase.
     has_calm_runs: bool,
-    /// The number of steps of a calm part; 0 if these runs end before it.
+    /// The number of steps of a calm phase; 0 if these runs end before it.
     calm_steps: u32,
 }
 
-impl<'a> Rig<'a> {
-    pub(super) fn new(task: &'a Task<'a>, subject: &Subject, calm_steps: u32) -> Outcome<Self> {
+impl<'a> Worker<'a> {
+    pub(super) fn new(
+        task: &'a Task<'a>,
+        instrumented: &Instrumented,
+        calm_steps: u32,
+    ) -> Outcome<Self> {
         let Task { deployment, bounds, .. } = task;
         let reference: Reference = deployment.reference().map_err(input)?;
         let universe = Universe::new(&reference, &task.messages()?);
         let monitor = |claim: &Claim| {
-            Monitor::new(&reference, universe.clone(), *claim).expect("the subject has tried it")
+            Monitor::new(&reference, universe.clone(), *claim).expect("it has had a monitor before")
         };
-        let monitors = subject.monitored.iter().map(monitor).collect();
-        let (system, filter) = match &subject.lowered {
+        let monitors = instrumented.monitored.iter().map(monitor).collect();
+        let (system, filter) = match &instrumented.lowered {
             Some(lowered) => task.walked(lowered, network(task))?,
             None => task.setup(network(task)).walked_system()?,
         };
@@ -142,25 +93,26 @@ impl<'a> Rig<'a> {
         Ok(self.filter.iter().try_for_each(|filter| filter.check())?)
     }
 
-    /// Makes the run with a seed. If there is `met`, it gets the headers of the run.
+    /// Makes the run with a seed. `known` are the headers that its policy may slow down. The
+    /// headers of the run are added to `met`.
     pub(super) fn run(&mut self, seed: u64, known: &Headers, met: Option<&mut Headers>) -> Ended {
         let bounds = &self.task.bounds;
         let rng = &mut Rng::new(seed);
         let is_calm = rng.below(2) == 0 && self.has_calm_runs;
         let policy = Policy::draw(rng, known, is_calm);
-        let (sequel, length) = match bounds.depth_max {
-            Some(depth) => (Sequel::Nothing, depth),
-            None if is_calm => (Sequel::Calm(&bounds.stops), any(&LENGTHS_BEFORE_CALM, rng)),
-            None => (Sequel::Release, policy.length),
+        let (continuation, length) = match bounds.depth_max {
+            Some(depth) => (Continuation::Nothing, depth),
+            None if is_calm => (Continuation::Calm(&bounds.stops), any(&LENGTHS_BEFORE_CALM, rng)),
+            None => (Continuation::Drain, policy.length),
         };
-        let turbulence = |runner: &mut Runner<'_>| {
-            Turbulence::new(runner, rng, &policy, sequel, met).run(length)
+        let scheduler = |runner: &mut Runner<'_>| {
+            Scheduler::new(runner, rng, &policy, continuation, met).run(length)
         };
-        self.make(seed, turbulence, is_calm.then_some(Latency::Random))
+        self.make(seed, scheduler, is_calm.then_some(Latency::Random))
     }
 
     /// Makes the run with those of some choices that are possible, and then stops some nodes.
-    /// `calm` is the latency in its calm part, if it has one.
+    /// `calm` is the latency in its calm phase, if it has one.
     pub(super) fn rerun(
         &mut self,
         seed: u64,
@@ -179,11 +131,11 @@ impl<'a> Rig<'a> {
     fn make(
         &mut self,
         seed: u64,
-        first_part: impl FnOnce(&mut Runner<'_>) -> Result<(), Alarm>,
+        first_phase: impl FnOnce(&mut Runner<'_>) -> Result<(), Alarm>,
         calm: Option<Latency>,
     ) -> Ended {
         let mut runner = Runner::new(&self.system, &mut self.monitors, self.task.bounds.faults);
-        let mut alarm = runner.begin().and_then(|()| first_part(&mut runner)).err();
+        let mut alarm = runner.begin().and_then(|()| first_phase(&mut runner)).err();
         let mut calm_from = None;
         if let Some(latency) = calm.filter(|_| alarm.is_none() && self.calm_steps > 0) {
             calm_from = Some(runner.choices.len());

@@ -1,4 +1,4 @@
-//! The length of a round that lacks marks.
+//! The restart schedule: when a round that lacks marks ends.
 //!
 //! Such a round has to be repeated. It goes on only to find further residuals, each of which could
 //! cost another round. New residuals come in bursts, so it ends once none has come for a while.
@@ -17,7 +17,7 @@ const GROWTH_MAX: u64 = 8;
 
 /// Decides when a round that lacks marks ends.
 #[derive(Clone)]
-pub(super) struct Patience {
+pub(super) struct RestartSchedule {
     /// The number of states before which it does not end.
     least: u64,
     /// The number of states at which it ends although new residuals still come.
@@ -31,8 +31,8 @@ pub(super) struct Patience {
     states: Cell<u64>,
 }
 
-impl Patience {
-    /// The patience of the first round.
+impl RestartSchedule {
+    /// The schedule of the first round.
     pub(super) fn new() -> Self {
         Self {
             least: FIRST_STATES,
@@ -43,7 +43,7 @@ impl Patience {
         }
     }
 
-    /// The patience of the round after one that has lacked marks.
+    /// The schedule of the round after one that has lacked marks.
     pub(super) fn next(&self) -> Self {
         let most = self.most.saturating_mul(GROWTH_MAX);
         Self { least: self.least.max(self.states.get() * GROWTH_MIN), most, ..Self::new() }
@@ -71,18 +71,18 @@ mod tests {
     use super::*;
 
     /// The states at which a round ends, if new residuals come at these numbers of states.
-    fn end(patience: &mut Patience, bursts: &[u64]) -> Option<u64> {
+    fn end(restart_schedule: &mut RestartSchedule, bursts: &[u64]) -> Option<u64> {
         (1..).map(|batch| batch * 1_000).filter(|states| Some(states) >= bursts.first()).find(
             |states| {
-                patience.count(bursts.iter().filter(|burst| *burst <= states).count());
-                patience.is_over(*states)
+                restart_schedule.count(bursts.iter().filter(|burst| *burst <= states).count());
+                restart_schedule.is_over(*states)
             },
         )
     }
 
     #[test]
     fn a_round_ends_when_no_residual_has_come_for_a_while() {
-        let mut first = Patience::new();
+        let mut first = RestartSchedule::new();
         assert_eq!(end(&mut first, &[19_000]), Some(20_000));
         assert_eq!(end(&mut first.next(), &[1_000]), Some(40_000));
         assert_eq!(end(&mut first.next(), &[50_000, 70_000]), Some(105_000));

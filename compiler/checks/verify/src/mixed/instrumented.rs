@@ -1,0 +1,62 @@
+//! The input of mixed runs: the network, the claims, and the specification instrumented for them.
+
+use evc_reference::Claim;
+use evc_search::Network;
+
+use super::monitors::Monitor;
+use crate::error::Outcome;
+use crate::task::{Lowered, Task};
+
+/// The number of duplicates and of lies in a run, if the scope allows any number.
+const REPETITIONS_MAX: u32 = 1_000;
+
+/// The claims of mixed runs, and the specification with the observations of their monitors.
+pub(super) struct Instrumented {
+    /// All claims that runs can violate.
+    pub(super) claims: Vec<Claim>,
+    /// Those that have monitors.
+    pub(super) monitored: Vec<Claim>,
+    pub(super) lowered: Option<Lowered>,
+}
+
+impl Instrumented {
+    /// Instruments the specification for as many claims as possible.
+    pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
+        let universe = task.universe()?;
+        let mut claims = claims.to_vec();
+        claims.retain(|claim| !task.reference.is_convergence(*claim));
+        let has_automaton = |claim: &&Claim| !matches!(claim, Claim::Refinement(_));
+        let monitor = |claim: &Claim| {
+            Some((*claim, Monitor::new(&task.reference, universe.clone(), *claim).ok()?))
+        };
+        let mut all: Vec<_> = claims.iter().filter(has_automaton).filter_map(monitor).collect();
+        let lower = |all: &[(Claim, Monitor)]| {
+            let observed: Vec<_> = all.iter().flat_map(|(_, it)| it.observed().to_vec()).collect();
+            // An observed class may have no initial state.
+            task.lower(&observed).ok().filter(|it| task.walked(it, network(task)).is_ok())
+        };
+        let mut lowered = lower(&all);
+        if lowered.is_none() {
+            all.retain(|one| lower(std::slice::from_ref(one)).is_some());
+            lowered = lower(&all);
+        }
+        let monitored = all.iter().map(|(claim, _)| *claim).filter(|_| lowered.is_some()).collect();
+        Ok(Self { claims, monitored, lowered })
+    }
+
+    /// The same claims without monitors.
+    pub(super) fn unmonitored(&self) -> Self {
+        Self { claims: self.claims.clone(), monitored: Vec::new(), lowered: None }
+    }
+}
+
+/// The network of mixed runs. All its runs are in the scope, and so are its complete runs.
+pub(super) fn network(task: &Task<'_>) -> Network {
+    let given = task.bounds.given;
+    Network {
+        duplicate: given.duplicate.min(REPETITIONS_MAX),
+        lies: given.lies.min(REPETITIONS_MAX),
+        expects: true,
+        ..given
+    }
+}
