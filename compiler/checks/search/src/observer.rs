@@ -394,9 +394,10 @@ impl Monitor {
             for (at, class) in classes.iter().enumerate() {
                 let mark = &self.marks[at % count];
                 let others = &classes[at / count * count..];
-                let conditions = match at < count {
-                    true => mark.seen_as(others, identity),
-                    false => mark.seen_as(others, image),
+                let conditions = if at < count {
+                    mark.seen_as(others, identity)
+                } else {
+                    mark.seen_as(others, image)
                 };
                 let next = numbers.len();
                 finer.push(*numbers.entry((*class, conditions)).or_insert(next));

@@ -236,9 +236,10 @@ impl<P: Process> State<P> {
             all.into_iter().partition(|(flight, _)| flight.turn == DeliveryConstraint::Again);
         for (flight, count) in again.into_iter().chain(due) {
             let flight = Flight { colours: renamed(flight.colours), ..Flight::clone(&flight) };
-            match network.keeps(&flight) {
-                true => (0..count).for_each(|_| self.in_flight.send(flight.clone(), network)),
-                false => (0..count).for_each(|_| self.in_flight.add(flight.clone())),
+            if network.keeps(&flight) {
+                (0..count).for_each(|_| self.in_flight.send(flight.clone(), network))
+            } else {
+                (0..count).for_each(|_| self.in_flight.add(flight.clone()))
             }
         }
     }

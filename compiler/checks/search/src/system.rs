@@ -245,9 +245,10 @@ impl<P: Process> System<P> {
         if !node.ok_or(ModelError::NoSuchNode(flight.to))?.listens() {
             return Ok(());
         }
-        match self.network.keeps(&flight) {
-            true => self.initial.in_flight.send(flight, self.network),
-            false => self.initial.in_flight.add(flight),
+        if self.network.keeps(&flight) {
+            self.initial.in_flight.send(flight, self.network)
+        } else {
+            self.initial.in_flight.add(flight)
         }
         Ok(())
     }

@@ -518,9 +518,10 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
 
     /// Adds the first work of a node that was just installed.
     fn begin(&mut self, node: usize) {
-        match self.nodes[node].boots {
-            true => self.push(node, Some(node), Work::Boot, 0),
-            false => self.renew_offers(node),
+        if self.nodes[node].boots {
+            self.push(node, Some(node), Work::Boot, 0)
+        } else {
+            self.renew_offers(node)
         }
     }
 

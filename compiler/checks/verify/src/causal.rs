@@ -155,10 +155,12 @@ impl<'a> Search<'a> {
             waiting: (known - visited) as u64,
             ..Progress::default()
         };
-        let limit = match progress.states > states_max {
-            true => Some(Limit::States(states_max)),
-            false if !visited.is_multiple_of(PROGRESS_STATES) => None,
-            false => meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped)),
+        let limit = if progress.states > states_max {
+            Some(Limit::States(states_max))
+        } else if !visited.is_multiple_of(PROGRESS_STATES) {
+            None
+        } else {
+            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
         };
         limit.map_or(Ok(()), |limit| {
             Err(Refused::new(format!(
@@ -377,9 +379,10 @@ impl<'a> Search<'a> {
             }
             None => Evidence::Unviolated { applies: self.claim.applies(), samples: self.samples },
         };
-        let (environment, role) = match is_liveness {
-            true => (Environment::CompleteRuns, Role::Liveness),
-            false => (Environment::Searched, Role::Auxiliary),
+        let (environment, role) = if is_liveness {
+            (Environment::CompleteRuns, Role::Liveness)
+        } else {
+            (Environment::Searched, Role::Auxiliary)
         };
         let claims = vec![(claim, evidence)];
         Ok(Searched {

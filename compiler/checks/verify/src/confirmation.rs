@@ -332,9 +332,10 @@ impl<'s> Replay<'s> {
 impl Display for Confirmed {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let transitions = counted(self.transitions, "local transition");
-        match self.is_whole {
-            true => write!(f, "{transitions}, all that were searched"),
-            false => write!(f, "a sample of {transitions}, and every branch that was searched"),
+        if self.is_whole {
+            write!(f, "{transitions}, all that were searched")
+        } else {
+            write!(f, "a sample of {transitions}, and every branch that was searched")
         }
     }
 }

@@ -188,9 +188,10 @@ impl Task<'_> {
         };
         // A breadth-first search makes no unnecessary choices, but may duplicate a message
         // needlessly.
-        let mut choices = match is_shortest {
-            true => choices.to_vec(),
-            false => evc_search::shorten(choices.to_vec(), violates)?,
+        let mut choices = if is_shortest {
+            choices.to_vec()
+        } else {
+            evc_search::shorten(choices.to_vec(), violates)?
         };
         for at in 0..choices.len() {
             let Choice::Duplicate(flight) = &choices[at] else { continue };
@@ -211,10 +212,12 @@ impl Task<'_> {
         let is_cut = goes_on && (claim.is_none() || final_violation.is_some());
         let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
         let Replayed { trace, journal, .. } = replayed;
-        let length = match is_shortest {
-            true => Length::Shortest,
-            false if self.supervisor.is_over() => Length::Any,
-            false => Length::Needed,
+        let length = if is_shortest {
+            Length::Shortest
+        } else if self.supervisor.is_over() {
+            Length::Any
+        } else {
+            Length::Needed
         };
         Ok(judged(&trace)?.map(|claim| {
             // Other parts of the claim may be false only because the run is not over.
@@ -316,12 +319,11 @@ impl Task<'_> {
             if is_timed && waits && time(&longer.trace) == time(&trace) {
                 return Ok(Err(Refuted::Zeno));
             }
-            let judged = match self.reference.is_convergence(claim) {
-                true => {
-                    let run = self.run(&trace)?;
-                    self.judge(claim, &run.ended(stopped.iter().copied()))
-                }
-                false => self.judge_again(claim, &trace, &longer.trace)?,
+            let judged = if self.reference.is_convergence(claim) {
+                let run = self.run(&trace)?;
+                self.judge(claim, &run.ended(stopped.iter().copied()))
+            } else {
+                self.judge_again(claim, &trace, &longer.trace)?
             };
             match judged {
                 Ok(violation) => {
@@ -415,12 +417,13 @@ impl Task<'_> {
         let is_late =
             |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
         Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
-            match violation.variables.iter().any(is_late) {
-                true => Err(Refused::new(
+            if violation.variables.iter().any(is_late) {
+                Err(Refused::new(
                     "the search found a run that repeats forever, but each repetition fulfils \
                      the obligations of the one before",
-                )),
-                false => Ok(violation),
+                ))
+            } else {
+                Ok(violation)
             }
         }))
     }
@@ -441,10 +444,7 @@ pub(crate) fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
     let others = incidents.iter_mut().map(|incident| (&mut incident.step, incident.time_ms));
     let mut time_ms = 0;
     for (step, own_ms) in events.chain(others) {
-        match *step < before {
-            true => time_ms = time_ms.max(own_ms),
-            false => *step += count,
-        }
+        if *step < before { time_ms = time_ms.max(own_ms) } else { *step += count }
     }
     let stop = |(node, step): (&Loc, u64)| Incident {
         step,

@@ -225,13 +225,14 @@ impl Stepper<'_> {
             ..Progress::default()
         };
         let is_deep = |max: &u32| graph.path(explored as u32).len() >= *max as usize;
-        match progress.states > states_max {
-            true => Some(Limit::States(states_max)),
-            false if let Some(max) = self.task.bounds.depth_max.filter(is_deep) => {
-                Some(Limit::Depth(max))
-            }
-            false if !explored.is_multiple_of(PROGRESS_STATES) => None,
-            false => meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped)),
+        if progress.states > states_max {
+            Some(Limit::States(states_max))
+        } else if let Some(max) = self.task.bounds.depth_max.filter(is_deep) {
+            Some(Limit::Depth(max))
+        } else if !explored.is_multiple_of(PROGRESS_STATES) {
+            None
+        } else {
+            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
         }
     }
 

@@ -227,9 +227,10 @@ fn sizes(task: &Task<'_>, run: &SteadyRun<'_>) -> Sizes {
 /// Says what grows, and what bounds it.
 fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Grown) -> String {
     let run = format!("in a run of {steps} steps");
-    let reached = match is_longer {
-        true => format!("to {} values {run}", size.parts),
-        false => format!("to the number {} {run}", size.number),
+    let reached = if *is_longer {
+        format!("to {} values {run}", size.parts)
+    } else {
+        format!("to the number {} {run}", size.number)
     };
     let deployment = &task.deployment;
     match part {
@@ -258,11 +259,10 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
             } else {
                 ""
             };
-            let bound = match size.repeats {
-                true => "it contains duplicates, so use a set".to_owned(),
-                false => format!(
-                    "bound it in the specification{inputs}, or name it in `[verify.forget]`"
-                ),
+            let bound = if size.repeats {
+                "it contains duplicates, so use a set".to_owned()
+            } else {
+                format!("bound it in the specification{inputs}, or name it in `[verify.forget]`")
             };
             format!("`{name}` at `{node}`{place} grows, {reached}: {bound}")
         }

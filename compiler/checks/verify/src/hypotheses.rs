@@ -61,9 +61,10 @@ fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
         }
         let rng = &mut Rng::new(seed);
         // A convergence is about the end of a run. Other claims may apply to a prefix alone.
-        let length_max = match task.reference.is_convergence(claim) || seed % 2 == 0 {
-            true => *LENGTHS.end(),
-            false => seed / 16 + 1,
+        let length_max = if task.reference.is_convergence(claim) || seed % 2 == 0 {
+            *LENGTHS.end()
+        } else {
+            seed / 16 + 1
         };
         let (_, run, _) = random_run(task, network, length_max as usize, rng)?;
         let judgement = task.reference.judge_measured(&run, &[claim]);

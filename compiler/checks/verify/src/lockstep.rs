@@ -143,9 +143,10 @@ impl<P: Process> Lockstep<P> {
 
     /// Checks that the compiled process has not halted too early: it would get no more messages.
     fn compare_halting(&self) -> Result<(), Difference> {
-        match self.compiled.as_ref().is_none_or(Process::halted) && !self.defined.halted() {
-            true => Err(Difference { compiled: "has halted".into(), defined: "goes on".into() }),
-            false => Ok(()),
+        if self.compiled.as_ref().is_none_or(Process::halted) && !self.defined.halted() {
+            Err(Difference { compiled: "has halted".into(), defined: "goes on".into() })
+        } else {
+            Ok(())
         }
     }
 }
@@ -224,9 +225,10 @@ impl Display for Miscompilation {
         }
         for (step, Msg { header, body, authentic }) in (1..).zip(received).skip(skipped) {
             let signed = if *authentic { ", signed" } else { "" };
-            match *header == Header::boot() {
-                true => writeln!(f, "{step:>3}. {loc} boots")?,
-                false => writeln!(f, "{step:>3}. {loc} receives {header} {body}{signed}")?,
+            if *header == Header::boot() {
+                writeln!(f, "{step:>3}. {loc} boots")?
+            } else {
+                writeln!(f, "{step:>3}. {loc} receives {header} {body}{signed}")?
             }
         }
         let when = if received.is_empty() { "Before the first step" } else { "In the last step" };

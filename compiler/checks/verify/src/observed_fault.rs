@@ -65,8 +65,7 @@ pub(crate) fn has_report(sends: &[Send<Message>]) -> bool {
 /// The first fault of an initial process that handles the messages of a history.
 pub(crate) fn first_fault(process: Option<Interpreted>, history: &History) -> Option<Fault> {
     let mut process = process?;
-    history.messages().into_iter().find_map(|msg| match process.halted() {
-        true => None,
-        false => process.step(msg.clone(), &mut Effects::new()).err(),
+    history.messages().into_iter().find_map(|msg| {
+        if process.halted() { None } else { process.step(msg.clone(), &mut Effects::new()).err() }
     })
 }

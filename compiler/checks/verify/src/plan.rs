@@ -97,9 +97,12 @@ fn liars<'a>(
     system: &'a evc_ir::System,
     claims: &[Claim],
 ) -> Outcome<Liars<'a>> {
-    let classes = claims.iter().map(|claim| match is_refinement(&task.reference, *claim) {
-        true => Refinement::observed(&task.reference, *claim).ok(),
-        false => Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec()),
+    let classes = claims.iter().map(|claim| {
+        if is_refinement(&task.reference, *claim) {
+            Refinement::observed(&task.reference, *claim).ok()
+        } else {
+            Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec())
+        }
     });
     let classes: Option<Vec<_>> = classes.collect();
     let observed =

@@ -204,13 +204,14 @@ impl Refinement {
         let specification = match claim {
             Claim::Refinement(at) => {
                 let refinement = &task.deployment.analysis.hir.refinements[at as usize];
-                match refinement.is_distributed() {
-                    true => Distributed::new(task, at as usize)?
-                        .map(|spec| Specification::Distributed(at as usize, spec.into())),
-                    false => explore(task, at as usize, meter)?.map(|(automaton, actions)| {
+                if refinement.is_distributed() {
+                    Distributed::new(task, at as usize)?
+                        .map(|spec| Specification::Distributed(at as usize, spec.into()))
+                } else {
+                    explore(task, at as usize, meter)?.map(|(automaton, actions)| {
                         steps.rules = Monitor::refining(automaton);
                         Specification::Single(at as usize, actions)
-                    }),
+                    })
                 }
             }
             _ => Linearizable::new(&task.reference, claim)

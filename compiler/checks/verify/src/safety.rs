@@ -77,9 +77,10 @@ impl Safety {
     fn new(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Self> {
         let bounds = &task.bounds;
         let is_liveness = round.question == Question::Liveness;
-        let (mut monitor, observable) = match is_liveness {
-            true => ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?,
-            false => ClaimMonitor::new(task, &round.claims, Goal::BadPrefix, bounds.network)?,
+        let (mut monitor, observable) = if is_liveness {
+            ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?
+        } else {
+            ClaimMonitor::new(task, &round.claims, Goal::BadPrefix, bounds.network)?
         };
         if is_liveness {
             return Ok(Self::analysed(observable, monitor, None));
@@ -377,10 +378,12 @@ impl Safety {
             alone: self.local.as_ref().map(|local| local.reachability.steps()),
             ..self.reductions.remarks(schema, coverage.states)
         };
-        let (environment, role) = match network.expects {
-            true => (Environment::CompleteRuns, Role::Liveness),
-            false if is_proved => (Environment::AnyNetwork, Role::Safety(remarks)),
-            false => (Environment::Searched, Role::Safety(remarks)),
+        let (environment, role) = if network.expects {
+            (Environment::CompleteRuns, Role::Liveness)
+        } else if is_proved {
+            (Environment::AnyNetwork, Role::Safety(remarks))
+        } else {
+            (Environment::Searched, Role::Safety(remarks))
         };
         // A search along single runs does not cover infinite runs, and ends at the first violation.
         let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));

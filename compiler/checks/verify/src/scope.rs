@@ -31,9 +31,10 @@ impl Scope {
     /// The scopes with one set of liars each, which together have the runs of this one.
     pub fn cases(&self) -> impl Iterator<Item = Self> {
         self.liars.iter().map(|liars| Self {
-            deployment: match liars.is_empty() {
-                true => self.deployment.clone(),
-                false => self.deployment.with_liars(liars),
+            deployment: if liars.is_empty() {
+                self.deployment.clone()
+            } else {
+                self.deployment.with_liars(liars)
             },
             bounds: self.bounds.clone(),
             liars: vec![liars.clone()],

@@ -141,10 +141,7 @@ impl Recorder {
     pub(crate) fn end(&mut self, Pending { history, branches }: Pending, faults: bool) {
         self.step_log.note_step(&history);
         self.step_log.note_branches(&history, branches);
-        match faults {
-            true => self.step_log.note_fault(history),
-            false => self.history = history,
-        }
+        if faults { self.step_log.note_fault(history) } else { self.history = history }
     }
 
     /// Records that the process computes its offers.

@@ -89,9 +89,10 @@ impl Upgrade {
             if record.fault.is_some() || crashed.contains(&record.loc) {
                 continue;
             }
-            let msg = match record.header == Header::boot() {
-                true => schema.boot(),
-                false => schema.message(&record.header, &record.value).map_err(input)?,
+            let msg = if record.header == Header::boot() {
+                schema.boot()
+            } else {
+                schema.message(&record.header, &record.value).map_err(input)?
             };
             let node = match nodes.remove(&record.loc) {
                 Some(node) => node,

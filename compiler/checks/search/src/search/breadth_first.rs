@@ -462,9 +462,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn check_memory(&self) -> ControlFlow<End> {
         let bytes = self.visited.bytes() + self.collapsed.bytes() + self.cache.bytes();
         let max = self.options.memory_max_bytes;
-        match bytes > max {
-            true => ControlFlow::Break(End::Limit(Limit::Memory(max))),
-            false => ControlFlow::Continue(()),
+        if bytes > max {
+            ControlFlow::Break(End::Limit(Limit::Memory(max)))
+        } else {
+            ControlFlow::Continue(())
         }
     }
 

@@ -143,10 +143,12 @@ impl Search<'_> {
     ) -> Result<(), Refused> {
         let states = self.nodes.len() as u64;
         let progress = Progress { states, transitions: steps as u64, ..Progress::default() };
-        let limit = match states > states_max {
-            true => Some(Limit::States(states_max)),
-            false if !steps.is_multiple_of(PROGRESS_STATES) => None,
-            false => meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped)),
+        let limit = if states > states_max {
+            Some(Limit::States(states_max))
+        } else if !steps.is_multiple_of(PROGRESS_STATES) {
+            None
+        } else {
+            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
         };
         limit.map_or(Ok(()), |limit| {
             Err(Refused::new(format!(

@@ -75,9 +75,10 @@ impl Portfolio {
                 steps += (self.next_turn * STEPS_FOR_STATE).min(most);
             }
             self.error = self.go_on(task, steps, meter).err();
-            self.next_turn = match self.is_decisive() {
-                true => self.next_turn * GRACE_FACTOR,
-                false => self.next_turn + self.next_turn / 4,
+            self.next_turn = if self.is_decisive() {
+                self.next_turn * GRACE_FACTOR
+            } else {
+                self.next_turn + self.next_turn / 4
             };
         }
         ControlFlow::Continue(())

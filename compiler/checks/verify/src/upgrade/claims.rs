@@ -115,9 +115,10 @@ impl Dependence {
     /// The part that is good if both are, or else if either is.
     fn join(self, other: Self, needs_both: bool) -> Self {
         let decisive = Some(!needs_both);
-        let if_silent = match self.if_silent == decisive || other.if_silent == decisive {
-            true => decisive,
-            false => self.if_silent.and(other.if_silent),
+        let if_silent = if self.if_silent == decisive || other.if_silent == decisive {
+            decisive
+        } else {
+            self.if_silent.and(other.if_silent)
         };
         Self {
             events: self.events + other.events,
@@ -172,9 +173,12 @@ impl SilenceAnalysis<'_> {
         if self.is_unchanged(expr) {
             return Dependence::none(self.events_in(expr));
         }
-        let aside = |expr: &Expr, part: Dependence| match self.is_unchanged(expr) {
-            true => Dependence { events: part.events + self.events_in(expr), ..part },
-            false => Dependence::UNKNOWN,
+        let aside = |expr: &Expr, part: Dependence| {
+            if self.is_unchanged(expr) {
+                Dependence { events: part.events + self.events_in(expr), ..part }
+            } else {
+                Dependence::UNKNOWN
+            }
         };
         match &expr.kind {
             ExprKind::Observes(class, value, event)
@@ -191,12 +195,10 @@ impl SilenceAnalysis<'_> {
                 // An existential value relates all events in its scope, and an existential event
                 // may be at an old node.
                 let is_universal = (*quantifier == Quantifier::Forall) == good;
-                match is_universal || events == 0 {
-                    true => Dependence { events, ..body },
-                    false => Dependence {
-                        events: events.max(body.events * SEVERAL),
-                        ..Dependence::UNKNOWN
-                    },
+                if is_universal || events == 0 {
+                    Dependence { events, ..body }
+                } else {
+                    Dependence { events: events.max(body.events * SEVERAL), ..Dependence::UNKNOWN }
                 }
             }
             ExprKind::Lambda(_, body) => self.proposition(body, good),

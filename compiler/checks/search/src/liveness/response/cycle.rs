@@ -120,10 +120,8 @@ impl Unfulfilled<'_> {
         let mut cycle = Vec::new();
         while !open.are_met() || at != start || cycle.is_empty() {
             let are_met = open.are_met();
-            let is_step = |edge: Edge| match are_met {
-                true => edge.to == start,
-                false => self.meets_one(&open, edge),
-            };
+            let is_step =
+                |edge: Edge| if are_met { edge.to == start } else { self.meets_one(&open, edge) };
             for number in self.shortest(components, at, is_step)? {
                 let edge = self.graph.edge(number);
                 self.follow(&mut open, edge);

@@ -23,12 +23,11 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             ControlFlow::Break(End::Violated { violation, at, last })
                 if is_reduced && self.transactions.is_none() =>
             {
-                match self.is_path_a_run(&violation) {
-                    true => {
-                        let run = self.counterexample(violation, at, last)?;
-                        Verdict::Violated(Counterexample { is_shortest: false, ..run })
-                    }
-                    false => Verdict::Unshown(violation, Limit::Reduced),
+                if self.is_path_a_run(&violation) {
+                    let run = self.counterexample(violation, at, last)?;
+                    Verdict::Violated(Counterexample { is_shortest: false, ..run })
+                } else {
+                    Verdict::Unshown(violation, Limit::Reduced)
                 }
             }
             ControlFlow::Break(End::Violated { violation, at, last }) => {
