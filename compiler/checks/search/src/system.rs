@@ -245,14 +245,15 @@ impl<P: Process> System<P> {
         if !node.ok_or(ModelError::NoSuchNode(flight.to))?.listens() {
             return Ok(());
         }
-        match self.network.keeps(&flight) {
-            true => self.initial.in_flight.send(flight, self.network),
-            false => self.initial.in_flight.add(flight),
+        if self.network.keeps(&flight) {
+            self.initial.in_flight.send(flight, self.network)
+        } else {
+            self.initial.in_flight.add(flight)
         }
         Ok(())
     }
 
-    /// The same system, with liars. They know what is in the initial messages.
+    /// The same system, with liars. They know the facts in the initial messages.
     ///
     /// # Errors
     /// If a lie goes to a location that is not a node, or delays are timed.
@@ -343,10 +344,10 @@ impl<P: Process> System<P> {
 
     /// The state after the choice with that index among [`System::choices`].
     ///
-    /// If a process takes a step that does not fault, `see` gets its location, its message and what
-    /// it sends. It may remove messages, and returns the *colours* of the remaining messages: a set
-    /// of bits, by which a search can tell which earlier events are causes of the receipt of a
-    /// message.
+    /// If a process takes a step that does not fault, `see` gets its location, the message that it
+    /// handles and those that it sends. It may remove messages, and returns the *colours* of the
+    /// remaining messages: a set of bits, by which a search can tell which earlier events are
+    /// causes of the receipt of a message.
     pub fn take_coloured(
         &self,
         state: &State<P>,
@@ -433,7 +434,7 @@ impl<P: Process> System<P> {
                 let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
                 match turn {
                     _ if self.network.keeps(in_flight(state, flight)) => {
-                        next.in_flight.stay(flight, self.network.turn_again(turn));
+                        next.in_flight.stay(flight, self.network.turn_after_delivery(turn));
                     }
                     DeliveryConstraint::Request(Some(client)) => next.in_flight.spend(client),
                     _ => next.in_flight.remove(flight),

@@ -14,13 +14,14 @@ use crate::findings::{Findings, Status};
 use crate::random_runs::{LENGTHS, random_run, repeating_less};
 use crate::task::Task;
 
-/// The greatest number of runs for one claim.
+/// The maximum number of runs for one claim.
 const RUNS_MAX: u64 = 300;
 
-/// The greatest work for one claim, in expressions that the definition evaluates.
+/// The budget for one claim, in expressions that the definition evaluates.
 const WORK_MAX: u64 = 15_000_000;
 
-/// Takes back the verdict `held` from each claim with ignored hypotheses that no run is found for.
+/// Takes back the verdict `held` from a claim with ignored hypotheses, unless a random run
+/// satisfies them.
 pub(crate) fn require_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     for judgement in &mut findings.claims {
         if matches!(judgement.status, Status::Held(_))
@@ -60,9 +61,10 @@ fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
         }
         let rng = &mut Rng::new(seed);
         // A convergence is about the end of a run. Other claims may apply to a prefix alone.
-        let length_max = match task.reference.is_convergence(claim) || seed % 2 == 0 {
-            true => *LENGTHS.end(),
-            false => seed / 16 + 1,
+        let length_max = if task.reference.is_convergence(claim) || seed % 2 == 0 {
+            *LENGTHS.end()
+        } else {
+            seed / 16 + 1
         };
         let (_, run, _) = random_run(task, network, length_max as usize, rng)?;
         let judgement = task.reference.judge_measured(&run, &[claim]);

@@ -13,7 +13,7 @@ use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema, Send, Value};
 
 use crate::sent::{Sent, content, quoted};
 
-/// The greatest number of messages that the text of a miscompilation lists.
+/// The maximum number of messages that the text of a miscompilation lists.
 const LISTED_MAX: usize = 200;
 
 /// A run of one process, in which a compiled program differs from the definition.
@@ -53,7 +53,8 @@ pub(crate) struct Lockstep<P> {
     definition: Definition,
 }
 
-/// Compared messages, or the difference. If the fuel is spent, a difference means nothing.
+/// The messages on which both sides agree, or their difference. After the fuel is spent, a
+/// difference is meaningless.
 type Compared<M> = Result<Vec<Send<M>>, Difference>;
 
 impl<P: Process> Lockstep<P> {
@@ -142,9 +143,10 @@ impl<P: Process> Lockstep<P> {
 
     /// Checks that the compiled process has not halted too early: it would get no more messages.
     fn compare_halting(&self) -> Result<(), Difference> {
-        match self.compiled.as_ref().is_none_or(Process::halted) && !self.defined.halted() {
-            true => Err(Difference { compiled: "has halted".into(), defined: "goes on".into() }),
-            false => Ok(()),
+        if self.compiled.as_ref().is_none_or(Process::halted) && !self.defined.halted() {
+            Err(Difference { compiled: "has halted".into(), defined: "goes on".into() })
+        } else {
+            Ok(())
         }
     }
 }
@@ -152,11 +154,11 @@ impl<P: Process> Lockstep<P> {
 impl Difference {
     /// The difference if only one side faults.
     pub(crate) fn of_faults(compiled: Option<&Fault>, defined: Option<&Fault>) -> Self {
-        let words = |fault: Option<&Fault>| match fault {
+        let describe = |fault: Option<&Fault>| match fault {
             Some(fault) => format!("has the fault `{fault}`"),
             None => "has no fault".to_owned(),
         };
-        Self { compiled: words(compiled), defined: words(defined) }
+        Self { compiled: describe(compiled), defined: describe(defined) }
     }
 }
 
@@ -175,7 +177,7 @@ fn unless_faults<T>(
     }
 }
 
-/// Compares the objects of a verb.
+/// Compares two lists. `verb` says what a process does with them, such as "sends".
 fn compare<T: PartialEq + Display>(
     verb: &str,
     compiled: &[T],
@@ -184,8 +186,8 @@ fn compare<T: PartialEq + Display>(
     if compiled == defined {
         return Ok(());
     }
-    let words = |list| format!("{verb} {}", quoted(list));
-    Err(Difference { compiled: words(compiled), defined: words(defined) })
+    let describe = |list| format!("{verb} {}", quoted(list));
+    Err(Difference { compiled: describe(compiled), defined: describe(defined) })
 }
 
 fn described<S: Schema>(schema: &S, sends: &[Send<S::Msg>]) -> Vec<Sent> {
@@ -223,9 +225,10 @@ impl Display for Miscompilation {
         }
         for (step, Msg { header, body, authentic }) in (1..).zip(received).skip(skipped) {
             let signed = if *authentic { ", signed" } else { "" };
-            match *header == Header::boot() {
-                true => writeln!(f, "{step:>3}. {loc} boots")?,
-                false => writeln!(f, "{step:>3}. {loc} receives {header} {body}{signed}")?,
+            if *header == Header::boot() {
+                writeln!(f, "{step:>3}. {loc} boots")?
+            } else {
+                writeln!(f, "{step:>3}. {loc} receives {header} {body}{signed}")?
             }
         }
         let when = if received.is_empty() { "Before the first step" } else { "In the last step" };

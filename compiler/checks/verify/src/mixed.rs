@@ -9,29 +9,34 @@
 //! | module | has |
 //! |---|---|
 //! | `policy` | the disturbances of one run, as the slowness of each message |
-//! | `turbulence` | the first part of a run, which follows the policy |
-//! | `calm` | the second part of some runs: without failures, so that requests can be served |
+//! | `scheduler` | the random phase of a run, which follows the policy |
+//! | `calm` | the second phase of some runs: without failures, so that requests can be served |
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
-//! | `subject` | the processes and the claims, and which of them have monitors |
-//! | `lead` | a run that seems to violate something, shortened and confirmed by the definition |
+//! | `worker` | the processes with monitors for their claims, and the runs of one thread |
+//! | `instrumented` | the claims, and the specification with the observations of their monitors |
+//! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
+//! | `steady` | runs with one disturbance that never changes, in which `growth` measures states |
 //!
 //! A run depends only on the scope, the claims and its seed. A block begins with new caches, so
 //! memory stays constant, and no result depends on the number of threads.
 
 mod block;
 mod calm;
-mod lead;
+mod instrumented;
 mod monitors;
 mod policy;
 mod portfolio;
 mod residual_monitor;
 mod runner;
+mod scheduler;
 mod series;
-mod subject;
-mod turbulence;
+mod steady;
+mod triage;
+mod worker;
 
 pub(crate) use portfolio::Portfolio;
-pub(crate) use series::alone;
+pub(crate) use series::without_search;
+pub(crate) use steady::{SteadyRun, steady_run};
