@@ -82,6 +82,13 @@ impl Table {
         self.messages.iter().any(|message| mentions_signed(&message.body))
     }
 
+    /// For each message, its number in `other`, if `other` has the message with the same body.
+    /// [`Self::translations`] also finds the messages that have grown.
+    pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
+        let number = |found: Translation| found.crossing.is_none().then_some(found.number);
+        self.translations(other).into_iter().map(|found| found.and_then(number)).collect()
+    }
+
     /// For each message, its translation for `other`, if `other` has the message with the same body
     /// or one that has only grown.
     pub fn translations(&self, other: &Self) -> Vec<Option<Translation>> {

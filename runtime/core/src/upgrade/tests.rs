@@ -79,6 +79,14 @@ fn table(fingerprint: u128, messages: &[(&str, &str)]) -> Table {
 }
 
 #[test]
+fn only_a_message_with_the_same_body_has_a_number() {
+    let old = table(1, &[("put", "Int"), ("size", "T; T = A of Int"), ("get", "Int")]);
+    let new = table(2, &[("size", "T; T = A of Int B of Unit"), ("put", "Int")]);
+    assert!(old.translations(&new)[1].is_some(), "`size` has only grown");
+    assert_eq!(old.numbers_in(&new), [Some(1), None, None]);
+}
+
+#[test]
 fn messages_are_matched_by_their_headers() {
     let old = table(1, &[("put", "Int"), ("s ask", "Loc"), ("s size", "T; T = A of Int")]);
     let added = table(2, &[("s tell", "Unit"), ("s ask", "Loc"), ("put", "Int")]);
