@@ -13,7 +13,8 @@
 //! [`num`]; deep recursion uses [`stack`].
 //!
 //! A [`specification`] is the interface of a whole generated program, and [`remote`] steps the
-//! processes of such a program from outside.
+//! processes of such a program from outside. The modules that only evc and generated code use are
+//! hidden from this documentation. Their items keep working like all others.
 //!
 //! - Maps are persistent trees, because the old state must exist until a step has ended without a
 //!   fault.
@@ -35,9 +36,11 @@ pub mod function;
 pub mod group;
 pub mod header;
 pub mod json;
+#[doc(hidden)]
 pub mod list;
 pub mod loc;
 pub mod machine;
+#[doc(hidden)]
 pub mod num;
 pub mod ordering;
 pub mod pace;
@@ -45,20 +48,25 @@ pub mod parameter;
 pub mod payload;
 pub mod process;
 pub mod record;
+#[doc(hidden)]
 pub mod remote;
 pub mod rng;
 pub mod rust_type;
+#[doc(hidden)]
 pub mod saved;
 pub mod schema;
+#[doc(hidden)]
 pub mod shown;
 pub mod signed;
 pub mod sim;
 pub mod specification;
 pub mod stack;
 mod sum;
+#[doc(hidden)]
 pub mod takeover;
 pub mod text;
 pub mod trace;
+#[doc(hidden)]
 pub mod upgrade;
 pub mod value;
 pub mod wire;
@@ -82,3 +90,11 @@ pub use signed::Signed;
 pub use trace::Record;
 pub use value::Value;
 pub use value::map::{self, Map};
+
+/// The version of the interface that generated modules use. Increase it when they begin to use a
+/// new item.
+///
+/// A project of `evc new` keeps its copy of the runtime. A newer evc reads the next line from that
+/// copy to learn which items it has, so keep the line in this file and in this form.
+#[doc(hidden)]
+pub const REVISION: u32 = 1;

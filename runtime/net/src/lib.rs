@@ -64,9 +64,11 @@ mod destination;
 mod dialect;
 pub mod directory;
 pub mod embedded;
+#[doc(hidden)]
 pub mod frame;
 pub mod gateway;
 mod generated;
+#[doc(hidden)]
 pub mod handshake;
 mod http;
 mod inbox;
@@ -75,7 +77,9 @@ mod inquiry;
 pub mod inspect;
 pub mod journal;
 mod lineage;
+#[doc(hidden)]
 pub mod link;
+#[doc(hidden)]
 pub mod listener;
 pub mod metrics;
 mod node;
@@ -124,6 +128,7 @@ pub use counters::{Counters, Counters as Tally};
 pub use directory::{Directory, DirectoryError};
 pub use embedded::EmbeddedClient;
 pub use evc_config::node as config;
+#[doc(hidden)]
 pub use evc_runtime::remote;
 pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;

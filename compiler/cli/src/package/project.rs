@@ -13,6 +13,12 @@ const MODULE: &str = "src/spec.rs";
 const RUNTIME: &str = "runtime/core/src/lib.rs";
 const SCHEMA: &str = "runtime/core/src/schema.rs";
 
+/// The text before the number of [`evc_runtime::REVISION`] in the root of a runtime.
+const BEFORE_REVISION: &str = "\npub const REVISION: u32 = ";
+
+// A new revision needs a case in `fit` for the runtimes before it.
+const _: () = assert!(evc_runtime::REVISION == 1);
+
 /// Fits a module to the runtime of the project to which the file `out` belongs, if any.
 ///
 /// # Errors
@@ -21,7 +27,30 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     // A folder of that name may also contain a crate of the user.
     let runtime = project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
     let Some(runtime) = runtime else { return Ok(rust) };
-    let has = |item: &str| words(&runtime).any(|word| word == item);
+    match revision(&runtime) {
+        None => fit_unnumbered(rust, system, &runtime, out),
+        // Today's modules use nothing that came after the first revision.
+        Some(_) => Ok(rust),
+    }
+}
+
+/// The revision of a runtime, from the text of its root; `None` if the runtime is older than the
+/// first revision.
+fn revision(runtime: &str) -> Option<u32> {
+    let (_, rest) = runtime.split_once(BEFORE_REVISION)?;
+    let (number, _) = rest.split_once(';')?;
+    number.parse().ok()
+}
+
+/// Fits a module to a runtime without a revision, by searching its sources for the items that were
+/// added over time. These runtimes no longer change, so add no search: compare revisions instead.
+fn fit_unnumbered<'a>(
+    rust: Rust<'a>,
+    system: &System,
+    runtime: &str,
+    out: &Path,
+) -> Outcome<Rust<'a>> {
+    let has = |item: &str| words(runtime).any(|word| word == item);
     // Stored states and actions came with the same release.
     let is_oldest = !has("saved");
     let rust = if is_oldest { rust.without_storage() } else { rust };
@@ -78,4 +107,17 @@ fn imports(module: &str) -> impl Iterator<Item = &str> {
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{RUNTIME, revision};
+    use crate::package::runtime::runtime;
+
+    #[test]
+    fn the_revision_is_read_from_the_runtime_of_a_new_project() {
+        let (_, root) = runtime().into_iter().find(|(path, _)| path == RUNTIME).unwrap();
+        assert_eq!(revision(&root), Some(evc_runtime::REVISION));
+        assert_eq!(revision("//! The runtime of evml processes.\n\npub mod saved;\n"), None);
+    }
 }
