@@ -38,7 +38,10 @@
 //! from which it was loaded, and a [`Host`] supplies the rest. The library starts threads only if
 //! the host offers several, or to get a large stack; on WebAssembly it starts none.
 //!
-//! The interface may still change in the next release.
+//! A program that compiles with one release of this crate compiles with the later ones. This covers
+//! the types of other crates of evc that it re-exports or has in its signatures, with one limit: of
+//! the compiler's representations, such as `Hir` and `System`, only the names stay. Pass such a
+//! value on, and do not look into it.
 
 mod answer;
 mod chart_format;
