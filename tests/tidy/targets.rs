@@ -69,7 +69,13 @@ fn explicit_path(module: &ItemMod, file: &Path) -> Option<PathBuf> {
 }
 
 fn has_test(file: &Text) -> bool {
-    file.text.lines().any(|line| line.trim() == "#[test]" || line.starts_with("#[tokio::test"))
+    let is_test = |line: &str| {
+        line.trim() == "#[test]"
+            || line.starts_with("#[tokio::test")
+            || line.starts_with("evc_tests::test_each!")
+    };
+    // The tests of an exported macro are where it is used.
+    file.text.lines().any(is_test) && !file.text.lines().any(|line| line == "#[macro_export]")
 }
 
 /// Whether the documentation in a file has a block that rustdoc compiles, or includes a page.

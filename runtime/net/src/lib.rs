@@ -88,10 +88,12 @@ pub mod counters;
 mod destination;
 pub mod directory;
 pub mod embedded;
+#[doc(hidden)]
 pub mod frame;
 pub mod gateway;
 mod generated;
 mod guest_links;
+#[doc(hidden)]
 pub mod handshake;
 mod http;
 mod inbox;
@@ -100,7 +102,9 @@ mod inquiry;
 pub mod inspect;
 pub mod journal;
 mod lineage;
+#[doc(hidden)]
 pub mod link;
+#[doc(hidden)]
 pub mod listener;
 pub mod metrics;
 mod node;
@@ -150,6 +154,7 @@ pub use counters::{Counters, Counters as Tally};
 pub use directory::{Directory, DirectoryError};
 pub use embedded::EmbeddedClient;
 pub use evc_config::node as config;
+#[doc(hidden)]
 pub use evc_runtime::remote;
 pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;
