@@ -69,7 +69,8 @@ fn a_listing_has_one_fact_on_each_line() {
         const-fn api::Shape<T1>::dot
         mod api::shapes
         path api::shapes::Shape = api::Shape
-    "#]].assert_eq(&listing(text, &Listing::default()).to_string());
+    "#]]
+    .assert_eq(&listing(text, &Listing::default()).to_string());
 }
 
 #[test]
@@ -97,7 +98,8 @@ fn removed_and_moved_items_are_breaks() {
         `api::hidden` is gone. Restore it, or re-export it here if it has moved
         `api::m!` is gone. Restore it, or re-export it here if it has moved
         `api::removed` is gone. Restore it, or re-export it here if it has moved
-    "#]].assert_eq(&compare(released, today));
+    "#]]
+    .assert_eq(&compare(released, today));
 }
 
 #[test]
@@ -133,7 +135,8 @@ fn changed_signatures_and_further_bounds_are_breaks() {
         `api::sized` has changed. Restore it, and give the new form another name
           released: <T1> fn(&T1)
           today:    <T1> fn(&T1) where T1: Sized
-    "#]].assert_eq(&compare(released, today));
+    "#]]
+    .assert_eq(&compare(released, today));
 }
 
 #[test]
@@ -184,7 +187,8 @@ fn traits_keep_their_implementations_valid() {
           today:    Send
         `api::Grows` requires `new`, which breaks its implementations. Give it a default
         `api::Grows` requires `provided`, which breaks its implementations. Give it a default
-    "#]].assert_eq(&compare(released, today));
+    "#]]
+    .assert_eq(&compare(released, today));
 }
 
 #[test]
@@ -276,7 +280,8 @@ fn compatible_changes_are_no_breaks() {
 fn a_removed_feature_is_a_break() {
     let released = "feature api/old\nfeature api/tls\n".parse().unwrap();
     let today = "feature api/new\nfeature api/tls\n".parse().unwrap();
-    expect!["the feature `api/old` is gone. Keep it, even without effect"].assert_eq(&breaks(&released, &today).join("\n"));
+    expect!["the feature `api/old` is gone. Keep it, even without effect"]
+        .assert_eq(&breaks(&released, &today).join("\n"));
 }
 
 #[test]
