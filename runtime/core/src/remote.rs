@@ -2,7 +2,7 @@
 //!
 //! The simulator controls time, order and randomness, and processes have no access to these, so
 //! processes can run in another program. `evc sim --engine native` starts a generated program with
-//! `--stepped`, which calls [`serve`], and steps the processes behind a [`Remote`] like any others.
+//! `--stepped`, which calls `serve`, and steps the processes behind a [`Remote`] like any others.
 //!
 //! The stepping side asks one question at a time, and the program answers those that have an
 //! answer. Questions and answers are frames: a length of eight bytes, little-endian, and the
