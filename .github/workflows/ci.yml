@@ -18,11 +18,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      # The tests of upgrades read released versions from the history.
+      # The checks of upgrades and interfaces read released versions from the history.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown x86_64-pc-windows-msvc aarch64-apple-darwin
+      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown
       # The cache holds the compiled dependencies, and none of our own packages.
       - uses: Swatinem/rust-cache@v2
         with:

@@ -29,6 +29,7 @@ jobs:
         with:
           fetch-depth: 0
       - run: rustup default 1.95 && rustup target add x86_64-pc-windows-msvc aarch64-apple-darwin
+      - run: rustup toolchain install nightly --profile minimal
       - run: pipx install z3-solver==5.5.0.0
       # Each night has other seeds.
       - run: |

@@ -119,6 +119,7 @@ fn one_decision(state: &State<Machine>) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn on_the_election_in_a_ring() {
     let path = "examples/leader-ring/leader-ring.evml";
     for uids in [&[3][..], &[2, 5], &[17, 42, 23], &[4, 3, 2, 1], &[1, 4, 2, 5, 3]] {
@@ -147,6 +148,7 @@ fn on_two_phase_commit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn on_paxos() {
     let path = "tests/engines/oracle/synod.evml";
     for (acceptors, proposers) in [(1, 1), (3, 1), (2, 2), (3, 2)] {

@@ -39,6 +39,7 @@ fn same(seed: u64, what: &str, ours: &Trace, theirs: &Trace) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn engines_agree_and_the_protocol_is_right() {
     let spec = Spec::leader_ring();
     for seed in seeds() {

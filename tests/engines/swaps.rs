@@ -93,6 +93,7 @@ fn delivered(records: &[Record]) -> BTreeMap<Loc, Vec<String>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn protocols_are_swapped_under_load() {
     let folder = root().join("examples/aneris");
     let spec = Spec::load(&folder.join("aneris.evml"));

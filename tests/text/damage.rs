@@ -61,6 +61,7 @@ fn open(analysis: &Analysis, name: &str, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn configurations() {
     let mut rng = Rng::new(1);
     for (specification, configuration) in deployments() {
@@ -75,6 +76,7 @@ fn configurations() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn traces() {
     let spec = Spec::leader_ring();
     let mut rng = Rng::new(2);

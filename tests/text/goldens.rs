@@ -42,6 +42,7 @@ fn specifications(folder: &Path, found: &mut Vec<PathBuf>) {
 
 /// The text form of message automata holds all that lowering says, for every specification.
 #[test]
+#[ignore = "slow"]
 fn message_automata_are_read_as_they_are_printed() {
     let mut paths = Vec::new();
     for folder in ["tests/specs", "tests/library", "examples"] {

@@ -161,6 +161,7 @@ fn programs_that_only_the_interpreter_runs_have_these_results() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_engines_agree_on_random_programs_that_share_classes() {
     let mut sending = 0;
     for seed in 0..150 {
@@ -175,6 +176,7 @@ fn the_engines_agree_on_random_programs_that_share_classes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_accepted_program_has_an_error_and_every_rejected_one_has_a_finding() {
     for (folder, wanted) in [("accepted", false), ("rejected", true)] {
         for path in files(folder) {

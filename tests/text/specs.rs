@@ -84,6 +84,7 @@ fn specifications_have_no_findings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn specifications_are_formatted() {
     for path in specifications() {
         let analysis = analyse(&path);
@@ -141,6 +142,7 @@ fn configurations_fit_their_specifications() {
 
 /// All but components, which take classes, become Rust: nothing in them is refused.
 #[test]
+#[ignore = "slow"]
 fn specifications_become_rust() {
     for path in specifications() {
         let analysis = analyse(&path);

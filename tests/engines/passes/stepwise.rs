@@ -129,12 +129,14 @@ fn check_all(subjects: impl Iterator<Item = Subject>) -> Tally {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_pass_keeps_the_meaning_of_the_examples() {
     let tally = check_all(Subject::files("examples"));
     assert!(tally.specifications > 20 && tally.sends > 500, "{tally:?}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_pass_keeps_the_meaning_of_the_specifications_of_tests() {
     let files = ["tests/specs", "tests/codegen", "tests/bench/specs"].map(Subject::files);
     let cases = ["accepted", "passes", "interpreted"].map(Subject::cases);
@@ -143,6 +145,7 @@ fn each_pass_keeps_the_meaning_of_the_specifications_of_tests() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_pass_keeps_the_meaning_of_random_specifications() {
     let seeds = std::env::var(VARIABLE).map_or(SEEDS, |asked| {
         let range = asked.split_once("..").map(|(start, end)| (start.parse(), end.parse()));

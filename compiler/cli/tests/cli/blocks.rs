@@ -26,6 +26,7 @@ fn read(path: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_claims_of_each_block_are_verified() {
     assert!(evc_stdlib::BLOCKS.iter().map(|(name, _)| *name).eq(CHECKS.map(|(name, _)| name)));
     let mut verdicts = String::new();
@@ -45,6 +46,7 @@ fn the_claims_of_each_block_are_verified() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_claim_finds_a_planted_mistake() {
     let [detector, link] = CHECKS;
     let mistakes = [

@@ -31,20 +31,28 @@ evc_tests::test_each! {
     paths: folders,
     check: assert_replays,
     aliases,
+    #[ignore = "slow"]
     assumptions,
     attack_causes,
+    #[ignore = "slow"]
     bounded_variables,
     carries,
     causal_order,
+    #[ignore = "slow"]
     chosen_failures,
     claims_on_missing_events,
+    #[ignore = "slow"]
     claims_on_several_events,
+    #[ignore = "slow"]
     claims_with_arguments,
+    #[ignore = "slow"]
     claims_with_helpers,
+    #[ignore = "slow"]
     class_arguments,
     clients,
     convergence,
     convergence_events,
+    #[ignore = "slow"]
     copies,
     coverage,
     cut_connections,
@@ -52,13 +60,19 @@ evc_tests::test_each! {
     false_parts,
     goals,
     goals_shortest,
+    #[ignore = "slow"]
     growth,
     halted_processes,
+    #[ignore = "slow"]
     large_searches,
+    #[ignore = "slow"]
     liars_reported,
+    #[ignore = "slow"]
     liars_values,
+    #[ignore = "slow"]
     lies,
     limits,
+    #[ignore = "slow"]
     liveness,
     liveness_and_duplicates,
     log_faults,
@@ -67,24 +81,38 @@ evc_tests::test_each! {
     log_mappings,
     log_order,
     log_refusals,
+    #[ignore = "slow"]
     mixed_runs,
+    #[ignore = "slow"]
     near_copies,
+    #[ignore = "slow"]
     observed_faults,
+    #[ignore = "slow"]
     old_copies,
+    #[ignore = "slow"]
     ordered_links,
+    #[ignore = "slow"]
     patterns,
     progress_after_restart,
+    #[ignore = "slow"]
     proofs_assumed,
+    #[ignore = "slow"]
     proofs_at_clients,
+    #[ignore = "slow"]
     proofs_of_inputs,
+    #[ignore = "slow"]
     proofs_tried,
+    #[ignore = "slow"]
     proofs_vacuous,
+    #[ignore = "slow"]
     proofs_with_witnesses,
+    #[ignore = "slow"]
     properties,
     quorums,
     refined_choice,
     refined_outputs,
     replay,
+    #[ignore = "slow"]
     shortest_runs,
     silent_processes,
     strong_fairness,
@@ -92,8 +120,10 @@ evc_tests::test_each! {
     timed_delays,
     unfinished_runs,
     unreached,
+    #[ignore = "slow"]
     upgrades,
     vacuity,
+    #[ignore = "slow"]
     vacuous_claims,
 }
 

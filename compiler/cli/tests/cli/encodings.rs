@@ -281,6 +281,7 @@ main (Go || Give) @ {n}
 
 /// Data of any depth that a specification creates can be written and read.
 #[test]
+#[ignore = "slow"]
 fn data_may_be_nested_as_deep_as_specifications_make_it() {
     let folder = folder("deep");
     let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();

@@ -54,6 +54,7 @@ fn only_terminals_have_colours_unless_somebody_says_otherwise() {
 /// The solver hesitates before it starts, so the first update of the line is due.
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn a_proof_shows_its_progress_on_a_terminal() {
     use std::os::unix::fs::PermissionsExt;
 

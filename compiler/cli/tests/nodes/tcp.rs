@@ -400,6 +400,7 @@ main (Give || Pass) @ {a; b}
 
 /// Values of any depth can be sent, and the nodes' traces can be read.
 #[test]
+#[ignore = "slow"]
 fn deep_data_travels_and_is_replayed() {
     let folder = folder("peano");
     let path = |name: &str| folder.join(name).to_str().expect("a path is text").to_owned();

@@ -36,6 +36,7 @@ fn build(home: &Path, options: &[&str]) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_program_is_confirmed_with_the_configurations_that_fit() {
     let home = &folder("confirmed build");
     file(home, "sum.evml", SUM);
@@ -63,6 +64,7 @@ fn a_program_is_confirmed_with_the_configurations_that_fit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_program_is_refused_with_its_run() {
     let home = &folder("refused build");
     file(home, "sum.evml", &SUM.replace("then 12", "then 11"));

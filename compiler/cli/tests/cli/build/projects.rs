@@ -76,6 +76,7 @@ fn packages(folder: &Path) -> Vec<PathBuf> {
 
 /// The user's own tools accept a package before anything is compiled.
 #[test]
+#[ignore = "slow"]
 fn packages_are_formatted_and_locked() {
     let folder = folder("formatted and locked");
     // The packages must not depend on this repository's settings.

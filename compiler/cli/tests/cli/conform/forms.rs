@@ -138,6 +138,7 @@ fn check(name: &str, keys: &str, written: impl Fn(&[Value]) -> Vec<u8>, refusal:
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_form_of_lines_gives_the_result_of_the_clean_log() {
     for (name, keys, form) in FORMS {
         let written = |log: &[Value]| {

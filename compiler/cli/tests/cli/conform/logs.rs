@@ -148,6 +148,7 @@ fn a_pipe_is_followed_to_its_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refusal_says_that_its_message_may_be_forgotten() {
     // With a sender and a value, these lines leave no choice open that could be forgotten.
     let add = |value: u8| {

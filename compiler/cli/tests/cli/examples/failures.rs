@@ -208,49 +208,49 @@ fn broken(system: &System, right: &str, wrong: &str, runs: u32) -> String {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_leader_without_a_reason_is_found() {
     let found = broken(&RING, "vote = uid slf, !s.elected", "vote <= uid slf, !s.elected", 20);
     assert!(found.contains("guarantee declares_for_a_reason"), "{found}");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_quorum_that_is_one_too_small_is_found() {
     let found = broken(&TWO_THIRDS, "quorum = 2 * faults + 1", "quorum = 2 * faults", 20);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_vote_that_counts_twice_is_found() {
     let found = broken(&TWO_THIRDS, "map-values votes", "v.cmd . map-values votes", 20);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn an_acceptor_that_does_not_look_at_ballots_is_found() {
     let found = broken(&PAXOS, "if m.ballot below a.ballot_num then a", "if false then a", 20);
     assert!(found.contains("ordering ballots_grow"), "{found}");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_majority_that_is_one_too_small_is_found() {
     let found = broken(&PAXOS, "2 * count > bag-size", "2 * (count + 1) > bag-size", 30);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_leader_that_decides_again_what_acceptors_have_forgotten_is_found() {
     let found = broken(&PAXOS_AWAY, ", slot >= m.first}", "}", 5);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn decisions_that_are_applied_out_of_order_are_found() {
     let right = "map-put (protocol, slot) batch";
     let wrong = "map-put (turn_of order) batch";

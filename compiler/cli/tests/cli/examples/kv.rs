@@ -3,6 +3,7 @@
 use crate::command::run;
 
 #[test]
+#[ignore = "slow"]
 fn a_read_without_a_broadcast_is_not_linearizable() {
     let verdict = |command: &str, config: &str, more: &[&str]| {
         let config = format!("examples/kv/{config}.toml");

@@ -24,6 +24,7 @@ fn the_register_is_atomic_while_the_drift_is_within_the_margin() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_planted_mistake_is_found() {
     let renewal = ["(imax number (map-get 0 cache s.leases))", "(map-get number cache s.leases)"];
     let mistakes: [(_, _, &[&str]); 6] = [

@@ -37,6 +37,7 @@ fn the_crate_of_the_log_has_the_rust_of_this_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_claims_hold_in_two_terms() {
     holds("elections", 8, &expect!["raft: 3864 states"]);
 }
@@ -48,17 +49,20 @@ fn the_claims_hold_with_pre_votes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_claims_hold_with_snapshots() {
     holds("snapshots", 9, &expect!["raft: 5245 states"]);
     assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_claims_hold_while_the_members_change() {
     holds("members", 9, &expect!["raft: 11659 states"]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_claims_hold_while_proposals_are_repeated() {
     holds("proposals", 8, &expect!["raft: 10274 states"]);
 }
@@ -179,6 +183,7 @@ impl Mistake {
 
 /// <https://github.com/andreev-io/little-raft/issues/44>
 #[test]
+#[ignore = "slow"]
 fn a_candidate_counts_a_vote_of_an_earlier_term() {
     let mistake = Mistake {
         right: "in_term m.term (on_vote slf m.voter) s",
@@ -191,6 +196,7 @@ fn a_candidate_counts_a_vote_of_an_earlier_term() {
 
 /// <https://github.com/microsoft/CCF/pull/8094>
 #[test]
+#[ignore = "slow"]
 fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
     let mistake = Mistake {
         right: "(s, answer false",
@@ -204,6 +210,7 @@ fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
 
 /// <https://github.com/sile/noraft/pull/22>
 #[test]
+#[ignore = "slow"]
 fn a_voter_compares_only_the_lengths_of_logs() {
     let mistake = Mistake {
         right: "m.last_term > last_term or m.last_term = last_term & m.last_index >= last",
@@ -216,6 +223,7 @@ fn a_voter_compares_only_the_lengths_of_logs() {
 
 /// <https://github.com/logcabin/logcabin/issues/44>, and figure 8 of the paper.
 #[test]
+#[ignore = "slow"]
 fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
     let mistake = Mistake {
         right: "term_at index s.log = s.term & has_quorum",
@@ -230,6 +238,7 @@ fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
 
 /// <https://github.com/atomix/copycat/issues/265>
 #[test]
+#[ignore = "slow"]
 fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
     let mistake = Mistake {
         right: "commit slf (imin m.leader_commit upto)",
@@ -245,6 +254,7 @@ fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
 
 /// <https://github.com/lerna-stack/akka-entity-replication/pull/151>
 #[test]
+#[ignore = "slow"]
 fn a_follower_deletes_entries_without_a_conflict() {
     let mistake = Mistake {
         right: " or term_at index log = entry.term",
@@ -258,6 +268,7 @@ fn a_follower_deletes_entries_without_a_conflict() {
 
 /// <https://github.com/mofa-org/mofa/issues/1150>
 #[test]
+#[ignore = "slow"]
 fn a_follower_keeps_the_entries_after_a_conflict() {
     let mistake = Mistake {
         right: "without (index - 1) (last_index log) log",
@@ -271,6 +282,7 @@ fn a_follower_keeps_the_entries_after_a_conflict() {
 
 /// <https://github.com/camunda/camunda/issues/6092>
 #[test]
+#[ignore = "slow"]
 fn a_snapshot_deletes_the_entries_after_it() {
     let mistake = Mistake {
         right: "s.machine.index or term_at index s.log = snapshot.term",
@@ -290,6 +302,7 @@ fn a_snapshot_deletes_the_entries_after_it() {
 
 /// <https://github.com/deventlab/d-engine/issues/418>
 #[test]
+#[ignore = "slow"]
 fn a_snapshot_has_an_earlier_index_than_its_value() {
     let mistake = Mistake {
         right: "snapshot := s.machine",
@@ -304,6 +317,7 @@ fn a_snapshot_has_an_earlier_index_than_its_value() {
 
 /// <https://github.com/redpanda-data/redpanda/pull/17675>, where members are added, not removed.
 #[test]
+#[ignore = "slow"]
 fn a_leader_changes_the_members_before_the_last_change_is_committed() {
     let mistake = Mistake {
         right: " & s.machine.members = members",
@@ -318,6 +332,7 @@ fn a_leader_changes_the_members_before_the_last_change_is_committed() {
 
 /// <https://github.com/atomix/copycat/issues/23>. It takes four members.
 #[test]
+#[ignore = "slow"]
 fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
     let mistake = Mistake {
         right: "s.machine.term = s.term & ",
@@ -340,7 +355,7 @@ fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_candidate_counts_a_pre_vote_as_a_vote() {
     let mistake = Mistake {
         right: "then on_pre_vote slf m.voter s else (s, {})",
@@ -353,7 +368,7 @@ fn a_candidate_counts_a_pre_vote_as_a_vote() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_voter_forgets_its_vote_at_its_timeout() {
     let mistake = Mistake {
         right: "Leaderless {| |}}, canvass",
@@ -366,7 +381,7 @@ fn a_voter_forgets_its_vote_at_its_timeout() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_learner_votes_before_it_has_caught_up() {
     let mistake = Mistake {
         right: "has_entry s.machine.index known",
@@ -378,7 +393,7 @@ fn a_learner_votes_before_it_has_caught_up() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn an_heir_leads_without_an_election() {
     let mistake = Mistake {
         right: "& may_stand slf s then campaign slf s",
@@ -391,7 +406,7 @@ fn an_heir_leads_without_an_election() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_new_leader_accepts_a_proposal_that_its_log_has() {
     let mistake = Mistake {
         right: "list_accum note s.machine.numbers (between s.machine.index (last_index s.log))",
@@ -403,7 +418,7 @@ fn a_new_leader_accepts_a_proposal_that_its_log_has() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_message_is_limited_in_entries_instead_of_bytes() {
     let mistake = Mistake {
         right: "room - size_of (entry_at (index + 1) log)",
@@ -415,7 +430,7 @@ fn a_message_is_limited_in_entries_instead_of_bytes() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_deposed_leader_reads_without_a_majority() {
     let mistake = Mistake {
         right: "is_current basis & ",
@@ -427,7 +442,7 @@ fn a_deposed_leader_reads_without_a_majority() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_new_leader_reads_before_it_has_committed_in_its_term() {
     let mistake = Mistake {
         right: "is_Leader s.role & s.machine.term = s.term",
@@ -440,7 +455,7 @@ fn a_new_leader_reads_before_it_has_committed_in_its_term() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_follower_reads_before_it_has_the_commits_of_its_leader() {
     let mistake = Mistake {
         right: "basis.index <= s.machine.index & ",
@@ -452,7 +467,7 @@ fn a_follower_reads_before_it_has_the_commits_of_its_leader() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_learner_never_gives_up_its_leader() {
     let mistake = Mistake {
         right: " or map-has slf (members_of s).addresses",

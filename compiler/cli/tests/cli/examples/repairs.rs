@@ -163,6 +163,7 @@ fn a_voter_of_two_thirds_that_has_fallen_behind_votes_in_the_slots_that_are_kept
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replica_of_aneris_finishes_a_slot_that_was_handed_over_before_it_came_there() {
     let run = Run {
         script: "aneris-handover",
@@ -185,6 +186,7 @@ fn aneris() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replica_of_aneris_hands_over_only_the_slot_for_which_it_waits() {
     let run = Run {
         script: "aneris-later-slot",
@@ -199,6 +201,7 @@ fn a_replica_of_aneris_hands_over_only_the_slot_for_which_it_waits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replica_of_aneris_keeps_the_slots_of_paxos_for_more_handovers_than_its_history() {
     let run = Run {
         script: "aneris-two-handovers",
@@ -217,6 +220,7 @@ fn pbft() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn replicas_of_pbft_repeat_their_checkpoints() {
     let run = Run {
         script: "pbft-checkpoints",
@@ -231,6 +235,7 @@ fn replicas_of_pbft_repeat_their_checkpoints() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn backups_of_pbft_pass_on_the_beginning_of_a_view() {
     let run = Run {
         script: "pbft-view",
@@ -273,6 +278,7 @@ fn one_liar() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pbft_counts_each_signer_of_a_checkpoint_once_and_so_bears_one_liar_of_four() {
     let run = Run { second: Some(COUNTING_TWICE), ..one_liar() };
     let Outcomes { mistaken, shipped } = run.outcomes("guarantee agreement: ");
@@ -287,6 +293,7 @@ fn pbft_counts_each_signer_of_a_checkpoint_once_and_so_bears_one_liar_of_four() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_replica_of_pbft_takes_no_batch_up_to_the_checkpoint_of_its_view() {
     let run = Run {
         script: "pbft-two-liars",
@@ -300,6 +307,7 @@ fn a_replica_of_pbft_takes_no_batch_up_to_the_checkpoint_of_its_view() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_paper_of_pbft_counts_only_replicas() {
     let run = Run {
         script: "pbft-paper-proxies",
@@ -346,6 +354,7 @@ fn correctness() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backup_of_pbft_accepts_the_batches_of_a_new_view_only_in_its_window() {
     let run = Run {
         script: "pbft-backup-behind",
@@ -359,6 +368,7 @@ fn a_backup_of_pbft_accepts_the_batches_of_a_new_view_only_in_its_window() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_primary_of_pbft_may_give_a_number_again_that_was_beyond_its_window() {
     let run = Run {
         script: "pbft-primary-behind",
@@ -398,6 +408,7 @@ fn byzantine_aneris() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn byzantine_aneris_delivers_although_one_voter_has_decided_alone() {
     let run = Run {
         script: "byzantine-aneris-silence",
@@ -410,6 +421,7 @@ fn byzantine_aneris_delivers_although_one_voter_has_decided_alone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn byzantine_aneris_decides_nothing_for_a_wish_whose_predecessor_is_missing() {
     let run = Run {
         script: "byzantine-aneris-gap",
@@ -425,6 +437,7 @@ fn byzantine_aneris_decides_nothing_for_a_wish_whose_predecessor_is_missing() {
 
 /// The archive has the specifications of the examples at the commit in its name.
 #[test]
+#[ignore = "slow"]
 fn the_examples_take_over_from_their_released_texts() {
     let old = folder("repairs/released");
     let archive = root().join("compiler/cli/tests/released/examples-0fb90244.tar.gz");

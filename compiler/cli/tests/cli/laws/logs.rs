@@ -322,11 +322,13 @@ fn assert_varied(tally: &Tally) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn split_logs_of_protocols_have_the_verdicts_of_their_runs() {
     assert_varied(&check(protocol, SEEDS, "split-protocols"));
 }
 
 #[test]
+#[ignore = "slow"]
 fn split_logs_of_registers_have_the_verdicts_of_their_runs() {
     assert_varied(&check(register, SEEDS, "split-registers"));
 }

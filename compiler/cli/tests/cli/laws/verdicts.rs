@@ -128,16 +128,16 @@ fn compare_with(
     tally
 }
 
-/// A few seeds of each comparison that needs no solver. The slow tests try more, and check that
+/// One seed of each comparison that needs no solver. The slow tests try more, and check that
 /// the protocols reach each kind of verdict.
-mod few {
+mod first_seed {
     use super::*;
 
     macro_rules! tests {
         ($($name:ident: $comparison:ident,)+) => {$(
             #[test]
             fn $name() {
-                let tally = compare(0..2, concat!("few-", stringify!($name)), $comparison);
+                let tally = compare(0..1, concat!("first-", stringify!($name)), $comparison);
                 assert_eq!(tally.differences, 0, "see above");
                 assert!(!tally.verdicts.is_empty(), "nothing was compared");
             }
@@ -158,6 +158,7 @@ mod few {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_are_those_of_the_definition_on_all_runs() {
     let tally = compare(0..PROTOCOLS, "verdicts", VERDICTS);
     assert_eq!(tally.differences, 0, "see above");
@@ -167,6 +168,7 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_on_infinite_runs_are_those_of_all_fair_cycles() {
     let tally = compare(0..8 * PROTOCOLS, "fairness", FAIRNESS);
     assert_eq!(tally.differences, 0, "see above");
@@ -176,6 +178,7 @@ fn verdicts_on_infinite_runs_are_those_of_all_fair_cycles() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_timed_simulation_is_a_run_of_the_checker() {
     let tally = compare(0..2 * PROTOCOLS, "deadlines", DEADLINES);
     assert_eq!(tally.differences, 0, "see above");
@@ -185,6 +188,7 @@ fn each_timed_simulation_is_a_run_of_the_checker() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_run_has_what_never_happens() {
     let tally = compare(0..2 * PROTOCOLS, "unreached", UNREACHED);
     assert_eq!(tally.differences, 0, "see above");
@@ -194,6 +198,7 @@ fn no_run_has_what_never_happens() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn laws_hold() {
     let tally = compare(0..2 * PROTOCOLS, "laws", RELATIONS);
     assert_eq!(tally.differences, 0, "see above");
@@ -204,6 +209,7 @@ fn laws_hold() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reductions_of_large_searches_change_no_verdict() {
     use reductions::{ORDER, REANALYSIS, SATURATION, SYMMETRY};
     let tally = compare(0..2 * PROTOCOLS, "reductions", REDUCTIONS);
@@ -236,6 +242,7 @@ fn rare_protocols_have_the_verdicts_of_the_definition() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn residuals_decide_single_runs_as_the_definition_does() {
     let tally = compare(0..4 * PROTOCOLS, "residuals", RESIDUALS);
     assert_eq!(tally.differences, 0, "see above");
@@ -247,6 +254,7 @@ fn residuals_decide_single_runs_as_the_definition_does() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mixed_runs_notice_what_the_definition_finds_on_them() {
     let tally = compare(0..PROTOCOLS / 2, "monitors", MONITORS);
     assert_eq!(tally.differences, 0, "see above");
@@ -259,6 +267,7 @@ fn mixed_runs_notice_what_the_definition_finds_on_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_on_formulas_over_many_types_are_true() {
     let tally = compare(0..2 * PROTOCOLS, "truths", TRUTHS);
     assert_eq!(tally.differences, 0, "see above");
@@ -268,6 +277,7 @@ fn verdicts_on_formulas_over_many_types_are_true() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_run_violates_a_proved_claim() {
     if !has_solver() {
         return;

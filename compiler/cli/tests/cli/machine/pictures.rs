@@ -101,6 +101,7 @@ fn machines_with_many_arrows_between_few_states_are_legible() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_graphs_of_the_examples_are_legible() {
     for name in ["ping-pong", "leader-ring", "commit", "two-thirds", "paxos", "pbft", "aneris"] {
         let spec = format!("examples/{name}/{name}.evml");

@@ -64,6 +64,7 @@ fn the_text_says_what_has_happened_and_what_is_missing() {
 
 /// The pictures and the module in the repository are those of today.
 #[test]
+#[ignore = "slow"]
 fn documents_show_the_machines_of_today() {
     let picture = commit(&["--format", "svg"]).out;
     expect_file!["../../../../../examples/commit/four.svg"].assert_eq(&picture);

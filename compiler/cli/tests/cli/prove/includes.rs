@@ -45,6 +45,7 @@ fn lemmas(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_included_lemma_is_proved_for_the_whole_system() {
     if !has_solver() {
         return;
@@ -64,6 +65,7 @@ fn an_included_lemma_is_proved_for_the_whole_system() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_in_includes_have_their_places() {
     if !has_solver() {
         return;

@@ -34,6 +34,7 @@ fn with_solver(name: &str, script: &str, line: &str) -> (Files, Ended) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reply_of_another_form_is_an_error() {
     if !has_solver() {
         return;
@@ -91,6 +92,7 @@ fn a_solver_that_ignores_its_limit_is_ended() {
 /// The solver calls each question with premises or a denied goal contradictory, except those that
 /// look for vacuity. So only the search can notice that the claim is false.
 #[test]
+#[ignore = "slow"]
 fn a_run_exposes_a_wrong_proof() {
     if !has_solver() {
         return;

@@ -120,6 +120,7 @@ fn assert_delays(events: &[Value], least_ms: u64, most_ms: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_thirds_stays_undecided_with_any_delays() {
     let case = Case::new("two-thirds", TWO_THIRDS, &[]);
     for (delay, least_ms, most_ms) in [("1..20", 1, 20), ("1", 1, 1), ("10..11", 10, 11)] {
@@ -177,6 +178,7 @@ fn ordered_links_are_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn paxos_stays_undecided_without_a_clock() {
     for (name, edits) in [("duel", &[PATIENT][..]), ("equal duel", &[PATIENT, EQUAL])] {
         let case = Case::new(name, PAXOS, edits);
@@ -215,6 +217,7 @@ fn paxos_does_not_bear_four_times_its_patience() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn aneris_stays_undecided_without_a_handover() {
     let case = Case::new("no handover", ANERIS, &[("limit = \"4\"", "limit = \"1000000\"")]);
     expect![[r#"
@@ -306,6 +309,7 @@ fn a_run_that_ends_with_an_open_claim_violates_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn attacks_begin_after_different_random_steps() {
     let case = Case::new("runs", TWO_THIRDS, &[]);
     let ended = case.sim("--attack termination --attack-after 9 --runs 12 --steps 200");

@@ -44,6 +44,7 @@ fn unabridged(sketch: &Sketch, line: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_chart_of_an_excerpt_is_that_of_the_whole_run() {
     let sketch = gossip("excerpt charts");
     for failures in ["", " --drop-rate 0.2 --dup-rate 0.2 --crash-at c@9000+40:kept"] {
@@ -56,6 +57,7 @@ fn the_chart_of_an_excerpt_is_that_of_the_whole_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_long_trace_is_whole_and_is_replayed() {
     let sketch = gossip("excerpt traces");
     let read = |name: &str| std::fs::read_to_string(sketch.folder.join(name)).expect("a trace");

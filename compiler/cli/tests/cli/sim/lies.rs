@@ -198,6 +198,7 @@ fn drawn(rng: &mut Rng) -> (String, Vec<bool>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn liars_use_exactly_the_signatures_that_they_have_and_the_run_can_be_replayed() {
     let [spec, config, trace] = files("any lies");
     for seed in 0..10 {

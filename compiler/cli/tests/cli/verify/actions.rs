@@ -9,6 +9,7 @@ use crate::command::{SPEC, folder, run};
 const VOTING: &str = "compiler/cli/tests/cli/verify/actions/voting.evml";
 
 #[test]
+#[ignore = "slow"]
 fn an_algorithm_over_shared_variables_has_its_published_number_of_states() {
     let ended = run(&["verify", VOTING]);
     assert_eq!(ended.status, Some(0), "{ended:?}");
@@ -17,6 +18,7 @@ fn an_algorithm_over_shared_variables_has_its_published_number_of_states() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_of_actions_shows_why_a_claim_is_violated() {
     let folder = folder("careless voting");
     let careful = fs::read_to_string(crate::command::root().join(VOTING)).expect("it is there");
@@ -43,6 +45,7 @@ fn actions_have_no_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_network_that_never_forgets_covers_any_number_of_duplicates() {
     let ended = run(&["verify", SPEC, "--dup", "any", "--plain"]);
     assert_eq!(ended.status, Some(0), "{ended:?}");

@@ -39,6 +39,7 @@ fn both(sketch: &Sketch, is_violated: bool, options: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_chosen_nodes_stop() {
     let sketch = Sketch::new("environment-stops", ASKS, &first("a", "go", "5"));
     for (nodes, is_violated) in [("c", false), ("b", true), ("1_of_b,c", true), ("0_of_b", false)] {
@@ -49,6 +50,7 @@ fn only_chosen_nodes_stop() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_chosen_nodes_crash_and_each_recovers_in_its_way() {
     let requests = ["a", "a", "b", "b"].map(|to| first(to, "go", "1")).concat();
     let sketch = Sketch::new("environment-crashes", SERVES, &requests);
@@ -83,6 +85,7 @@ fn client(to: &str, values: &str, times: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_sends_any_of_its_values_as_often_as_it_may() {
     let sketch = Sketch::new("environment-clients", ADDS, "");
     // Seven takes three requests, to whichever nodes.

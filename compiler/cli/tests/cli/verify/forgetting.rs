@@ -39,6 +39,7 @@ fn retries(name: &str, accepts: &str) -> Sketch {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_through_ever_later_rounds_violates_liveness() {
     let sketch = retries("forgetting-for-ever", "r = round");
     expect![[r#"
@@ -104,6 +105,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_property_that_stays_possible_is_verified_under_the_assumption() {
     let sketch = retries("forgetting-possible", "r = round");
     expect![[r#"
@@ -122,6 +124,7 @@ fn a_property_that_stays_possible_is_verified_under_the_assumption() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_that_ends_in_a_later_round_is_found() {
     let sketch = retries("forgetting-stuck", "r = round");
     assert!(
@@ -164,6 +167,7 @@ fn wrong_keys_and_functions_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_verdict_leaves_out_the_search_or_its_assumption() {
     let sketch = retries("forgetting-silent", "(r = round & false)");
     assert!(sketch.ends(1, "verify --reach done").contains("this assumes that"));

@@ -21,6 +21,7 @@ main Ask @ {a} || ((\slf. \(). {answer'send a ()}) o ask'base) @ {b}
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {
     use nix::sys::signal::{Signal, kill};
     use nix::unistd::Pid;
@@ -44,6 +45,7 @@ fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn searches_along_single_runs_use_reductions() {
     let states = |more: &[&str]| {
         let arguments = ["verify", SPEC, "--config", crate::CONFIG];

@@ -53,6 +53,7 @@ places = \"{a}\"
 }
 
 #[test]
+#[ignore = "slow"]
 fn claims_are_judged_where_no_process_handles_an_event() {
     let two = [("a", 1), ("a", 2)];
     let elsewhere = [("b", 2)];

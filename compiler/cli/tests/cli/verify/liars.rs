@@ -29,6 +29,7 @@ fn try_out(name: &str, spec: &str, verify: &str, more: &[&str]) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_liar_breaks_what_bears_crashes() {
     let trace = folder("liars trace").join("run.jsonl");
     let trace = trace.to_str().expect("a path is text");
@@ -88,6 +89,7 @@ main (((\\slf. \\n. vote'broadcast nodes (sign slf n)) o begin'base)
 ";
 
 #[test]
+#[ignore = "slow"]
 fn liars_leave_out_what_nobody_believes() {
     let verify = |name, bodies| {
         let given = ["verify", "--bodies", bodies];
@@ -121,6 +123,7 @@ fn lies_with_signed_values_are_replayed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn simulated_runs_have_liars_and_twins() {
     let config = "examples/two-thirds/four.toml";
     let trace = folder("liars simulated").join("run.jsonl");

@@ -56,6 +56,7 @@ main Tell @ {node}
 ";
 
 #[test]
+#[ignore = "slow"]
 fn processes_that_grow_without_end_are_not_followed_by_themselves() {
     let folder = folder("limits-growth");
     let sums = "invariant small: held\nnever happens: the message `done`";
@@ -116,6 +117,7 @@ fn five(more: &[&str]) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_goes_on_with_a_disk() {
     let folder = folder("limits-disk");
     let disk = folder.to_str().expect("a path is text");
@@ -147,6 +149,7 @@ main Tell @ {node}
 ";
 
 #[test]
+#[ignore = "slow"]
 fn a_single_step_can_reach_a_limit() {
     let folder = folder("limits-step");
     let ended = |number, more: &[&str]| {
@@ -195,6 +198,7 @@ main Pass @ {node}
 ";
 
 #[test]
+#[ignore = "slow"]
 fn a_circle_among_many_states_is_shown_soon() {
     let folder = folder("limits-circle");
     let ended = verify(&folder, BALLS, &[1, 2, 3, 4, 5, 6], &[]);
@@ -259,6 +263,7 @@ fn within(option: &str, kib: u32, arguments: &[&str]) -> Ended {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow"]
 fn little_address_space_is_enough_or_said_to_be_too_little() {
     let config = ["--config", CONFIG];
     for command in ["check", "sim", "verify"] {
@@ -291,6 +296,7 @@ main ((\\slf. \\(wheel, n). {turn'send slf (wheel, next n)}) o Turns) @ {node}
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow"]
 fn a_search_keeps_within_ulimit() {
     let folder = folder("limits-ulimit");
     let path = written(&folder, WHEELS, &[1, 2, 3, 4, 5, 6, 7, 8]);

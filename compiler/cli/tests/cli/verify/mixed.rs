@@ -24,6 +24,7 @@ fn explanation(out: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_without_end_gives_turns_to_mixed_runs() {
     let deep = "verify lease.evml -c deep.toml --max-states 450000";
     let alone = run(deep, &["--search", "breadth"]);
@@ -41,6 +42,7 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn threads_change_nothing() {
     for line in [
         "verify lease.evml -c lease.toml --search mixed --runs 100",
@@ -53,6 +55,7 @@ fn threads_change_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_simulator_replays_counterexamples_and_stalls() {
     let trace = folder("mixed traces").join("run.jsonl").display().to_string();
     for (system, options, status, verdict) in [
@@ -72,6 +75,7 @@ fn the_simulator_replays_counterexamples_and_stalls() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn parts_add_up() {
     let file = folder("mixed parts").join("parts.out").display().to_string();
     let join = |line: &str, parts: &[&str]| {

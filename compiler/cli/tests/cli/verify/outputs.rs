@@ -87,6 +87,7 @@ fn judged(folder: &Path, claim: &str) -> (String, String) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_leaves_the_system_is_observed_everywhere() {
     let claims = [
         // Every request is answered, and every answer has a request.

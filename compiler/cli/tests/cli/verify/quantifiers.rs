@@ -99,6 +99,7 @@ fn a_value_that_does_not_occur_is_a_witness_only_if_the_type_has_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_generic_helper_quantifies_over_the_type_of_its_use() {
     let violated = [
         "misses Colours",
@@ -132,6 +133,7 @@ fn a_claim_is_restricted_like_each_of_its_instances() {
 
 /// Each claim depends on a number that occurs in no message.
 #[test]
+#[ignore = "slow"]
 fn a_value_that_stands_for_all_others_is_only_compared() {
     let open = [
         r"exists v w : Int. w = v /\ is_77 w",

@@ -9,6 +9,7 @@ use crate::command::{file, folder, run};
 /// Each epoch of the ring of `examples/leader-ring` is a run of the message automaton, with the
 /// links that the epoch has.
 #[test]
+#[ignore = "slow"]
 fn the_epochs_of_a_ring_refine_the_automaton() {
     let folder = folder("ring");
     let ring = "examples/ring-automaton/ring.evml";
@@ -52,6 +53,7 @@ const VOTING: &str = include_str!("refinements/voting.evml");
 /// With three acceptors, two values and three ballots, other checkers find 6,962 states. Here is
 /// one more: before the process has started.
 #[test]
+#[ignore = "slow"]
 fn voting_refines_consensus() {
     let folder = folder("voting");
     file(&folder, "consensus.evml", CONSENSUS);

@@ -43,6 +43,7 @@ pub fn adders(folder: &Path, claims: &str, messages: &[(&str, i64)]) -> String {
 
 /// Programs can request progress lines. Otherwise there are none among the errors.
 #[test]
+#[ignore = "slow"]
 fn who_asks_is_told_how_far_the_search_is() {
     let folder = folder("verify-progress");
     let messages: Vec<_> = (0..8).map(|at| ("a", 1 << at)).collect();
@@ -80,6 +81,7 @@ fn every_search_finds_what_is_wrong_and_shows_what_matters() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_ring_of_three_is_verified() {
     let ended = run(&["verify", "examples/leader-ring"]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
@@ -113,6 +115,7 @@ fn the_ring_of_three_is_verified() {
 
 /// The guarantees of the ring that only hold if no message is lost.
 #[test]
+#[ignore = "slow"]
 fn the_ring_of_three_keeps_its_promises() {
     let said = |more: &[&str]| {
         let claims = ["--check", "votes_itself", "--check", "passes_on"];

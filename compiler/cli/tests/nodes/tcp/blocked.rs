@@ -128,6 +128,7 @@ impl Echo {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_output_that_is_not_read_stops_nothing() {
     let echo = Echo::new("blocked output");
     let mut node = echo.start(echo.command(&[]).stdout(Stdio::piped()));
@@ -138,6 +139,7 @@ fn an_output_that_is_not_read_stops_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_log_that_is_not_read_stops_nothing() {
     let echo = Echo::new("blocked log");
     let mut node = echo.start(echo.command(&["--log", "trace"]).stderr(Stdio::piped()));
@@ -162,6 +164,7 @@ fn a_configuration_that_cannot_be_read_again_stops_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_in_an_endless_step_is_healthy_and_ends() {
     let echo = Echo::new("endless step");
     let config = echo.folder.join("node.toml");

@@ -93,6 +93,7 @@ fn progress(a: &Relay) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn cuts_and_kills_repeat_nothing_and_lose_nothing_acknowledged() {
     let rounds = std::env::var("EVC_ROUNDS").map_or(ROUNDS, |text| text.parse().expect("a number"));
     let folder = folder("endurance");

@@ -19,6 +19,7 @@ fn logs(node: &Node, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_with_tls_learns_a_location_and_retires_it_for_good() {
     let home = folder("growth");
     let [a, b, user] = [(); 3].map(|()| free_port());

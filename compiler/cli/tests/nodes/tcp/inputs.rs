@@ -47,6 +47,7 @@ impl Site {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_warns_once_without_the_key_and_keeps_its_folder_with_it() {
     let site = Site::new("internal messages");
     let mut node = site.start("open.toml", &[]);

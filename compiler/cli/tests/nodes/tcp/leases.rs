@@ -54,6 +54,7 @@ fn answer_after(name: &str, trust_ms: u64, interrupt: fn(&mut Node, &dyn Fn() ->
 const HOUR_MS: u64 = 3_600_000;
 
 #[test]
+#[ignore = "slow"]
 fn a_lease_lasts_until_its_node_is_killed() {
     assert_eq!(answer_after("kept", HOUR_MS, |_, _| ()), "a  holds true\n");
     let restart = |node: &mut Node, start: &dyn Fn() -> Node| {
@@ -65,6 +66,7 @@ fn a_lease_lasts_until_its_node_is_killed() {
 
 /// The read waits in the socket of the paused cache, so it is the first thing that the cache finds.
 #[test]
+#[ignore = "slow"]
 fn a_paused_cache_of_the_example_refuses_a_read_after_a_write() {
     let home = folder("leases paused");
     let example = root().join("examples/lease");

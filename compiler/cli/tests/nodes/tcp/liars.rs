@@ -147,6 +147,7 @@ impl Service {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_liar_among_four_replicas_changes_nothing() {
     let service = Service::start("liar", 2, &["--byzantine", LIAR, "--seed", "1"], true);
     assert!(service.add(|results| results < 8) >= 8);
@@ -271,6 +272,7 @@ fn delivered(servers: &Node, link: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_running_service_changes_to_a_consensus_that_bears_liars() {
     let aneris = Aneris::new("byzantine aneris");
     let trace = aneris.folder.join("servers.jsonl");

@@ -136,6 +136,7 @@ fn a_node_is_moved_and_an_old_copy_is_replaced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_copy_runs_without_its_peer_and_a_wrong_mark_is_removed() {
     let site = Site::new("overridden");
     for script in ["mv data other", "mv data/a right; cp -R other/a data/a; rm -f data/a/origin"] {

@@ -86,6 +86,7 @@ impl Site {
 }
 
 #[test]
+#[ignore = "slow"]
 fn certificates_warn_and_are_renewed_under_the_same_authority() {
     let ring = Ring::new("renewal");
     assert_eq!(certs(&ring, &["--days", "10"]).status, Some(0));
@@ -155,6 +156,7 @@ fn nodes_with_expired_certificates_are_not_ready_until_they_get_new_ones() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_authority_is_replaced_in_three_steps() {
     let ring = Ring::new("rotation");
     assert_eq!(certs(&ring, &[]).status, Some(0));

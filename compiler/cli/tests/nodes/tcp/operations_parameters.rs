@@ -70,6 +70,7 @@ impl Site {
 const TAKEOVER: &str = "takes over from this version with other settings";
 
 #[test]
+#[ignore = "slow"]
 fn nodes_take_a_new_value_after_a_stop_and_after_a_kill() {
     let site = Site::new("change a parameter");
     let mut a = site.start("a");

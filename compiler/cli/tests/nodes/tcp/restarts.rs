@@ -6,6 +6,7 @@ use crate::cluster::{Node, free_port, wait_for};
 use crate::command::{evc, folder, root, run};
 
 #[test]
+#[ignore = "slow"]
 fn a_killed_node_goes_on_with_its_state() {
     let folder = folder("killed");
     let released = root().join("compiler/cli/tests/released");

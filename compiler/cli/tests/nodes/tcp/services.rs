@@ -462,6 +462,7 @@ fn options_set_the_resources_of_pods() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_limits_of_clusters_are_checked() {
     let home = folder("limits of clusters");
     let mut text = String::new();

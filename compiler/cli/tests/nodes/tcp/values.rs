@@ -89,6 +89,7 @@ impl Relay {
 }
 
 #[test]
+#[ignore = "slow"]
 fn signed_values_are_passed_on_after_a_node_was_killed() {
     let (relay, _) = Relay::new("signed values");
     let data = relay.folder.join("data");

@@ -38,6 +38,7 @@ fn a_variant_is_refused_where_it_would_change_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_variant_without_passes_has_other_code_and_names_the_passes_that_it_keeps() {
     for emit in ["ir", "rust"] {
         let build = |more: &[&str]| {
@@ -80,6 +81,7 @@ fn interpreted(home: &Path, arguments: &[&str]) -> PathBuf {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_interpreted_program_contains_the_included_texts() {
     let home = folder("interpreted includes");
     for example in ["aneris", "handover", "paxos", "two-thirds"] {
@@ -124,6 +126,7 @@ fn an_interpreted_program_replaces_no_other_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_interpreted_program_repeats_the_events_of_the_version_after_from() {
     let home = folder("interpreted upgrade");
     let released = root().join("compiler/cli/tests/released");

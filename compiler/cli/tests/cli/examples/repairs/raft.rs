@@ -35,6 +35,7 @@ fn learner() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_tells_an_origin_only_of_commits_of_its_own_term() {
     for (run, claim) in [(five_founders(), "one_machine"), (learner(), "state_machine_safety")] {
         let run = Run { second: Some(NO_OBJECTION), ..run };
@@ -46,6 +47,7 @@ fn a_leader_tells_an_origin_only_of_commits_of_its_own_term() {
 
 /// A leader of version 0.1.0 has that mistake.
 #[test]
+#[ignore = "slow"]
 fn a_server_that_was_told_too_early_objects_and_keeps_its_entry() {
     let violated = |verdicts: Vec<String>| -> Vec<String> {
         verdicts.into_iter().filter(|verdict| verdict.ends_with("violated")).collect()
@@ -72,6 +74,7 @@ fn counts(run: &Run) -> Outcomes {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_learner_that_has_missed_its_promotion_gives_up_its_leader() {
     let run = Run {
         settings: &[("s2; s3}", "s2}")],
@@ -84,6 +87,7 @@ fn a_learner_that_has_missed_its_promotion_gives_up_its_leader() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_learner_with_the_newest_log_leads_until_a_voter_has_it() {
     let run = Run { messages: &[JOIN], ..only_voters_stand("raft-newer-learner") };
     let Outcomes { mistaken, shipped } = counts(&run);
@@ -92,6 +96,7 @@ fn a_learner_with_the_newest_log_leads_until_a_voter_has_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_leader_removes_no_member_while_the_rest_has_not_answered() {
     let run = Run {
         messages: &[["s2", "change", "Leave s3"]],
@@ -110,6 +115,7 @@ fn lost_disk() -> Run {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_server_follows_no_leader_that_contradicts_its_commits() {
     let (right, wrong) = NO_OBJECTION;
     let entries = Run { right, wrong, ..lost_disk() };
@@ -127,6 +133,7 @@ fn a_server_follows_no_leader_that_contradicts_its_commits() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_server_answers_no_read_if_the_commit_of_the_leader_contradicts_its_own() {
     let run = Run { right: " & !(contradicts basis.index basis.term s)", wrong: "", ..lost_disk() };
     let Outcomes { mistaken, shipped } = run.outcomes("Reads.is_open = ");
