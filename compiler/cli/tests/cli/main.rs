@@ -1,7 +1,7 @@
 //! The command line: results, diagnostics and exit statuses, as scripts and people see them.
 //!
 //! A module is named after a command, or after a topic that concerns all commands.
-//! `UPDATE_EXPECT=1 cargo test --test cli` updates the expected texts.
+//! `UPDATE_EXPECT=1` updates the expected texts of the tests that run.
 
 mod blocks;
 mod build;

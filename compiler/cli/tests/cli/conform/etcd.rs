@@ -1,7 +1,7 @@
 //! `evc conform` on the log that etcd publishes, which is not in the repository, and on long logs.
 //!
-//! `EVC_ETCD_LOG` names the file. The tests whose names begin with `figures` print measurements of
-//! the program that `EVC_PROGRAM` names; `tests/bench/README.md` has the command.
+//! `EVC_ETCD_LOG` names the file. The tests whose names begin with `figures` print measurements;
+//! `.ci/figures` runs them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -34,7 +34,7 @@ fn written(name: &str, events: &[Value]) -> PathBuf {
 }
 
 fn program() -> PathBuf {
-    std::env::var_os("EVC_PROGRAM").unwrap_or(env!("CARGO_BIN_EXE_evc").into()).into()
+    env!("CARGO_BIN_EXE_evc").into()
 }
 
 fn examples() -> PathBuf {

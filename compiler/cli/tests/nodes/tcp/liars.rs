@@ -192,11 +192,7 @@ fn measure(name: &str, liar: &[&str], seconds: f64, ready: &Barrier) -> Measured
 }
 
 /// What a liar costs the others, compared with a fourth honest replica. Both services run at the
-/// same time, so that other programs slow down both:
-///
-/// ```sh
-/// cargo test --release --workspace --test nodes a_minute_with_a_liar -- --ignored --nocapture
-/// ```
+/// same time, so that other programs slow down both. `.ci/figures a_minute_with_a_liar` runs it.
 #[test]
 #[ignore = "needs a machine of its own"]
 fn a_minute_with_a_liar_costs_a_fifth_at_most() {
