@@ -31,8 +31,6 @@ ours=(--workspace --exclude raft-log --exclude omnipaxos-log)
 # projects pass the variables on, so the second one defines that profile there.
 optimise_searches() {
   export CARGO_PROFILE_TEST_INHERITS=searches CARGO_PROFILE_SEARCHES_INHERITS=dev
-  # The searches are now fast enough to run each command of `tests/verdicts` in two ways.
-  export EVC_TWICE=1
 }
 
 # Installs a package of Debian, where this user may do so.

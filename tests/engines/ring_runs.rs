@@ -1,7 +1,7 @@
 //! The interpreter, the generated Rust and the definition of the language are the same function.
 //!
 //! A thousand rings in drawn environments run on each. A failure names its seed, which draws the
-//! same run again: `EVC_SEED=17 cargo test --test engines ring_runs`.
+//! same run again: `EVC_SEED=17 .ci/slow --test engines ring_runs`.
 
 use std::collections::BTreeSet;
 

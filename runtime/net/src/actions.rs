@@ -41,7 +41,7 @@ pub(crate) fn after(start: Instant, delay_ms: u64) -> Instant {
 /// The meaning of the pace of an action.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pacing {
-    /// The action waits for the pace of its first offer.
+    /// The action waits for the delay that it had when it was first offered.
     Fixed,
     /// It waits for a random time within its range (`after t..u`).
     Range,

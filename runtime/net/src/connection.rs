@@ -19,7 +19,7 @@ const LOCAL_BYTES: usize = 1 << 16;
 /// The capacity of a record of TLS in bytes.
 const RECORD_BYTES: usize = 1 << 14;
 
-/// Connects other nodes of the program to a node.
+/// Opens connections in memory to a node of the same program.
 #[derive(Clone, Debug)]
 pub(crate) struct LocalDialer(mpsc::UnboundedSender<Connection>);
 

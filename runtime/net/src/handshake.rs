@@ -189,6 +189,16 @@ pub enum Proof {
     Of(Box<dyn Fn(Loc) -> bool + Send + Sync>),
 }
 
+impl std::fmt::Debug for Proof {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::NotAsked => "NotAsked",
+            Self::Missing => "Missing",
+            Self::Of(_) => "Of(..)",
+        })
+    }
+}
+
 /// The result of a handshake.
 #[derive(Clone, Debug)]
 pub(crate) struct Negotiated {

@@ -11,6 +11,10 @@ use evc_bench::{children_time, table, time};
 /// The first words of the commands.
 const COMMANDS: [&str; 3] = ["cargo run", "cargo test", "cargo install"];
 
+/// A search of about a second.
+const SEARCH: &str = "verify examples/raft-server/raft-server.evml \
+                      --config examples/raft-server/elections.toml --threads 1";
+
 fn main() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let readme = fs::read_to_string(root.join("README.md")).expect("the README is there");
@@ -39,6 +43,26 @@ fn row(name: &str, line: &str, root: &Path) -> [String; 3] {
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&printed));
     });
     let used = children_time() - before;
+    if name == "cargo install" {
+        count_search(&folder.join("bin/evc"), root);
+    }
     fs::remove_dir_all(&folder).expect("cargo has made the folder");
     [format!("`{name}`"), format!("{} s", taken.as_secs()), format!("{} s", used.as_secs())]
+}
+
+/// Prints the instructions of a search in the installed program. `--bench counts` cannot see them:
+/// they rise if an inner loop moves into a crate that Cargo.toml leaves unoptimised.
+fn count_search(program: &Path, root: &Path) {
+    let mut valgrind = Command::new("valgrind");
+    valgrind.args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"]);
+    let Ok(output) = valgrind.arg(program).args(SEARCH.split(' ')).current_dir(root).output()
+    else {
+        println!("SKIPPED: counting instructions needs valgrind\n");
+        return;
+    };
+    let log = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{log}");
+    let (_, count) = log.split_once(" refs:").expect("valgrind prints the count");
+    let count = count.split_whitespace().next().expect("a number follows");
+    println!("`evc {SEARCH}`: {count} instructions\n");
 }

@@ -16,6 +16,9 @@
 //! The JSON does not say whether an `impl Trait` or the future of an `async fn` is `Send`, and a
 //! listing has only the name of a macro. So `.ci/interfaces` also compiles released programs.
 //!
+//! Review has to find three further breaks: an item that moves behind a cargo feature, a new major
+//! version of a dependency whose types are exposed, and a new `Drop` for a type with public fields.
+//!
 //! Reading order: `listing` is the format and `compare` has the rules. `crates` reads the JSON,
 //! `names` names its items, `signature` prints types, and `list` collects the facts.
 

@@ -41,8 +41,8 @@ pub(crate) struct ClaimGroup<'g> {
 }
 
 impl Induction<'_, '_> {
-    /// Tries to prove `false`, and that each step is impossible. The induction has the
-    /// assumptions of the group.
+    /// Checks whether the group's assumptions, which the induction has, are contradictory or make
+    /// a step impossible.
     pub(crate) fn vacuity(&mut self, group: &ClaimGroup<'_>) -> io::Result<Vacuity> {
         let start = vec![self.assumptions.start.clone()];
         if self.is_contradictory(start, group.has_assumptions)?

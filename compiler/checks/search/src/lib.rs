@@ -47,6 +47,7 @@
 //! | row | a state as numbers, one for each component |
 //! | turn | the [`DeliveryConstraint`] of a message, in the field [`Flight::turn`] |
 //! | offer | an action that a process can take now |
+//! | pace | the delay of an offer: how long the process waits before it takes the action |
 //! | due | required by fairness: a complete run cannot postpone it for ever |
 //! | arrival | a delivery, a boot or an action that is due |
 //! | idle message | a message that its receiver ignores, now and in all later states |

@@ -38,7 +38,7 @@ pub(crate) enum Question {
     Causal,
     /// Whether a step faults or a run violates a claim, if states with the same view count as one.
     Forgetting,
-    /// Whether time can stand still, so that the other rounds have missed runs.
+    /// Whether a Zeno run exists. Time stops in it, so the other rounds miss what would follow.
     Zeno,
     /// Whether values have occurred that liars or instances of claims do not use yet.
     Values,

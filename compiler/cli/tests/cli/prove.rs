@@ -327,7 +327,6 @@ fn a_property_of_a_state_fails_at_the_step_that_changes_it() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn without_a_solver_it_says_what_to_install() {
     let files = Files::new("no solver", TOKEN_RING);
     let ended = end_of(evc(&["prove", "p.evml"]).current_dir(&files.folder).env("PATH", ""), b"");

@@ -48,6 +48,27 @@ fn a_text_with_errors_is_not_formatted() {
 }
 
 #[test]
+fn shells_complete_the_commands() {
+    let Ended { status, out, err } = run(&["completions", "bash"]);
+    assert_eq!((status, err.as_str()), (Some(0), ""));
+    assert!(out.contains("complete -F _evc") && out.contains("--byzantine"), "{out}");
+}
+
+#[test]
+fn the_language_server_answers_and_ends() {
+    let messages = [
+        r#"{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"capabilities":{}}}"#,
+        r#"{"jsonrpc":"2.0","method":"initialized","params":{}}"#,
+        r#"{"jsonrpc":"2.0","id":2,"method":"shutdown"}"#,
+        r#"{"jsonrpc":"2.0","method":"exit"}"#,
+    ];
+    let framed = messages.map(|it| format!("Content-Length: {}\r\n\r\n{it}", it.len())).concat();
+    let Ended { status, out, err } = evc_reading(framed.as_bytes(), &["lsp"]);
+    assert_eq!((status, err.as_str()), (Some(0), ""));
+    assert!(out.contains("\"hoverProvider\":true") && out.contains("\"id\":2"), "{out}");
+}
+
+#[test]
 fn codes_are_explained() {
     let page = run(&["explain", "EV0101"]);
     assert_eq!(page.status, Some(0));

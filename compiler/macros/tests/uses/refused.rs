@@ -1,6 +1,6 @@
 //! What must not compile, with what the compiler says of it.
 //!
-//! `UPDATE_EXPECT=1 cargo test --test uses refused` writes what is expected anew.
+//! `UPDATE_EXPECT=1 cargo test -p evc-macros --test uses refused` writes what is expected anew.
 
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 use std::path::{Path, PathBuf};

@@ -134,8 +134,8 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
         head.version() == own.version() && head.has_parameters_of(&own) && head.has_messages(&table)
     };
     if !heads.iter().all(is_own) {
-        let problem = "another version or other parameters have written it: name the \
-                       specification and the configuration that its node had";
+        let problem = "it was written by another version or with other parameters: pass the \
+                       specification and the configuration that its node ran with";
         return Err(DataError::unreadable(&name, problem));
     }
     let snapshot = match &kept.state {

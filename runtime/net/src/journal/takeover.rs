@@ -210,7 +210,7 @@ impl<S: Schema> Successor<'_, S> {
                 Mismatch::Gone if what == OUTPUT => return None,
                 Mismatch::Gone => "does not have. Keep the message for one more version",
                 Mismatch::Value => {
-                    "has without a constructor or field of the value. Keep it for one more version"
+                    "cannot read: it lacks a constructor or field. Keep that for one more version"
                 }
                 Mismatch::Body => "has with another body. Declare a second message beside it",
             };

@@ -96,7 +96,7 @@ impl PreparedKey {
     }
 }
 
-/// `R`, `s` and `k`.
+/// The terms `R`, `s` and `k` of Ed25519's verification equation (RFC 8032).
 struct Terms {
     point: CompressedEdwardsY,
     scalar: Scalar,

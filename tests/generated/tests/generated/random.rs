@@ -10,7 +10,7 @@
 //! random specifications also run without the optional passes. All store the same bytes after each
 //! step, so each can go on with the state of another one.
 //!
-//! `EVC_RANDOM_SEEDS=1000..1300 cargo test --test generated random::` does it with the
+//! `EVC_RANDOM_SEEDS=1000..1300 .ci/slow --test generated random::` does it with the
 //! random specifications of those seeds alone. `.ci/campaign` is faster for many of them.
 
 #[allow(clippy::only_used_in_recursion, reason = "a random function may only pass an argument on")]

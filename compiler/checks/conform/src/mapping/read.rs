@@ -225,7 +225,7 @@ impl Reader<'_> {
             }
         }
         if let Some(span) = mapping.lines_at.filter(|_| mapping.name.is_empty()) {
-            let message = "the mapping does not say which member names a line";
+            let message = "the mapping does not say which JSON key has the name of a line";
             found.add(error(span, message).help("add a line such as `name = \"$msg\"` at the top"));
         }
     }

@@ -187,7 +187,7 @@ impl<'a, 'm> Repair<'a, 'm> {
             || self.add_stuttering_send(segment, cursor, distance)
     }
 
-    /// Whether the search has not been in this state with as many edits left.
+    /// Whether this state is unvisited, or was visited only with fewer edits left.
     fn is_new(&mut self, cursor: Cursor, distance: u32) -> bool {
         self.run.count_step();
         let orphans: Vec<u64> = self.run.orphans.iter().map(|sent| sent.id).collect();

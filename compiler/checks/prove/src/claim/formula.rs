@@ -46,7 +46,7 @@ pub(crate) enum Atom {
 pub(crate) enum Section {
     /// The lemmas before the first use of a stable predicate.
     Plain,
-    /// The lemmas at which the proof has used this number of stable predicates so far.
+    /// The lemmas from the first use of the n-th stable predicate up to that of the next one.
     Stable(usize),
     /// The claims of the specification, which follow all lemmas.
     Claims,

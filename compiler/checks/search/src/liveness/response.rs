@@ -37,7 +37,7 @@ pub(crate) struct ViolatingPath {
     pub(crate) edges: Vec<u32>,
     /// The number of edges at the end that repeat for ever; 0 if the run ends.
     pub(crate) repeated: usize,
-    /// Whether the property could have been fulfilled at any time.
+    /// Whether another continuation could still have fulfilled the property.
     pub(crate) could_keep: bool,
 }
 

@@ -180,7 +180,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         let job = &self.runner.walk.pending()[index];
         let is_new = job.tag.number.is_none();
         let number = job.tag.number.unwrap_or_else(|| {
-            // Each message from outside is a message of its own.
+            // Equal messages from outside get different numbers.
             let outside = job.from.is_none().then_some(self.messages.len());
             let hash = FixedState::default().hash_one((job.from, job.to, job.msg(), outside));
             let entry = self.messages.entry(hash);

@@ -221,7 +221,7 @@ fn variables(
     changes: &[Change],
     novelties: &BTreeMap<DefId, Novelty>,
 ) -> Vec<Variable> {
-    // The states of the text, and those whose transitions may fire together and fill a bag.
+    // All `State` classes, and those with several transitions, which may yield several values.
     let mut states = BTreeSet::new();
     let mut crowded = BTreeSet::new();
     for expr in hir.defs.iter().skip(hir.library).map(|def| &def.body).chain(&hir.main) {

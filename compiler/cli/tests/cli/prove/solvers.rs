@@ -89,7 +89,7 @@ fn a_solver_that_ignores_its_limit_is_ended() {
     check_given_up("patience", "prove p.evml", reason);
 }
 
-/// The solver calls each question with premises or a denied goal contradictory, except those that
+/// The solver calls each query with premises or a negated goal contradictory, except those that
 /// look for vacuity. So only the search can notice that the claim is false.
 #[test]
 #[ignore = "slow"]

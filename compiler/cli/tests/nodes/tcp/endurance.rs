@@ -1,7 +1,7 @@
 //! Nodes with TLS and data folders, whose connections are cut within writes and which are killed.
 //!
 //! ```text
-//! EVC_ROUNDS=1000 cargo test --release --test nodes endurance -- --nocapture
+//! EVC_ROUNDS=1000 cargo test --release --test nodes endurance -- --ignored --nocapture
 //! ```
 
 use std::fs;

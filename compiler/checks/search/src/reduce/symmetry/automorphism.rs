@@ -65,7 +65,7 @@ impl Automorphism {
         &self.first
     }
 
-    /// The images of the permutation that, applied after `other`, gives this one.
+    /// The images of the messages under `self ∘ other⁻¹`.
     pub(crate) fn without(&self, other: &Self) -> IdVec<MessageId, MessageId> {
         let mut rest = self.first.clone();
         for (one, between) in other.first.entries() {
