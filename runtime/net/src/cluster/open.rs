@@ -19,7 +19,8 @@ pub struct OpenNode<P> {
     pub at: Loc,
     /// Its process.
     pub process: P,
-    /// The number of its cluster, or 0 until [`Directory::join`] sets it.
+    /// The number of its cluster, or 0 until [`join`](crate::directory::Directory::join) sets
+    /// it.
     pub cluster: u64,
     /// Whether it is a first member. With a new folder, it handles nothing until all nodes of the
     /// configuration have recorded its run. So each of them would notice the loss of that folder.
