@@ -1,7 +1,7 @@
 //! The `main` of a generated node program.
 //!
-//! A generated package implements [`Program`] and runs a [`NodeMain`]. All common code is here, so
-//! that generated code stays small.
+//! A generated package implements [`Program`] and calls [`node_main`], which runs a
+//! [`NodeMain`]. All common code is here, so that generated code stays small.
 
 mod builder;
 #[cfg(test)]

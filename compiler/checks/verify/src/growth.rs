@@ -21,7 +21,7 @@ use crate::task::Task;
 
 /// The maximum number of runs, and the number of runs with growth after which no more are made.
 const RUNS: u64 = 10;
-const RUNS_WITH_GROWTH: usize = 2;
+const RUNS_WITH_GROWTH: usize = 4;
 
 /// The lengths at which a run is measured.
 const LENGTHS: [u32; 4] = [64, 128, 256, 512];

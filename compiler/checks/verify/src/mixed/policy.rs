@@ -150,6 +150,8 @@ pub(super) struct Policy {
     /// The mean numbers of steps between two crashes, and between two lies.
     pub(super) crash_gap: u64,
     pub(super) lie_gap: u64,
+    /// Whether a liar always prolongs a run in which nothing else can happen.
+    pub(super) lies_prolong: bool,
     /// The least slowness of timers, actions and messages from outside.
     spontaneous_slowness: u32,
     /// The further slowness of messages from outside. If it is great, each request finds the system
@@ -178,6 +180,7 @@ impl Policy {
             duplication: any(&[0, 0, 1, 6], rng),
             crash_gap: any(&[8, 32, 128, 512], rng),
             lie_gap: any(&[2, 8, 32], rng),
+            lies_prolong: false,
             spontaneous_slowness: any(&[0, 0, 1, 1, 2, 3], rng),
             request_slowness: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
             slow: Vec::new(),
@@ -233,6 +236,7 @@ impl Policy {
             // A crash resets a node, so it comes early or not at all.
             crash_gap: any(&[8, u64::MAX], rng),
             lie_gap: any(&[2, 8, 32], rng),
+            lies_prolong: true,
             spontaneous_slowness: 0,
             request_slowness: 0,
             slow: Vec::new(),

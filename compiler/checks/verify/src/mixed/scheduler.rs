@@ -249,7 +249,8 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             }
         }
         let lies = self.runner.walk.system().lies().all();
-        if lies.is_empty() || !is_due(self.rng, self.policy.lie_gap) {
+        let is_certain = is_last && self.policy.lies_prolong;
+        if lies.is_empty() || !(is_certain || is_due(self.rng, self.policy.lie_gap)) {
             return None;
         }
         (0..LIES_TRIED).find_map(|_| {
