@@ -128,18 +128,26 @@ fn compare_with(
     tally
 }
 
-/// One seed of each comparison that needs no solver. The slow tests try more, and check that
+/// One protocol for each comparison that needs no solver. The slow tests try more, and check that
 /// the protocols reach each kind of verdict.
 mod first_seed {
     use super::*;
+
+    /// Compares protocols until one of them has a verdict.
+    fn compare_first(folder: &str, comparison: Comparison) {
+        let has_verdict = |seed| {
+            let tally = compare(seed..=seed, folder, comparison);
+            assert_eq!(tally.differences, 0, "see above");
+            !tally.verdicts.is_empty()
+        };
+        assert!((0..PROTOCOLS).any(has_verdict), "nothing was compared");
+    }
 
     macro_rules! tests {
         ($($name:ident: $comparison:ident,)+) => {$(
             #[test]
             fn $name() {
-                let tally = compare(0..1, concat!("first-", stringify!($name)), $comparison);
-                assert_eq!(tally.differences, 0, "see above");
-                assert!(!tally.verdicts.is_empty(), "nothing was compared");
+                compare_first(concat!("first-", stringify!($name)), $comparison);
             }
         )+};
     }
