@@ -180,8 +180,12 @@ fn the_store_gains_a_command_in_one_rolling_upgrade() {
     let old = NODES.map(|name| OldNode::start(&site, name));
     let _front = site.front("front-1");
     assert_eq!(site.insist("front-1", "PUT", "/old", b"0").0, 200);
-    let tail = evc_net::block_on(old[3].inspector.process(Loc::new("c"))).unwrap().unwrap();
-    assert_eq!(tail.state_of_server().store.get(&"old".to_owned()).unwrap().content, "0");
+    // If `c` has started late, it leaves the chain, and gets the store when it returns.
+    let stored = wait_for(|| {
+        let server = evc_net::block_on(old[3].inspector.process(Loc::new("c"))).unwrap().unwrap();
+        server.state_of_server().store.get(&"old".to_owned()).map(|blob| blob.content.clone())
+    });
+    assert_eq!(stored, "0");
     let (status, _, reasons) = site.ask("front-1", "POST", "/old/copy/new", b"").unwrap();
     assert_eq!(status, 503, "{}", String::from_utf8_lossy(&reasons));
 
