@@ -143,6 +143,7 @@ fn rejected_programs_are_answered_with_these_findings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_engine_gives_these_results_and_faults() {
     let count = check("faulting", |case| engines::outcomes(&analyse(case)));
     assert!(count >= 12, "the corpus has {count} programs that fault");

@@ -1,4 +1,4 @@
-//! `cargo test` and `.ci/slow` give each dependency the same features, so that they share its build.
+//! `cargo test` and `.ci/slow` give each dependency the same features, so they share its build.
 
 use std::collections::BTreeSet;
 use std::process::Command;

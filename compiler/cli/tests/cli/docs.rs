@@ -44,6 +44,7 @@ evc_tests::test_each! {
     service,
     simulation,
     tools,
+    #[ignore = "slow"]
     tutorial,
     types,
     upgrades,

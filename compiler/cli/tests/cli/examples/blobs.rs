@@ -3,7 +3,7 @@
 use crate::command::{folder, root, run};
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_chain_is_atomic_unless_the_tail_answers_reads_by_itself() {
     let ended = run(&["verify", "examples/blobs"]);
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);

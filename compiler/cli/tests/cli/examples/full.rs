@@ -132,7 +132,7 @@ fn each_folder_with_a_specification_is_listed() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_few_runs_at_full_size_have_the_expected_results() {
     for example in EXAMPLES.iter().filter(|example| example.runs > 0) {
         let schedule = if example.expected == Expected::Convergence { "random" } else { "mixed" };

@@ -183,7 +183,7 @@ impl Mistake {
 
 /// <https://github.com/andreev-io/little-raft/issues/44>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_candidate_counts_a_vote_of_an_earlier_term() {
     let mistake = Mistake {
         right: "in_term m.term (on_vote slf m.voter) s",
@@ -196,7 +196,7 @@ fn a_candidate_counts_a_vote_of_an_earlier_term() {
 
 /// <https://github.com/microsoft/CCF/pull/8094>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
     let mistake = Mistake {
         right: "(s, answer false",
@@ -210,7 +210,7 @@ fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
 
 /// <https://github.com/sile/noraft/pull/22>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_voter_compares_only_the_lengths_of_logs() {
     let mistake = Mistake {
         right: "m.last_term > last_term or m.last_term = last_term & m.last_index >= last",
@@ -223,7 +223,7 @@ fn a_voter_compares_only_the_lengths_of_logs() {
 
 /// <https://github.com/logcabin/logcabin/issues/44>, and figure 8 of the paper.
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
     let mistake = Mistake {
         right: "term_at index s.log = s.term & has_quorum",
@@ -238,7 +238,7 @@ fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
 
 /// <https://github.com/atomix/copycat/issues/265>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
     let mistake = Mistake {
         right: "commit slf (imin m.leader_commit upto)",
@@ -254,7 +254,7 @@ fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
 
 /// <https://github.com/lerna-stack/akka-entity-replication/pull/151>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_follower_deletes_entries_without_a_conflict() {
     let mistake = Mistake {
         right: " or term_at index log = entry.term",
@@ -268,7 +268,7 @@ fn a_follower_deletes_entries_without_a_conflict() {
 
 /// <https://github.com/mofa-org/mofa/issues/1150>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_follower_keeps_the_entries_after_a_conflict() {
     let mistake = Mistake {
         right: "without (index - 1) (last_index log) log",
@@ -282,7 +282,7 @@ fn a_follower_keeps_the_entries_after_a_conflict() {
 
 /// <https://github.com/camunda/camunda/issues/6092>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_snapshot_deletes_the_entries_after_it() {
     let mistake = Mistake {
         right: "s.machine.index or term_at index s.log = snapshot.term",
@@ -302,7 +302,7 @@ fn a_snapshot_deletes_the_entries_after_it() {
 
 /// <https://github.com/deventlab/d-engine/issues/418>
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_snapshot_has_an_earlier_index_than_its_value() {
     let mistake = Mistake {
         right: "snapshot := s.machine",
@@ -317,7 +317,7 @@ fn a_snapshot_has_an_earlier_index_than_its_value() {
 
 /// <https://github.com/redpanda-data/redpanda/pull/17675>, where members are added, not removed.
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_leader_changes_the_members_before_the_last_change_is_committed() {
     let mistake = Mistake {
         right: " & s.machine.members = members",
@@ -332,7 +332,7 @@ fn a_leader_changes_the_members_before_the_last_change_is_committed() {
 
 /// <https://github.com/atomix/copycat/issues/23>. It takes four members.
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
     let mistake = Mistake {
         right: "s.machine.term = s.term & ",
