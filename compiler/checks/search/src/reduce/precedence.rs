@@ -15,7 +15,7 @@ use crate::ids::{IdVec, LabelId, MessageId, NodeId};
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::Outcome;
 
-/// Each requirement is a label, with the labels of which one has to precede it. Returns the labels
+/// A requirement is a label and its possible predecessors; one must precede it. Returns the labels
 /// whose requirement is always met: by an earlier event at the same location, or by an event that
 /// has led to the sending of the handled message.
 pub fn always_preceded<P: Process>(
@@ -41,7 +41,7 @@ enum Point {
 /// The events that always precede a state of a process, or the sending of a message.
 pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
     reachability: &'s LocalReachability<P>,
-    /// Labels, each with those of which one has to precede it.
+    /// Each label, with its possible predecessors. One of them has to precede it.
     requirements: &'s [(LabelId, &'s BTreeSet<LabelId>)],
     /// For each node, the sets of its processes.
     processes: IdVec<NodeId, Vec<Met>>,
