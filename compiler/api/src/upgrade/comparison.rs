@@ -185,7 +185,14 @@ impl Comparison {
                 (!names.is_empty())
                     .then(|| format!("{nodes} nodes do not get it if it uses `{names}`"))
             };
-            let limits = [missing(new, old, "old"), missing(old, new, "new")];
+            let may_wait =
+                old.message(&entry.header).is_some_and(|it| it.direction == Direction::Internal);
+            let waits = if may_wait {
+                ", and a node with such a value pending cannot be upgraded"
+            } else {
+                ""
+            };
+            let limits = [missing(new, old, "old"), missing(old, new, "new").map(|it| it + waits)];
             let limits: Vec<String> = limits.into_iter().flatten().collect();
             format!("; `{}` has another body: {}", entry.header, limits.join(", and "))
         });

@@ -3,6 +3,7 @@
 use evc_base::{counted, joined};
 use evc_chart::Palette;
 use evc_claims::Samples;
+use evc_hir::{Enable, Fairness};
 use evc_search::{Coverage, Faults, Keeping, Limit};
 use evc_sim::assuming;
 use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
@@ -231,9 +232,14 @@ impl Case {
         let configuration = &deployment.configuration;
         let has_few_requests = configuration.clients.iter().any(|client| client.times.is_some())
             && !self.is_for_any_network();
+        let lying = self.findings.lying.as_ref();
         let said = |is_so: bool, words| if is_so { words } else { "" };
         [
-            said(self.findings.lying.is_some(), ", and lies made of the values that occur"),
+            said(lying.is_some(), ", and lies made of the values that occur"),
+            said(
+                lying.is_some_and(|it| !it.uses_other_places()),
+                " at the same place of a message",
+            ),
             said(upgrade.is_some(), ", while nodes turn from the old version to this one"),
             said(has_few_requests, ", and as many requests as `[[clients]]` allows"),
             &self.promises(),
@@ -278,7 +284,15 @@ impl Case {
             Keeping::Always => "liveness properties hold",
             Keeping::Possible => "liveness properties can still be fulfilled from every state",
         };
-        let conditions = self.conditions();
+        let mut conditions = self.conditions();
+        let hir = self.reference.hir();
+        let may_starve = |enable: &Enable| {
+            let is_strong = hir[enable.action].fairness == Some(Fairness::Strong);
+            enable.is_deadline || is_strong && !enable.after.is_empty()
+        };
+        if hir.enables.iter().any(may_starve) {
+            conditions.push("no duration starves a message or a fair action".to_owned());
+        }
         match conditions.is_empty() {
             true => format!("; {kept}"),
             false => format!("; {kept} if {}", joined(&conditions)),

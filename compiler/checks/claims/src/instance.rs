@@ -15,10 +15,11 @@ use evc_runtime::Value;
 
 use crate::decision::Samples;
 use crate::formula::Formulas;
-use crate::keys::is_key;
+use crate::keys::as_key;
 use crate::normal::Translation;
 use crate::refused::Refused;
 use crate::statement::Statement;
+use crate::step::Observed;
 
 /// The variables in the arguments of the classes that a claim observes.
 #[derive(Clone, Debug, Default)]
@@ -27,6 +28,9 @@ pub struct Arguments {
     pub general: Vec<LocalId>,
     /// Whether there are others. They can stand for a location that is the value of a parameter.
     pub has_others: bool,
+    /// The classes that compute values with which keys are compared. These values count as ones
+    /// that occur, although no message may have them.
+    pub compared: Vec<Observed>,
     /// The values that matter for each general variable.
     relevant: Vec<Relevant>,
 }
@@ -38,8 +42,8 @@ enum Relevant {
     Listed(BTreeSet<Datum>),
     /// These, and some of those that occur.
     Occurring(BTreeSet<Datum>),
-    /// Any, but the variable is a key.
-    Keys,
+    /// Any, but the variable is a key. It is also compared with the values of these classes.
+    Keys(Vec<Observed>),
     /// Any.
     Any,
 }
@@ -56,6 +60,8 @@ pub struct Candidates {
     /// Whether one of these types is that of a variable that is more than a key, so that other
     /// values could matter.
     pub is_open: bool,
+    /// Whether the text or the types list all values, so that none depends on what occurs.
+    pub is_listed: bool,
 }
 
 impl Arguments {
@@ -89,7 +95,16 @@ impl Arguments {
                 Relevant::in_proposition(reference, *variable, &leading, body)
             }
         };
-        Self { relevant: general.iter().map(relevant).collect(), general, has_others }
+        let relevant: Vec<Relevant> = general.iter().map(relevant).collect();
+        let mut compared = BTreeSet::new();
+        for (variable, relevant) in general.iter().zip(&relevant) {
+            if let Relevant::Keys(classes) = relevant
+                && all_values(reference, *variable).is_none()
+            {
+                compared.extend(classes.iter().cloned());
+            }
+        }
+        Self { general, has_others, compared: compared.into_iter().collect(), relevant }
     }
 
     /// The values of the general variables: all that matter if they are known, otherwise those that
@@ -108,15 +123,14 @@ impl Arguments {
             unused: Vec::new(),
             samples: Samples::new(),
             is_open: false,
+            is_listed: true,
         };
         for (variable, relevant) in self.general.iter().zip(&self.relevant) {
             let span = hir[*variable].span;
             let ty = hir[*variable].scheme.ty;
-            let all = match hir.types.view(ty) {
-                View::Con(Con::Loc, _) => reference.locations(),
-                _ => reference.all_values(ty),
-            };
-            let is_key = all.is_none() && matches!(relevant, Relevant::Keys);
+            let all = all_values(reference, *variable);
+            candidates.is_listed &= all.is_some() || matches!(relevant, Relevant::Listed(_));
+            let is_key = all.is_none() && matches!(relevant, Relevant::Keys(_));
             // Each earlier key may have the same unused value, or another one.
             let keys = candidates.unused.iter().filter(|unused| !unused.is_empty()).count();
             let unused = (0..=keys).filter(|_| is_key).filter_map(|number| {
@@ -131,7 +145,7 @@ impl Arguments {
                     // Only an instance observes classes, so there has to be one.
                     (!values.is_empty()).then(|| values.into_iter().collect())
                 }
-                Relevant::Keys | Relevant::Any => {
+                Relevant::Keys(_) | Relevant::Any => {
                     let values = universe.values(reference, ty)?;
                     candidates.samples.insert(hir.types.show(ty), values.len());
                     candidates.is_open |= matches!(relevant, Relevant::Any);
@@ -149,6 +163,16 @@ impl Arguments {
     }
 }
 
+/// All values of a variable, if its type has few.
+fn all_values(reference: &Reference, variable: LocalId) -> Option<Vec<Datum>> {
+    let hir = reference.hir();
+    let ty = hir[variable].scheme.ty;
+    match hir.types.view(ty) {
+        View::Con(Con::Loc, _) => reference.locations(),
+        _ => reference.all_values(ty),
+    }
+}
+
 impl Relevant {
     fn in_property(reference: &Reference, property: &Property, variable: LocalId) -> Self {
         let others: Vec<LocalId> = property.body.free_variables().into_iter().collect();
@@ -160,11 +184,7 @@ impl Relevant {
             exprs.push(&with.class);
             exprs.extend(with.condition.iter().map(|(_, condition)| condition));
         }
-        if is_key(reference.hir(), variable, &property.variables, &exprs) {
-            Self::Keys
-        } else {
-            Self::Any
-        }
+        as_key(reference.hir(), variable, &property.variables, &exprs).map_or(Self::Any, Self::Keys)
     }
 
     /// For one of the `leading` variables of `forall` before a body.
@@ -182,8 +202,9 @@ impl Relevant {
         let listed = reference.listed_exceptions(variable, leading, body);
         match listed.or_else(|| reference.unobserved_exceptions(variable, leading, body)) {
             Some(values) => Self::Occurring(values),
-            None if is_key(reference.hir(), variable, leading, &[body]) => Self::Keys,
-            None => Self::Any,
+            None => {
+                as_key(reference.hir(), variable, leading, &[body]).map_or(Self::Any, Self::Keys)
+            }
         }
     }
 }

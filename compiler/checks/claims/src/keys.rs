@@ -4,13 +4,19 @@
 //! `class Votes n = (\slf. \(m, v). if m = n then {v} else {}) o vote'base`. So the instances for
 //! the values that occur react to something, and one more instance stands for all others. An
 //! argument with which the text computes, or which it stores, can make a difference for any value.
+//!
+//! Data are the parts of messages and parameters, because searches see these. A class that computes,
+//! such as a counter, has other values. If a key is compared with them, searches have to observe that
+//! class, too.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
 
-use evc_hir::ty::{Con, View};
-use evc_hir::{Builtin, DefId, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
+use evc_hir::ty::{Con, TyId, View};
+use evc_hir::{Builtin, ClassForm, DefId, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
 use evc_reference::constructor::{Constructor, Instruction};
+
+use crate::step::Observed;
 
 /// The primitives of the library that only compare their first argument.
 const LOOKUPS: [&str; 2] = ["map-find", "map-remove"];
@@ -31,38 +37,59 @@ struct Flow<'h> {
     definitions: BTreeMap<LocalId, &'h Expr>,
     /// The addresses of the functions whose bodies this pass has visited.
     followed: BTreeSet<usize>,
+    /// The functions whose computed arguments this pass has marked, each with their positions.
+    fed: BTreeSet<(usize, Vec<bool>)>,
+    /// The computing classes whose values count as data, if that is allowed.
+    observed: Option<BTreeSet<Observed>>,
+    /// Whether the expressions begin a class later than at the first event, or on other events.
+    /// That class then has other values than a search would observe.
+    has_late_classes: bool,
 }
 
-/// Whether some expressions use a variable only as a key. They are in the scope of a quantifier
-/// for the `quantified` variables.
-pub(crate) fn is_key<'h>(
+/// If some expressions use a variable only as a key, returns the computing classes with whose values
+/// they may compare it. They are in the scope of a quantifier for the `quantified` variables.
+pub(crate) fn as_key<'h>(
     hir: &'h Hir,
     variable: LocalId,
     quantified: &[LocalId],
     exprs: &[&'h Expr],
-) -> bool {
-    let mut flow = Flow {
+) -> Option<Vec<Observed>> {
+    let flow = |observed| Flow {
         hir,
         carriers: [variable].into(),
         quantified: quantified.iter().copied().collect(),
         computed: BTreeSet::new(),
         definitions: BTreeMap::new(),
         followed: BTreeSet::new(),
+        fed: BTreeSet::new(),
+        observed,
+        has_late_classes: false,
     };
-    // What one pass learns of a variable may concern a use that it has left behind.
-    loop {
-        let known = flow.size();
-        flow.followed.clear();
-        if !exprs.iter().all(|expr| flow.only_compares(expr)) {
-            return false;
-        }
-        if flow.size() == known {
-            return true;
-        }
+    if flow(None).is_key(exprs) {
+        return Some(Vec::new());
     }
+    let mut flow = flow(Some(BTreeSet::new()));
+    let is_key = flow.is_key(exprs) && !flow.has_late_classes;
+    is_key.then(|| flow.observed.into_iter().flatten().collect())
 }
 
 impl<'h> Flow<'h> {
+    /// Whether some expressions only compare the key.
+    fn is_key(&mut self, exprs: &[&'h Expr]) -> bool {
+        // What one pass learns of a variable may concern a use that it has left behind.
+        loop {
+            let known = self.size();
+            self.followed.clear();
+            self.fed.clear();
+            if !exprs.iter().all(|expr| self.only_compares(expr)) {
+                return false;
+            }
+            if self.size() == known {
+                return true;
+            }
+        }
+    }
+
     /// How much is known of the variables.
     fn size(&self) -> usize {
         self.carriers.len() + self.quantified.len() + self.computed.len()
@@ -100,8 +127,125 @@ impl<'h> Flow<'h> {
                 arms.iter().all(|(pat, arm)| self.binds(pat, value) && self.only_compares(arm))
             }
             ExprKind::Apply(..) => self.application(expr),
-            _ => children(expr).into_iter().all(|child| self.only_compares(child)),
+            _ => {
+                self.feed_functions(expr);
+                children(expr).into_iter().all(|child| self.only_compares(child))
+            }
         }
+    }
+
+    /// Marks the computed arguments of the functions that a form of class applies.
+    fn feed_functions(&mut self, class: &'h Expr) {
+        // The first argument is the location.
+        let mut computed = vec![false];
+        match &class.kind {
+            ExprKind::Compose(function, inputs, own) => {
+                computed.extend(inputs.iter().map(|input| self.is_hidden(input)));
+                computed.extend(own.iter().map(|_| self.computes(class)));
+                self.feed(function, &computed);
+            }
+            ExprKind::ComposeBags(function, inputs) => {
+                computed.extend(inputs.iter().map(|input| self.is_hidden(input)));
+                self.feed(function, &computed);
+            }
+            ExprKind::State(_, _, transitions) => {
+                for (function, input) in transitions {
+                    let computed = [false, self.is_hidden(input), self.computes(class)];
+                    self.feed(function, &computed);
+                }
+            }
+            ExprKind::Delegate(input, function) => {
+                self.has_late_classes = true;
+                self.feed(function, &[self.computes(input)]);
+            }
+            ExprKind::ClassRec(pat, _, next) => {
+                self.has_late_classes = true;
+                if self.computes(next) {
+                    pat.each_variable(&mut |id| self.computed.extend([id]));
+                }
+            }
+            ExprKind::Simulated(..) | ExprKind::Form(ClassForm::Skip, _) => {
+                self.has_late_classes = true;
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether a class may have values that searches do not see.
+    fn is_hidden(&mut self, class: &Expr) -> bool {
+        if !self.computes(class) {
+            return false;
+        }
+        let is_generic = |view: View<'_>| matches!(view, View::Var | View::Generic(_));
+        let mut is_closed = class.free_variables().is_empty();
+        class.each(&mut |part| is_closed &= !self.hir.types.any(part.ty, &is_generic));
+        let Some(observed) = self.observed.as_mut().filter(|_| is_closed) else { return true };
+        observed.insert(Observed::whole(class.clone().into()));
+        false
+    }
+
+    /// Marks the parameters of a function that get computed values.
+    fn feed(&mut self, function: &'h Expr, computed: &[bool]) {
+        let address = from_ref(function).addr();
+        if !computed.contains(&true) || !self.fed.insert((address, computed.to_vec())) {
+            return;
+        }
+        let (head, given) = function.spine();
+        let computed = [&vec![false; given.len()], computed].concat();
+        match &head.kind {
+            ExprKind::Lambda(pat, body) => {
+                if computed[0] {
+                    pat.each_variable(&mut |id| self.computed.extend([id]));
+                }
+                self.feed(body, &computed[1..]);
+            }
+            ExprKind::Global(id, _) => self.feed(&self.hir[*id].body, &computed),
+            ExprKind::Local(id, _) if let Some(body) = self.definitions.get(id) => {
+                self.feed(body, &computed);
+            }
+            // Such forms as `let` and `if` have a function as their result.
+            _ => children(head).into_iter().for_each(|part| self.feed(part, &computed)),
+        }
+        // The function may pass these values on to the functions that it has got.
+        given.into_iter().for_each(|argument| self.feed_all(argument));
+    }
+
+    /// Marks all parameters of an expression, if it is a function.
+    fn feed_all(&mut self, function: &'h Expr) {
+        self.feed(function, &vec![true; self.arity(function)]);
+    }
+
+    /// The number of arguments that the value of an expression takes.
+    fn arity(&self, expr: &Expr) -> usize {
+        let result = |ty: &TyId| match self.hir.types.view(*ty) {
+            View::Con(Con::Arrow, [_, result]) => Some(*result),
+            _ => None,
+        };
+        std::iter::successors(result(&expr.ty), result).count()
+    }
+
+    /// Marks the parameters of the functions among some arguments, if the head may apply them to
+    /// computed values: to another argument, to their own results as in a fold, or to its own.
+    fn feed_arguments(&mut self, head: &'h Expr, args: &[&'h Expr]) {
+        let is_library = match head.kind {
+            ExprKind::Global(id, _) => (id.0 as usize) < self.hir.library,
+            ExprKind::Constant(..) | ExprKind::Builtin(_) => true,
+            _ => false,
+        };
+        let computed: Vec<bool> = args.iter().map(|arg| self.computes(arg)).collect();
+        for (at, arg) in args.iter().enumerate() {
+            let arity = self.arity(arg);
+            let mut sources = computed.iter().enumerate().filter(|(_, computes)| **computes);
+            let is_fed = sources.any(|(other, _)| other != at || arity > 1);
+            if arity > 0 && (is_fed || !is_library && self.computes(head)) {
+                self.feed_all(arg);
+            }
+        }
+    }
+
+    /// Whether the value of an expression may be one that occurs nowhere.
+    fn computes(&self, expr: &Expr) -> bool {
+        !self.is_data(expr, &mut BTreeSet::new())
     }
 
     fn application(&mut self, expr: &'h Expr) -> bool {
@@ -123,6 +267,7 @@ impl<'h> Flow<'h> {
 
     /// Whether the application of a function only compares the key.
     fn call(&mut self, head: &'h Expr, args: &[&'h Expr]) -> bool {
+        self.feed_arguments(head, args);
         let is_passed = args.iter().any(|arg| self.carries(arg));
         let function = match &head.kind {
             ExprKind::Global(id, _) if is_passed => &self.hir[*id].body,
@@ -151,7 +296,7 @@ impl<'h> Flow<'h> {
     fn equation(&mut self, a: &'h Expr, b: &'h Expr) -> bool {
         for (side, other) in [(a, b), (b, a)] {
             if self.carries(side) {
-                if !self.is_data(other, &mut BTreeSet::new()) {
+                if self.computes(other) {
                     return false;
                 }
                 self.carriers.extend(other.free_variables().intersection(&self.quantified));
@@ -168,7 +313,7 @@ impl<'h> Flow<'h> {
         {
             return pats.iter().zip(parts).all(|(pat, part)| self.binds(pat, part));
         }
-        if !self.is_data(value, &mut BTreeSet::new()) {
+        if self.computes(value) {
             pat.each_variable(&mut |id| self.computed.extend([id]));
         }
         if !self.carries(value) {
@@ -215,6 +360,8 @@ impl<'h> Flow<'h> {
                 !visited.insert(*id) || self.is_data(&self.hir[*id].body, visited)
             }
             ExprKind::Local(id, _) => !self.computed.contains(id),
+            // A condition only chooses among values.
+            ExprKind::If(_, a, b) => self.is_data(a, visited) && self.is_data(b, visited),
             _ => children(expr).into_iter().all(|child| self.is_data(child, visited)),
         }
     }

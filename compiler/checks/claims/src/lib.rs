@@ -56,5 +56,5 @@ pub use instance::{Arguments, Candidates, instantiate};
 pub use joins::{Effect, Joins};
 pub use linearizable::Linearizable;
 pub use refused::{BOUND_IT, Refused};
-pub use statement::Statement;
+pub use statement::{Statement, never_applying};
 pub use step::{Observed, Seen};

@@ -8,7 +8,9 @@ use evc_hir::meaning::{Event, Hypothesis, Observation};
 use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind, resolved};
 use evc_hir::semantics::{parameters, suppositions, without_conclusion};
-use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property};
+use evc_hir::{
+    Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, Pat, PatKind, Property, PropertyId,
+};
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
@@ -23,6 +25,30 @@ pub enum Statement {
     /// The claim applies to a run: the run would violate the claim if its conclusion were false. A
     /// claim without such runs is vacuous.
     Application,
+}
+
+/// Adds to a specification the claim that another one applies to no run.
+///
+/// # Panics
+/// If that is a refinement.
+pub fn never_applying(hir: &mut Hir, claim: Claim) -> Claim {
+    let (expr, assumptions) = match claim {
+        Claim::Property(id) => {
+            let mut property = hir[id].clone();
+            property.body.kind = ExprKind::Bool(false);
+            hir.properties.push(property);
+            return Claim::Property(PropertyId(hir.properties.len() as u32 - 1));
+        }
+        Claim::Definition(id) => (&hir[id].body, Vec::new()),
+        Claim::Guarantee(at) => {
+            let guarantee = &hir.guarantees[at as usize];
+            (&guarantee.proposition, guarantee.assumptions.clone())
+        }
+        Claim::Refinement(_) => panic!("a refinement has no conclusion"),
+    };
+    let proposition = without_conclusion(hir, expr);
+    hir.guarantees.push(Guarantee { proposition, assumptions });
+    Claim::Guarantee(hir.guarantees.len() as u32 - 1)
 }
 
 /// The variables that hypotheses have introduced.

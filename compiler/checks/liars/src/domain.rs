@@ -3,7 +3,8 @@
 //! Most types have infinitely many values. Liars use those that occur, as claims do: a place of a
 //! lie, such as the second component of a vote, has the values that this place has in messages of
 //! honest runs. Only a message that never occurs in these runs takes the values of its types from
-//! all places, or small ones (`small`).
+//! all places, or small ones (`small`). A later search gives each place all values of its type
+//! (`wide`).
 //!
 //! A signed value has the same domain wherever it is. Liars sign all values of that domain
 //! themselves, and pass on the values that others have signed. A digest that occurs stands for a
@@ -20,6 +21,7 @@ use crate::listing::{Gap, Listing};
 
 mod effective;
 pub(crate) mod small;
+mod wide;
 
 /// The values at one place of a message, by their forms.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

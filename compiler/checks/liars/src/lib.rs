@@ -53,6 +53,8 @@ pub struct Liars<'a> {
     known: Arc<Repertoire>,
     /// Why the nodes of the liars may send other values when they are honest.
     honest: Option<Gap>,
+    /// Whether a place of a lie also has the values that occur only elsewhere.
+    uses_other_places: bool,
 }
 
 impl<'a> Liars<'a> {
@@ -71,7 +73,8 @@ impl<'a> Liars<'a> {
         let universe = Universe::new(deployment, system, listeners.transpose()?.flatten())?;
         let known = Arc::new(universe.repertoire(bodies_max)?);
         let tried = Arc::clone(&known);
-        Ok(Self { universe, bodies_max, tried, known, honest: Some(Gap::HonestRuns) })
+        let honest = Some(Gap::HonestRuns);
+        Ok(Self { universe, bodies_max, tried, known, honest, uses_other_places: false })
     }
 
     /// The lies for a search.
@@ -86,6 +89,22 @@ impl<'a> Liars<'a> {
     /// If a condition of `[verify.only]` faults for a lie.
     pub fn hear<'m>(&mut self, messages: impl IntoIterator<Item = &'m Msg>) -> Outcome<()> {
         messages.into_iter().for_each(|msg| self.universe.add(&msg.header, &msg.body));
+        self.make_lies()
+    }
+
+    /// From now on, each place of a lie has the values of its type that occur in any message.
+    ///
+    /// # Errors
+    /// If a condition of `[verify.only]` faults for a lie.
+    pub fn use_other_places(&mut self) -> Outcome<()> {
+        self.uses_other_places = true;
+        self.make_lies()
+    }
+
+    fn make_lies(&mut self) -> Outcome<()> {
+        if self.uses_other_places {
+            self.universe.widen();
+        }
         self.known = self.universe.repertoire(self.bodies_max)?.into();
         Ok(())
     }
@@ -104,7 +123,7 @@ impl<'a> Liars<'a> {
             self.universe.add_own(&header, &msg.body);
         }
         if !new.is_empty() {
-            self.known = self.universe.repertoire(self.bodies_max)?.into();
+            self.make_lies()?;
         }
         self.honest = gap;
         Ok(())
@@ -118,6 +137,8 @@ impl<'a> Liars<'a> {
     /// Gives all lies that they can make to the next search.
     pub fn try_more(&mut self) {
         self.tried = Arc::clone(&self.known);
+        // The nodes of the liars may get other answers to these lies.
+        self.honest = Some(Gap::HonestRuns);
     }
 
     /// The lies that they have tried.
@@ -128,7 +149,8 @@ impl<'a> Liars<'a> {
             false => (&self.known, self.honest),
         };
         let liars = self.universe.deployment.liars.clone();
-        Lying { liars, bodies: repertoire.bodies.clone(), values }
+        let uses_other_places = self.uses_other_places;
+        Lying { liars, bodies: repertoire.bodies.clone(), values, uses_other_places }
     }
 }
 

@@ -22,6 +22,7 @@ pub struct Lying {
     pub(crate) bodies: Vec<Tried>,
     /// The reason why the bodies may lack some values that occur in runs.
     pub(crate) values: Option<Gap>,
+    pub(crate) uses_other_places: bool,
 }
 
 impl Lying {
@@ -29,6 +30,12 @@ impl Lying {
     /// can be made of the values that occur.
     pub fn gap(&self) -> Option<Gap> {
         self.bodies.iter().filter_map(|tried| tried.gap).chain(self.values).min()
+    }
+
+    /// Whether each place of a lie had the values that occur in any message. Otherwise it had those
+    /// that occur at the same place.
+    pub fn uses_other_places(&self) -> bool {
+        self.uses_other_places
     }
 
     /// Describes it in a sentence.

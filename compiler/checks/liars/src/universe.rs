@@ -137,6 +137,14 @@ impl<'a> Universe<'a> {
         self.add(header, body);
     }
 
+    /// Gives each place of each message the values of its type that occur anywhere.
+    pub(crate) fn widen(&mut self) {
+        self.common.widen();
+        for index in &self.sent {
+            self.domains[*index].widen(&self.system.messages[*index].ty, &self.common, &[]);
+        }
+    }
+
     /// The lies with at most `bodies_max` bodies for each header.
     pub(crate) fn repertoire(&self, bodies_max: usize) -> Outcome<Repertoire> {
         let followed = MessageFilter::new(self.deployment, self.schema.clone())?;

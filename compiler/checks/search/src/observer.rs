@@ -37,7 +37,8 @@ pub trait Observer<P: Process> {
     /// transitions and the labels that end marks may be added with every new label.
     fn rules(&self) -> &Monitor;
 
-    /// Extends a [lazy](Monitor::lazy) monitor by the step that a label takes from a stage.
+    /// Extends a [lazy](Monitor::lazy) monitor by the step that a label takes from a stage, or
+    /// receives the step that a monitor [awaits](Monitor::await_step). Some run has that step.
     fn extend(&mut self, _stage: u32, _label: LabelId) {
         panic!("only an observer with a lazy monitor is asked for steps");
     }
@@ -128,6 +129,8 @@ pub struct Monitor {
     /// The steps of an automaton that is computed during the search and replaces `refined`, each
     /// with the stage after it; `None` stands for a step that the automaton refuses.
     lazy: Option<BTreeMap<(u32, LabelId), Option<u32>>>,
+    /// Whether the observer is still to receive a label that takes a step in `refined`.
+    awaits_step: bool,
     /// The nodes that may stop for good. A run can be complete although messages to them are in
     /// flight.
     stops: Stops,
@@ -209,13 +212,23 @@ impl Monitor {
         self.lazy.as_mut().expect("the monitor is lazy").insert((stage, label), after);
     }
 
-    pub(crate) fn is_lazy(&self) -> bool {
-        self.lazy.is_some()
+    /// Says whether the observer is to [receive](Observer::extend) the next label that a run has,
+    /// and that takes a step in the refined specification.
+    pub fn await_step(&mut self, awaits: bool) {
+        self.awaits_step = awaits;
     }
 
-    /// Whether a lazy monitor has a step.
+    /// Whether a search has to ask the observer before it takes some labels.
+    pub(crate) fn is_lazy(&self) -> bool {
+        self.lazy.is_some() || self.awaits_step
+    }
+
+    /// Whether a search can take a label from a stage without asking the observer.
     pub fn knows_step(&self, stage: u32, label: LabelId) -> bool {
-        self.lazy.as_ref().is_some_and(|steps| steps.contains_key(&(stage, label)))
+        match &self.lazy {
+            Some(steps) => steps.contains_key(&(stage, label)),
+            None => !self.awaits_step || self.taken[label].is_empty(),
+        }
     }
 
     /// The stage after some labels; `None` if the automaton refuses them, or a lazy monitor does

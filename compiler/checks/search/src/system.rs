@@ -357,8 +357,29 @@ impl<P: Process> System<P> {
         self.apply(state, self.moves(state)[index], see).0
     }
 
+    /// The steps that a deadline holds back in a state. Fairness counts them as enabled.
+    pub fn held_back(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
+        let moves = self.deadlines.iter().flat_map(|_| self.untimed_moves(state));
+        let held = moves.filter(|made| !self.is_in_time(state, *made));
+        held.map(|made| self.choice(state, made)).collect()
+    }
+
     /// The choices in a state, by index and in order.
     pub(crate) fn moves(&self, state: &State<P>) -> Vec<Move> {
+        let mut moves = self.untimed_moves(state);
+        moves.retain(|made| self.is_in_time(state, *made));
+        moves
+    }
+
+    /// Whether the deadlines allow a move.
+    fn is_in_time(&self, state: &State<P>, made: Move) -> bool {
+        let Some(deadlines) = &self.deadlines else { return true };
+        let choice = self.choice(state, made);
+        !choice.is_step() || state.timing.allows(choice.loc(), &deadlines.trigger(choice.action()))
+    }
+
+    /// The choices in a state if there were no deadlines.
+    fn untimed_moves(&self, state: &State<P>) -> Vec<Move> {
         let boots = state.nodes.entries().filter(|(_, node)| node.boots);
         let mut moves: Vec<Move> = boots.map(|(node, _)| Move::Boot(node)).collect();
         let flights = || {
@@ -402,13 +423,6 @@ impl<P: Process> System<P> {
             let heard =
                 lies.filter(|(_, (lie, needs))| needs.is_subset(&state.facts) && is_ready(lie.to));
             moves.extend(heard.map(|(lie, _)| Move::Lie(lie)));
-        }
-        if let Some(deadlines) = &self.deadlines {
-            moves.retain(|made| {
-                let choice = self.choice(state, *made);
-                let trigger = deadlines.trigger(choice.action());
-                !choice.is_step() || state.timing.allows(choice.loc(), &trigger)
-            });
         }
         moves
     }

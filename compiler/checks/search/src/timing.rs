@@ -6,6 +6,8 @@
 //!
 //! The timer does not wait for the deadline itself, since the node of the deadline may be paused or
 //! down. Apart from that, deadlines and timers happen at any time, and messages take any time.
+//!
+//! A deadline that faults is over, as in the simulator: it begins again with the next event.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -147,11 +149,16 @@ impl<M: Clone + Ord> Timing<M> {
             return None;
         }
         let mut next = self.clone();
-        let Some(Paced { deadlines, timers, begun }) = offers else { return Some(next) };
         let Self { running, due, outlasted } = &mut next;
-
         let taken = if let Trigger::Action(action) = trigger { Some(action) } else { None };
         let is_taken = |(at, action): &Placed<M>| at == loc && Some(action) == taken;
+        let Some(Paced { deadlines, timers, begun }) = offers else {
+            running.retain(|deadline, _| !is_taken(deadline));
+            due.retain(|deadline| !is_taken(deadline));
+            outlasted.retain(|(_, deadline)| !is_taken(deadline));
+            return Some(next);
+        };
+
         due.extend(outlasted.iter().filter(|(it, _)| is_taken(it)).map(|(_, it)| it.clone()));
 
         // An action that is offered again after it has happened is a new one.

@@ -20,7 +20,7 @@ use indexmap::{IndexMap, IndexSet};
 
 use crate::counterexample::{Length, Refuted};
 use crate::error::Outcome;
-use crate::evidence::Evidence;
+use crate::evidence::{Applies, Evidence};
 use crate::findings::{Environment, Role, Searched};
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
 use crate::observed_fault::has_report;
@@ -136,6 +136,10 @@ impl<'a> Search<'a> {
                         };
                         transitions.push((self.event(choice, labels), to as u32));
                     }
+                }
+                for choice in self.observable.system.held_back(&node.state) {
+                    let event = self.event(&choice, Vec::new());
+                    self.runs.hold_back([event]);
                 }
             }
             self.coverage.transitions += transitions.len() as u64;
@@ -377,7 +381,10 @@ impl<'a> Search<'a> {
             None if self.runs.repeats(&[RECURS].into(), bounds.stops.count > 0) => {
                 Evidence::Unknown(Refused::new(AGAIN_AND_AGAIN))
             }
-            None => Evidence::Unviolated { applies: self.claim.applies(), samples: self.samples },
+            None => {
+                let applies = Applies::of(&self.claim, &self.observable);
+                Evidence::Unviolated { applies, samples: self.samples }
+            }
         };
         let (environment, role) = if is_liveness {
             (Environment::CompleteRuns, Role::Liveness)
@@ -391,7 +398,6 @@ impl<'a> Search<'a> {
             found,
             coverage: self.coverage,
             role,
-            applications: self.claim.application(&self.observable).into_iter().collect(),
             ..Searched::default()
         })
     }

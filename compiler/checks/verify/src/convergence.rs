@@ -16,7 +16,7 @@ use evc_search::{Keeping, Limit, LivenessCheck, Progress, StateJudge};
 
 use crate::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
-use crate::evidence::Evidence;
+use crate::evidence::{Applies, Evidence};
 use crate::findings::{Ending, Environment, Role, Searched};
 use crate::process::DifferentialProcess;
 use crate::round::{Reason, Round};
@@ -98,9 +98,10 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             (Some(Err(Refuted::Merged)), _) => Evidence::NeedsCopies,
             (_, Some(obstacle)) => Evidence::Unknown(obstacle),
             (Some(Err(refuted)), None) => Evidence::Unknown(refuted.into()),
-            (None, None) => {
-                Evidence::Unviolated { applies: states.applies, samples: states.samples }
-            }
+            (None, None) => Evidence::Unviolated {
+                applies: Applies::known(states.applies),
+                samples: states.samples,
+            },
         };
         searched.claims.push((claim, evidence));
     }

@@ -147,13 +147,16 @@ impl Task<'_> {
 
     /// Replays and shortens a finite run that violates a claim or ends in a fault.
     pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
-        let name =
-            |claim| format!("the {} {}", self.reference.kind(claim), self.reference.name(claim));
-        self.supervisor
-            .suspect(Some(suspect.claim.map_or_else(|| "that no step faults".into(), name)));
-        let found = self.shortened(suspect);
-        self.supervisor.suspect(None);
-        found
+        let report = |claim: Option<String>| {
+            self.suspicion.iter().for_each(|it| it.judge(self.supervisor, claim.clone()));
+        };
+        report(Some(self.name(suspect.claim)));
+        let found = self.shortened(suspect)?;
+        if found.is_ok() {
+            self.suspect(suspect.claim);
+        }
+        report(None);
+        Ok(found)
     }
 
     fn shortened(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
@@ -331,6 +334,7 @@ impl Task<'_> {
                         Ok(starved) => starved,
                         Err(reason) => return Ok(Err(Refuted::Judged(reason))),
                     };
+                    self.suspect(Some(claim));
                     let could_keep = Some(*could_keep);
                     let first = cycle + stopped.len() as u64;
                     return Ok(Ok(Found {

@@ -11,12 +11,12 @@ use evc_search::{Coverage, Lies, Limit};
 
 use crate::confirmation::Confirmed;
 use crate::counterexample::{Found, MERGED, Stall};
-use crate::evidence::Evidence;
+use crate::evidence::{Applies, Evidence};
 use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
 use crate::mixing::{RunCounts, SingleRun};
 use crate::monitor::Application;
-use crate::observations::Occurring;
+use crate::occurring::Gathered;
 use crate::round::Reason;
 use crate::unreached::Unreached;
 
@@ -118,9 +118,8 @@ pub(crate) struct Searched {
     pub(crate) limit: Option<Limit>,
     pub(crate) coverage: Coverage,
     pub(crate) role: Role,
-    pub(crate) occurring: Occurring,
-    /// The claims that may apply to a run, although the search knows no such run.
-    pub(crate) applications: Vec<Application>,
+    /// The values that it has seen, unless it observes nothing that earlier searches have not.
+    pub(crate) values: Option<Gathered>,
 }
 
 /// The role of a search, with the data that it adds to the report.
@@ -224,7 +223,10 @@ impl Findings {
     }
 
     /// Makes verdicts of the evidence of a search. A claim holds only if the search was complete.
-    pub(crate) fn record(&mut self, searched: Searched) {
+    /// Returns the claims that have held but may be vacuous, which the caller has to decide.
+    #[must_use]
+    pub(crate) fn record(&mut self, searched: Searched) -> Vec<Application> {
+        let mut open = Vec::new();
         let Searched { claims, environment, found, limit, coverage, role, .. } = searched;
         let goes_on = matches!(role, Role::Liveness | Role::Forgetting { .. });
         let is_complete = limit.is_none() && (found.is_none() || goes_on);
@@ -232,8 +234,14 @@ impl Findings {
             let status = match evidence {
                 Evidence::Violated => Status::Violated,
                 Evidence::Unviolated { .. } if !is_complete => Status::Covered,
-                Evidence::Unviolated { applies: true, samples } => Status::Held(samples),
-                Evidence::Unviolated { applies: false, samples } => Status::Vacuous(samples),
+                Evidence::Unviolated { applies, samples } => match applies {
+                    Applies::Never => Status::Vacuous(samples),
+                    Applies::Perhaps(question) => {
+                        open.push(*question);
+                        Status::Held(samples)
+                    }
+                    Applies::Certainly => Status::Held(samples),
+                },
                 Evidence::NeedsCompleteRuns => Status::Unasked,
                 Evidence::NeedsCopies => Status::NotEvaluated(MERGED.to_owned()),
                 Evidence::NeedsCauses(None) => Status::Covered,
@@ -281,6 +289,7 @@ impl Findings {
                     .or(Some(coverage));
             }
         }
+        open
     }
 
     /// Adds the results of mixed runs: their coverage, a counterexample with its seed, and a stall.
@@ -294,16 +303,24 @@ impl Findings {
         self.mixed = Some(counts);
         if let Some((seed, found)) = found.filter(|_| self.found.is_none()) {
             if let Some((claim, _)) = &found.claim {
-                let status = std::mem::replace(self.status(*claim), Status::Violated);
-                self.is_contradicted = status < Status::Covered && !status.is_sampled();
+                let status = self.status(*claim);
+                self.is_contradicted = *status < Status::Covered && !status.is_sampled();
             }
-            self.found = Some(found);
+            self.record_counterexample(found);
             self.seed = Some(seed);
         }
         self.stall = stall.filter(|stall| {
             let (claim, _) = stall.found.claim.as_ref().expect("a stall has a claim");
             self.found.is_none() && *self.status(*claim) >= Status::Covered
         });
+    }
+
+    /// Adds a counterexample that the last round for its claim has not found.
+    pub(crate) fn record_counterexample(&mut self, found: Found) {
+        if let Some((claim, _)) = &found.claim {
+            *self.status(*claim) = Status::Violated;
+        }
+        self.found = Some(found);
     }
 
     /// The verdict on a claim that rounds judge.
@@ -325,6 +342,17 @@ impl Findings {
         self.claims
             .iter_mut()
             .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));
+    }
+
+    /// Takes back the verdicts that say of some claims that no run violates them.
+    pub(crate) fn doubt(&mut self, reason: impl Fn(&Judgement) -> Option<String>) {
+        for judgement in &mut self.claims {
+            if judgement.status < Status::Covered
+                && let Some(reason) = reason(judgement)
+            {
+                judgement.status = Status::NotEvaluated(reason);
+            }
+        }
     }
 
     /// Whether the result depends on other steps than those of a counterexample to a claim.

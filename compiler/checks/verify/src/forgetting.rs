@@ -27,6 +27,7 @@ use crate::evidence::Evidence;
 use crate::findings::{Ending, Environment, Role, Searched};
 use crate::liveness;
 use crate::monitor::{ClaimMonitor, Goal};
+use crate::occurring::Gathered;
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
@@ -121,6 +122,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     stepper.monitor.refresh();
     let mut found = None;
     let mut monitor = stepper.monitor.clone();
+    let observable = stepper.observable.clone();
     let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
     if let Some(choices) = &graph.fault {
         let suspect = Suspect { network, claim: None, end: End::Any, choices, is_shortest: false };
@@ -133,7 +135,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             *evidence = match liveness::judge(
                 task,
                 claim,
-                network,
+                &observable,
                 &mut graph.runs,
                 &mut confirm,
                 &mut found,
@@ -152,8 +154,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         limit: graph.limit,
         coverage: graph.coverage,
         role: Role::Forgetting { tested_round: graph.tested_round },
-        occurring: monitor.occurring(task),
-        applications: monitor.applications(&stepper.observable),
+        // The verdict assumes that states with one view have the same future.
+        values: Some(Gathered::exact(monitor.occurring(task))),
     }
     .into())
 }

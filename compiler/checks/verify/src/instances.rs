@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use evc_claims::{Arguments, BOUND_IT, Candidates, Refused, Samples, instantiate};
+use evc_claims::{Arguments, BOUND_IT, Candidates, Observed, Refused, Samples, instantiate};
 use evc_deployment::Deployment;
 use evc_hir::ty::{Con, TyId};
 use evc_hir::{LocalId, Param, ParamId};
@@ -17,7 +17,8 @@ use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Found, Length};
 use crate::error::Outcome;
 use crate::findings::{Environment, Findings, Judgement, Status};
-use crate::observations::Occurring;
+use crate::local::Local;
+use crate::occurring::{Complete, Gathered, Occurring};
 use crate::task::Task;
 
 /// The claims of a verification, and those that the rounds judge instead.
@@ -26,15 +27,18 @@ pub(crate) struct Instances {
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
-    /// The general claims that fail for a fresh key: one that occurs in no run.
+    /// The general claims for which values matter that do not occur. Either a claim fails for a
+    /// fresh key, or its keys are compared with values that a search cannot observe.
     open: Vec<Claim>,
     /// The values that may occur, and those that certainly do.
     occurring: Occurring,
     certain: Occurring,
     /// Whether searches must visit states, to find out which values really occur.
     needs_states: bool,
-    /// Whether a search has seen all values.
+    /// Whether some search has seen all values.
     is_closed: bool,
+    /// The evidence that the current instances are those for all values that occur.
+    complete: Option<Complete>,
 }
 
 /// A claim that rounds judge.
@@ -48,18 +52,21 @@ struct Instance {
 
 impl Instances {
     pub(crate) fn new(task: &Task<'_>, claims: &[Claim]) -> Self {
+        let claims: Vec<_> =
+            claims.iter().map(|claim| (*claim, Arguments::of(&task.reference, *claim))).collect();
+        let is_hidden =
+            |compared: &[Observed]| !compared.is_empty() && task.lower(compared).is_err();
+        let open = claims.iter().filter(|(_, arguments)| is_hidden(&arguments.compared));
         Self {
-            claims: claims
-                .iter()
-                .map(|claim| (*claim, Arguments::of(&task.reference, *claim)))
-                .collect(),
+            open: open.map(|(claim, _)| *claim).collect(),
+            claims,
             instances: Vec::new(),
             tried: BTreeMap::new(),
-            open: Vec::new(),
             occurring: Occurring::default(),
             certain: Occurring::default(),
             needs_states: false,
             is_closed: false,
+            complete: None,
         }
     }
 
@@ -116,6 +123,7 @@ impl Instances {
     /// values, if any are needed.
     pub(crate) fn instantiate<'a>(&mut self, whole: &Task<'a>) -> Outcome<Option<Task<'a>>> {
         self.tried = self.candidates(whole, &self.occurring)?;
+        self.complete = None;
         let plain = self.claims.iter().filter(|(claim, _)| !self.tried.contains_key(claim));
         self.instances = plain
             .map(|(claim, _)| Instance { claim: *claim, of: *claim, values: Vec::new() })
@@ -160,10 +168,11 @@ impl Instances {
         // With symmetry, a value may represent another one that then does not occur.
         task.bounds.reductions.remove(&ReductionKind::Symmetry);
         if self.needs_states {
-            // With these two reductions, values come from the analysis of single processes.
-            task.bounds.reductions.remove(&ReductionKind::Proof);
-            task.bounds.reductions.remove(&ReductionKind::Alike);
+            // With these reductions, values come from the analysis of single processes.
+            task.bounds.reductions.retain(|kind| !Local::REDUCTIONS.contains(kind));
         }
+        let keyed = self.claims.iter().filter(|(claim, _)| !self.open.contains(claim));
+        task.compared = keyed.flat_map(|(_, arguments)| arguments.compared.clone()).collect();
         Ok(Some(task))
     }
 
@@ -173,7 +182,7 @@ impl Instances {
         &mut self,
         whole: &Task<'_>,
         findings: &Findings,
-        occurring: &Occurring,
+        gathered: &Gathered,
     ) -> Outcome<bool> {
         if self.tried.is_empty() {
             return Ok(false);
@@ -189,30 +198,20 @@ impl Instances {
             return Ok(true);
         }
         self.is_closed |= findings.found.is_none() && findings.limit.is_none();
-        self.occurring.extend(occurring);
-        if !occurring.is_guess {
-            self.certain.extend(occurring);
-        }
+        self.occurring.extend(gathered.values());
+        gathered.certain().iter().for_each(|values| self.certain.extend(values));
+        let has_more = self.candidates(whole, &self.occurring)? != self.tried;
+        self.complete = gathered.complete().filter(|_| !has_more);
         // After a limit, the values that have occurred still have to be tried, but not if the user
         // has ended the search.
         if whole.supervisor.is_over() {
             return Ok(false);
         }
-        if self.candidates(whole, &self.occurring)? != self.tried {
+        if has_more {
             return Ok(true);
         }
-        let violated = findings.found.as_ref().and_then(|found| found.claim.as_ref());
-        let Some(instance) = violated.map(|(claim, _)| self.instance(*claim)) else {
-            return Ok(false);
-        };
-        let is_certain = match self.candidates(whole, &self.certain)?.remove(&instance.of) {
-            Some(Ok(certain)) => instance
-                .values
-                .iter()
-                .all(|(_, value)| certain.values.iter().flatten().any(|known| known == value)),
-            Some(Err(_)) => false,
-            None => true,
-        };
+        let Some(found) = &findings.found else { return Ok(false) };
+        let is_certain = self.is_certain(whole, found)?;
         if !is_certain {
             // The analysis of single processes has values that may never occur.
             assert!(!self.needs_states, "a search that visits states guesses no values");
@@ -221,6 +220,30 @@ impl Instances {
             self.occurring = self.certain.clone();
         }
         Ok(!is_certain)
+    }
+
+    /// Whether the values for which a counterexample violates its claim occur, in its own run or in
+    /// another one.
+    pub(crate) fn is_certain(&self, whole: &Task<'_>, found: &Found) -> Outcome<bool> {
+        let Some((claim, _)) = &found.claim else { return Ok(true) };
+        let Instance { of, values, .. } = self.instance(*claim);
+        let is_finite = !matches!(found.end, End::Repeated { .. });
+        if is_finite && whole.judge(*of, &whole.run(&found.trace)?).is_ok() {
+            return Ok(true);
+        }
+        Ok(match self.candidates(whole, &self.certain)?.remove(of) {
+            Some(Ok(certain)) => {
+                let certain = certain.values.concat();
+                values.iter().all(|(_, value)| certain.contains(value))
+            }
+            Some(Err(_)) => false,
+            None => true,
+        })
+    }
+
+    /// Whether some values may lack their instance.
+    pub(crate) fn are_partial(&self) -> bool {
+        !self.tried.is_empty() && self.complete.is_none()
     }
 
     /// The claim of the text that an instance stands for.
@@ -254,6 +277,12 @@ impl Instances {
                 (None, _) if is_partial => Status::Covered,
                 (None, _) => Status::Vacuous(BTreeMap::new()),
             };
+            // Only a list in the text, or a complete search, says that no instance is missing.
+            if self.complete.is_none()
+                && self.tried.get(claim).is_some_and(|it| !it.as_ref().is_ok_and(|it| it.is_listed))
+            {
+                status = status.max(Status::Covered);
+            }
             // The verdict covers only the values that each instance has tried, and only these
             // instances. That is enough only for keys.
             if let Status::Held(samples) | Status::Vacuous(samples) = &mut status {

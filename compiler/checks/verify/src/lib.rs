@@ -24,9 +24,12 @@
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes begin
 //! with another version. `growth` measures some mixed runs, to explain why a search does not end.
-//! `observed_fault` handles faults in classes that only claims observe, and `causal/application`
+//! `observed_fault` handles faults in classes that only claims observe, and `plan/vacuity`
 //! looks for a run to which a claim applies. `unreached` lists the parts of the specification that
 //! no round has seen.
+//!
+//! Two facts are side effects of computing steps, and each carries its own certainty: the values
+//! that are `occurring`, and the `evidence` that a claim applies to a run.
 //!
 //! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
 //! has its `history`, and a `step_log` keeps the steps, or a sample of them. In the `confirmation`,
@@ -113,6 +116,7 @@ mod mixing;
 mod monitor;
 mod observations;
 mod observed_fault;
+mod occurring;
 mod plan;
 mod process;
 mod program_cache;
@@ -130,6 +134,7 @@ mod sent;
 mod settings;
 mod step_log;
 mod supervisor;
+mod suspicion;
 mod symmetry_report;
 mod system;
 mod task;

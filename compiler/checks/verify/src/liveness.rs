@@ -8,9 +8,7 @@
 use evc_claims::{Reading, Refused, Truth};
 use evc_interp::Message;
 use evc_reference::Claim;
-use evc_search::{
-    Keeping, Limit, LivenessCheck, Monitor, Network, Progress, StateGraph, ViolatingRun,
-};
+use evc_search::{Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph, ViolatingRun};
 
 use crate::bounds::Bounds;
 use crate::counterexample::{Found, Length, Refuted};
@@ -19,9 +17,10 @@ use crate::evidence::Evidence;
 use crate::findings::{Ending, Environment, Role, Searched};
 use crate::local::Local;
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
+use crate::occurring::Gathered;
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::task::{Observable, Task};
 
 /// Why some claims cannot be violated by runs that end.
 const AFTER_SOME_EVENT: &str =
@@ -42,7 +41,7 @@ pub(crate) fn round(
     let may_reduce = round.method == Method::Reduced && bounds.stops.count == 0;
     let local =
         may_reduce.then(|| Local::analyse(bounds, &observable, &mut monitor, meter)).flatten();
-    let mut ample = local.and_then(|local| local.ample(bounds, None, &monitor));
+    let mut ample = local.as_ref().and_then(|local| local.ample(bounds, None, &monitor));
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check =
         LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
@@ -59,13 +58,18 @@ pub(crate) fn round(
             let mut confirm = |claim, violating_run: &_| {
                 task.confirm_violating_run(claim, violating_run, network)
             };
-            *evidence = judge(task, claim, network, &mut check.runs, &mut confirm, &mut found)?;
+            *evidence = judge(task, claim, &observable, &mut check.runs, &mut confirm, &mut found)?;
         }
     }
     if check.runs.is_budget_spent() {
         found.iter_mut().for_each(|found| found.length = Length::Any);
     }
     let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
+    let seen = monitor.occurring(task);
+    let values = match local {
+        Some(local) if check.is_reduced() => Gathered::reduced(seen, local.values(task).as_ref()),
+        _ => Gathered::exact(seen),
+    };
     let mut searched = Searched {
         claims,
         environment: Environment::CompleteRuns,
@@ -73,8 +77,7 @@ pub(crate) fn round(
         limit: limit.map(|limit| meter.reason(limit)),
         coverage: check.coverage(),
         role: Role::Liveness,
-        occurring: monitor.occurring(task),
-        applications: monitor.applications(&observable),
+        values: Some(values),
     };
     match &mut searched.found {
         // With partial-order reduction, the run found first need not be the shortest.
@@ -96,14 +99,14 @@ type Confirm<'a> = dyn FnMut(Claim, &ViolatingRun<Message>) -> Outcome<Result<Fo
 pub(crate) fn judge(
     task: &Task<'_>,
     claim: &mut MonitoredClaim,
-    network: Network,
+    observable: &Observable,
     runs: &mut StateGraph<Message>,
     confirm: &mut Confirm<'_>,
     found: &mut Option<Found>,
 ) -> Outcome<Evidence> {
     claim.refine();
     if claim.obstacle.is_some() || claim.is_proved {
-        return Ok(claim.evidence(network));
+        return Ok(Evidence::unviolated(claim, observable));
     }
     if claim.violation.first().iter().any(|first| first.now == Truth::True) {
         return Ok(Evidence::NeedsCauses(None));
@@ -125,7 +128,7 @@ pub(crate) fn judge(
         return Ok(Evidence::Unknown(Refused::new(AFTER_SOME_EVENT)));
     }
     let is_exact = covers_infinite_runs(claim, &rules, runs, &task.bounds);
-    Ok(if is_exact { claim.evidence(network) } else { Evidence::NeedsCauses(None) })
+    Ok(if is_exact { Evidence::unviolated(claim, observable) } else { Evidence::NeedsCauses(None) })
 }
 
 /// Whether an infinite run violates a claim only if it keeps one open residual for ever.

@@ -14,10 +14,10 @@ use evc_search::{
 
 use crate::bounds::{Bounds, ReductionKind};
 use crate::monitor::ClaimMonitor;
+use crate::occurring::Occurring;
 use crate::process::DifferentialProcess;
 use crate::supervisor::Meter;
-use crate::task::Observable;
-use crate::task::ObservationFilter;
+use crate::task::{Observable, ObservationFilter, Task};
 
 /// The limits of the analysis.
 #[derive(Clone, Copy)]
@@ -65,10 +65,13 @@ pub(crate) fn within(
 }
 
 impl Local {
-    /// Whether the bounds allow a reduction that needs the analysis.
+    /// The reductions that need the analysis.
+    pub(crate) const REDUCTIONS: [ReductionKind; 3] =
+        [ReductionKind::Proof, ReductionKind::Alike, ReductionKind::Order];
+
+    /// Whether the bounds allow one of them.
     pub(crate) fn is_wanted(bounds: &Bounds) -> bool {
-        let kinds = [ReductionKind::Proof, ReductionKind::Alike, ReductionKind::Order];
-        kinds.iter().any(|kind| bounds.reductions.contains(kind))
+        Self::REDUCTIONS.iter().any(|kind| bounds.reductions.contains(kind))
     }
 
     /// The analysis before a search, if it is wanted and succeeds within its first limits.
@@ -172,6 +175,11 @@ impl Local {
             }
             claim.postpone(analysed.needs_complete_runs());
         }
+    }
+
+    /// The values of all its steps, if the task needs all values.
+    pub(crate) fn values(&self, task: &Task<'_>) -> Option<Occurring> {
+        task.needs_all_values().then(|| self.monitor.occurring(task))
     }
 
     /// The processes with the same future behaviour, as far as the claims of a monitor can tell.

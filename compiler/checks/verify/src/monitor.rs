@@ -5,16 +5,16 @@
 //! Each residual from which a violation can follow is a mark of the search, and each violation is a
 //! bad transition.
 
-use evc_claims::{Refused, Seen};
+use evc_claims::Refused;
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
 use evc_search::{BadTransition, LabelId, Monitor, Network, Observer, Stops, Visibility};
 
 use crate::error::{Outcome, input};
-use crate::evidence::Evidence;
-use crate::observations::{Observations, Occurring};
+use crate::observations::Observations;
 use crate::observed_fault::{first_fault, has_report};
+use crate::occurring::Occurring;
 use crate::process::DifferentialProcess;
 use crate::task::{Observable, Task};
 pub(crate) use claim::{Application, MonitoredClaim};
@@ -34,10 +34,10 @@ pub(crate) struct ClaimMonitor {
     pub(crate) observations: Observations,
     pub(crate) claims: Vec<MonitoredClaim>,
     /// The claims that cannot be observed, each with the reason.
-    refused: Vec<(Claim, Refused)>,
+    pub(crate) refused: Vec<(Claim, Refused)>,
     /// The claims that a search for bad transitions leaves out, because only complete runs violate
     /// them.
-    postponed: Vec<Claim>,
+    pub(crate) postponed: Vec<Claim>,
     /// For each label, the index of its claim; `None` for the label of observed faults.
     labels: Vec<Option<usize>>,
     rules: Monitor,
@@ -74,8 +74,8 @@ impl ClaimMonitor {
             }
         }
         let observe = |claims: &[MonitoredClaim]| {
-            let observed: Vec<_> = claims.iter().flat_map(|claim| claim.observed.clone()).collect();
-            task.observe(&observed, network)
+            let observed = claims.iter().flat_map(|claim| &claim.observed).chain(&task.compared);
+            task.observe(&observed.cloned().collect::<Vec<_>>(), network)
         };
         let observable = match observe(&open)? {
             Ok(observable) => observable,
@@ -124,22 +124,6 @@ impl ClaimMonitor {
         }
     }
 
-    /// The evidence about each claim: `judge` returns it for those that are observed.
-    pub(crate) fn evidence(
-        &self,
-        judge: impl Fn(&MonitoredClaim) -> Evidence,
-    ) -> Vec<(Claim, Evidence)> {
-        let refused =
-            self.refused.iter().map(|(claim, why)| (*claim, Evidence::Unknown(why.clone())));
-        let postponed = self.postponed.iter().map(|claim| (*claim, Evidence::NeedsCompleteRuns));
-        self.claims
-            .iter()
-            .map(|claim| (claim.claim, judge(claim)))
-            .chain(refused)
-            .chain(postponed)
-            .collect()
-    }
-
     /// The claims that read a class with an observed fault, each with that fault; `None` if there
     /// was no such fault.
     pub(crate) fn faulting(
@@ -175,24 +159,16 @@ impl ClaimMonitor {
         result
     }
 
-    /// The claims that may apply to a run of `observable`, although no such run is known.
-    pub(crate) fn applications(&self, observable: &Observable) -> Vec<Application> {
-        self.claims.iter().filter_map(|claim| claim.application(observable)).collect()
-    }
-
     /// The messages and class values that were observed.
     pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
         let mut occurring = self.observations.occurring();
         for seen in self.observations.seen.iter().flatten() {
-            for claim in &self.claims {
-                let Seen { values, outputs, .. } = claim.part_of(seen);
-                let classes = claim.observed.iter().zip(values);
-                for (observed, mut values) in
-                    classes.filter(|(it, _)| task.counts_values(&it.class))
-                {
-                    values.extend(observed.sent(&task.reference, &outputs));
-                    occurring.produced.extend(values.into_iter().map(|it| (observed.class.ty, it)));
-                }
+            let classes = self.claims.iter().flat_map(|claim| &claim.observed);
+            let classes = classes.chain(&task.compared).zip(&seen.values);
+            for (observed, values) in classes.filter(|(it, _)| task.counts_values(&it.class)) {
+                let sent = observed.sent(&task.reference, &seen.outputs);
+                let values = values.iter().cloned().chain(sent);
+                occurring.produced.extend(values.map(|value| (observed.class.ty, value)));
             }
         }
         occurring

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use evc_claims::{Refused, Seen};
-use evc_hir::ty::TyId;
 use evc_interp::{Message, Messages};
 use evc_reference::Output;
 use evc_runtime::value::Msg;
-use evc_runtime::{Header, Loc, Schema, Send, Value};
+use evc_runtime::{Header, Loc, Schema, Send};
 
 use crate::observed_fault::{FaultClassifier, ObservedFault, has_report};
+use crate::occurring::Occurring;
 
 /// Separates observations and outputs from the messages between nodes.
 #[derive(Clone)]
@@ -117,33 +117,7 @@ impl Observations {
         let to_liars = self.to_liars.iter();
         let to_liars = to_liars.flat_map(|(to, all)| all.iter().map(|msg| (*to, msg.clone())));
         let addressed = self.addressed.clone();
-        Occurring { messages, addressed, to_liars: to_liars.collect(), ..Occurring::default() }
-    }
-}
-
-/// Messages and values of classes that occur in some run.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Occurring {
-    /// The messages that are handled or sent.
-    pub(crate) messages: BTreeSet<Msg>,
-    /// Their headers, each with the location to which it goes.
-    pub(crate) addressed: BTreeSet<(Loc, Header)>,
-    /// The messages that are sent to liars.
-    pub(crate) to_liars: BTreeSet<(Loc, Message)>,
-    /// The values of the observed classes, each with the type of its class.
-    pub(crate) produced: BTreeSet<(TyId, Value)>,
-    /// Whether some come from the analysis of single processes, and so may never occur.
-    pub(crate) is_guess: bool,
-}
-
-impl Occurring {
-    /// Adds the values of other runs.
-    pub(crate) fn extend(&mut self, other: &Self) {
-        self.messages.extend(other.messages.iter().cloned());
-        self.addressed.extend(other.addressed.iter().cloned());
-        self.to_liars.extend(other.to_liars.iter().cloned());
-        self.produced.extend(other.produced.iter().cloned());
-        self.is_guess |= other.is_guess;
+        Occurring { messages, addressed, to_liars: to_liars.collect(), produced: BTreeSet::new() }
     }
 }
 

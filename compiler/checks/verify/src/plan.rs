@@ -3,24 +3,24 @@
 //! Nothing else repeats a search. A round ends with evidence about its claims, or with the reason
 //! for which it has to be repeated; [`Plan::follow`] decides what comes next.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
-use evc_claims::{Automaton, Linearizable, Refused};
-use evc_deployment::Deployment;
+use evc_claims::{Linearizable, Refused};
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
-use evc_search::{Coverage, Delays, Limit, Strategy};
+use evc_search::{Coverage, Delays, Faults, Limit, Strategy};
 
 use crate::confirmation::{affordable_work, confirm};
+use crate::counterexample::Found;
 use crate::error::{Conflict, Outcome, VerifyError};
 use crate::evidence::Evidence;
-use crate::findings::{Conclusion, Ending, Findings, Searched, Status};
+use crate::findings::{Conclusion, Ending, Environment, Findings, Searched, Status};
 use crate::honest::HonestRuns;
 use crate::instances::Instances;
 use crate::large_search::{LARGE_STATES, LargeSearchMeter};
 use crate::mixed::Portfolio;
 use crate::monitor::Application;
-use crate::observations::Occurring;
+use crate::occurring::{Gathered, Occurring};
 use crate::refinement::Refinement;
 use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
@@ -28,7 +28,12 @@ use crate::scope::Scope;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task};
 use crate::unreached::Unreached;
+use crate::upgrade::Upgrade;
 use crate::{causal, convergence, forgetting, growth, hypotheses, liveness, mixed, random_runs};
+use lies::NewLies;
+
+mod lies;
+mod vacuity;
 
 /// The number of states of a trial with liars: a short first search. The trial finds most values
 /// that occur. It also finds shortest counterexamples, which a search in transactions does not.
@@ -43,6 +48,10 @@ const CORRECTIONS_MAX: usize = 8;
 
 /// Why refinements and convergences are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
+
+/// Why liveness properties are not judged if a deadline faults.
+const DEADLINE_FAULTS: &str = "a deadline faults in some run, and a real node then handles nothing \
+                               more: correct it, with the help of a search without `--allow-faults`";
 
 /// Searches for runs that violate claims in a scope.
 ///
@@ -70,7 +79,7 @@ pub fn verify(
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
         let has_lies = !deployment.liars.is_empty() && whole.bounds.network.lies > 0;
-        let liars = has_lies.then(|| liars(&whole, deployment, &system, &judged));
+        let liars = has_lies.then(|| lies::liars(&whole, deployment, &system, &judged));
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
         if scope.bounds.mixing.is_alone() {
@@ -80,9 +89,7 @@ pub fn verify(
         } else {
             plan.search(&mut *meter)?;
         }
-        if let Some(reason) = upgrade.and_then(|upgrade| upgrade.doubted()) {
-            plan.findings.withdraw(&reason);
-        }
+        upgrade.iter().for_each(|upgrade| restrict(&mut plan.findings, upgrade, reference));
         for (place, claim) in claims.iter().enumerate() {
             obstacle(*claim).iter().for_each(|reason| plan.findings.refuse(place, *claim, reason));
         }
@@ -90,24 +97,15 @@ pub fn verify(
     })
 }
 
-/// The liars of a deployment. They get the observations of the claims, to tell which lies differ.
-fn liars<'a>(
-    task: &Task<'_>,
-    deployment: &'a Deployment,
-    system: &'a evc_ir::System,
-    claims: &[Claim],
-) -> Outcome<Liars<'a>> {
-    let classes = claims.iter().map(|claim| {
-        if is_refinement(&task.reference, *claim) {
-            Refinement::observed(&task.reference, *claim).ok()
-        } else {
-            Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec())
-        }
-    });
-    let classes: Option<Vec<_>> = classes.collect();
-    let observed =
-        classes.and_then(|all| task.lowerings.get(&deployment.analysis, &all.concat()).ok());
-    Ok(Liars::new(deployment, system, observed.as_deref(), task.bounds.bodies)?)
+/// Takes back the verdicts that rest on wrong or missing observations of an upgrade.
+fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
+    let mut shown = findings.found.iter().chain(findings.stall.iter().map(|stall| &stall.found));
+    let is_partly_seen =
+        |found: &Found| upgrade.blindness(reference, found.claim.as_ref()?.0, Some(&found.trace));
+    if let Some(reason) = upgrade.doubted().or_else(|| shown.find_map(is_partly_seen)) {
+        findings.withdraw(&reason);
+    }
+    findings.doubt(|judgement| upgrade.blindness(reference, judgement.claim, None));
 }
 
 /// Whether a deterministic automaton decides a claim.
@@ -120,6 +118,8 @@ struct Plan<'a> {
     /// The rounds that are still to be taken, in order.
     rounds: VecDeque<Round>,
     findings: Findings,
+    /// A counterexample from before the plan began again.
+    earlier: Option<Found>,
     /// The specification as the user has written it.
     whole: Task<'a>,
     instances: Instances,
@@ -129,23 +129,16 @@ struct Plan<'a> {
     new_lies: NewLies,
     honest: HonestRuns,
     /// The values that have occurred since the plan began.
-    occurring: Occurring,
+    gathered: Gathered,
     /// The parts that grow, if a search was large.
     growth: Option<Outcome<Vec<String>>>,
     /// The mixed runs that accompany large searches, if any do.
     portfolio: Option<Portfolio>,
     /// The claims that may apply to a run, although no search knows such a run.
     applications: BTreeMap<Claim, Application>,
+    /// Whether it matters if a claim that holds is vacuous.
+    decides_vacuity: bool,
     shared: Shared,
-}
-
-/// How often the liars have got new values from each source.
-#[derive(Default)]
-struct NewLies {
-    trials: usize,
-    /// Whole searches, since the last values from runs without liars.
-    searches: usize,
-    honest_runs: usize,
 }
 
 /// The data that the rounds for one question share.
@@ -167,6 +160,7 @@ impl<'a> Plan<'a> {
         let mut plan = Self {
             rounds: VecDeque::new(),
             findings: Findings::default(),
+            earlier: None,
             instances,
             portfolio: Portfolio::accompanies(&whole).then(|| Portfolio::new(claims, LARGE_STATES)),
             whole,
@@ -174,9 +168,10 @@ impl<'a> Plan<'a> {
             liars,
             new_lies: NewLies::default(),
             honest: HonestRuns::default(),
-            occurring: Occurring::default(),
+            gathered: Gathered::exact(Occurring::default()),
             growth: None,
             applications: BTreeMap::new(),
+            decides_vacuity: true,
             shared: Shared::default(),
         };
         plan.begin(Reason::First)?;
@@ -185,6 +180,13 @@ impl<'a> Plan<'a> {
 
     /// Takes all rounds, and completes the findings.
     fn search(&mut self, meter: &mut dyn Meter) -> Outcome {
+        self.take_rounds(meter)?;
+        self.explain_limit(meter)?;
+        self.try_other_places(meter)
+    }
+
+    /// Takes all rounds, and confirms their findings.
+    fn take_rounds(&mut self, meter: &mut dyn Meter) -> Outcome {
         while let Some(round) = self.rounds.pop_front() {
             if !self.needs(&round) {
                 continue;
@@ -194,6 +196,9 @@ impl<'a> Plan<'a> {
                 self.follow(round, ending, meter)?;
             }
         }
+        if let Some(found) = self.earlier.take().filter(|_| self.findings.found.is_none()) {
+            self.findings.record_counterexample(found);
+        }
         if let Some(portfolio) = &mut self.portfolio {
             let is_full = matches!(self.findings.limit.get(), Some((Limit::Memory(_), _)));
             if is_full && self.findings.found.is_none() && self.whole.supervisor.has_deadline() {
@@ -202,8 +207,7 @@ impl<'a> Plan<'a> {
             portfolio.report(&mut self.findings)?;
         }
         self.confirm()?;
-        self.list_unreached()?;
-        self.explain_limit(meter)
+        self.list_unreached()
     }
 
     /// Whether mixed runs have made further searches pointless.
@@ -217,11 +221,13 @@ impl<'a> Plan<'a> {
 
     /// Forgets all verdicts, and lists the rounds for the current lies and instances.
     fn begin(&mut self, reason: Reason) -> Outcome {
-        self.whole.bounds.lies = self.liars.as_ref().map(Liars::lies);
+        if let Some(liars) = &self.liars {
+            self.whole.bounds.lies = Some(liars.lies());
+        }
         self.instantiated = self.instances.instantiate(&self.whole)?;
         let claims = self.instances.claims();
         self.findings = Findings::new(&claims);
-        self.occurring = Occurring::default();
+        self.gathered = Gathered::exact(Occurring::default());
         self.shared = Shared::default();
         self.applications.clear();
         self.whole.recordings.take();
@@ -236,6 +242,7 @@ impl<'a> Plan<'a> {
             (Question::Liveness, Vec::new()),
             (Question::Convergence, convergences),
             (Question::Zeno, Vec::new()),
+            (Question::DeadlineFaults, Vec::new()),
             (Question::Values, Vec::new()),
             (Question::RandomRuns, Vec::new()),
         ]);
@@ -269,10 +276,20 @@ impl<'a> Plan<'a> {
             Question::Values => true,
             _ if findings.found.is_some() || self.is_decided_by_mixed_runs() => false,
             Question::Refinement | Question::Causal | Question::Forgetting => true,
-            Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
+            Question::Safety => {
+                let observes = !round.claims.is_empty() || !self.task().compared.is_empty();
+                observes || !findings.is_free_of_faults
+            }
             Question::Liveness | Question::Convergence => !round.claims.is_empty(),
             Question::Zeno => {
                 self.whole.bounds.network.delays == Delays::Timed && findings.needs_time()
+            }
+            Question::DeadlineFaults => {
+                let bounds = &self.whole.bounds;
+                let mut shown = findings.claims.iter().filter(|it| it.status < Status::Covered);
+                bounds.faults == Faults::Allowed
+                    && bounds.network.drift.is_some()
+                    && shown.any(|judgement| judgement.environment == Environment::CompleteRuns)
             }
             Question::RandomRuns => findings.limit.is_none() && !findings.claims.is_empty(),
         }
@@ -307,6 +324,17 @@ impl<'a> Plan<'a> {
                 self.findings.miss(task.zeno_limit(meter)?);
                 return Ok(None);
             }
+            Question::DeadlineFaults => {
+                match task.has_faulting_deadline(meter)? {
+                    Ok(false) => {}
+                    Ok(true) => self.findings.doubt(|judgement| {
+                        let is_liveness = judgement.environment == Environment::CompleteRuns;
+                        is_liveness.then(|| DEADLINE_FAULTS.to_owned())
+                    }),
+                    Err(limit) => self.findings.miss(Some(limit)),
+                }
+                return Ok(None);
+            }
             Question::Values => return self.close(plain).map(|()| None),
             Question::RandomRuns => {
                 return random_runs::round(&self.whole, &mut self.findings).map(|()| None);
@@ -334,7 +362,7 @@ impl<'a> Plan<'a> {
             }
             Ending::Done(searched) => *searched,
         };
-        self.occurring.extend(&searched.occurring);
+        searched.values.iter().for_each(|values| self.gathered.add(values));
         let is_cut = matches!(searched.limit, Some(Limit::States(_))) && searched.found.is_none();
         if round.trial.is_some() && is_cut {
             if self.has_new_lies(true)? {
@@ -356,15 +384,25 @@ impl<'a> Plan<'a> {
             let trial = self.shared.trial.filter(|trial| trial.states > searched.coverage.states);
             searched.coverage = trial.unwrap_or(searched.coverage);
         }
+        // A claim holds only if its own round was complete. But other rounds rely on this one for
+        // the values with which keys are compared.
+        let is_partial = searched.limit.is_some() || searched.found.is_some();
+        if is_partial && round.question == Question::Safety && !self.task().compared.is_empty() {
+            self.gathered.cut();
+        }
+        self.record(searched);
+        Ok(())
+    }
+
+    /// Records the last round for a question.
+    fn record(&mut self, searched: Searched) {
         self.shared = Shared::default();
         self.pass_on(&searched);
         for (claim, _) in &searched.claims {
             self.applications.remove(claim);
         }
-        let applications = searched.applications.drain(..);
-        self.applications.extend(applications.map(|open| (open.claim.claim, open)));
-        self.findings.record(searched);
-        Ok(())
+        let open = self.findings.record(searched);
+        self.applications.extend(open.into_iter().map(|open| (open.claim.claim, open)));
     }
 
     /// Repeats a round without the claims that read a class with a fault. A run without that fault
@@ -379,9 +417,7 @@ impl<'a> Plan<'a> {
             claims: faulting.into_iter().map(evidence).collect(),
             ..Searched::default()
         };
-        self.shared = Shared::default();
-        self.pass_on(&searched);
-        self.findings.record(searched);
+        self.record(searched);
         let again = self.round(round.question, round.claims);
         self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
     }
@@ -434,13 +470,23 @@ impl<'a> Plan<'a> {
     fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
         let is_settled = self.is_decided_by_mixed_runs() && self.findings.found.is_none();
         let has_new_instances =
-            !is_settled && self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
+            !is_settled && self.instances.revise(&self.whole, &self.findings, &self.gathered)?;
         if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
+            self.keep_counterexample()?;
             return self.begin(Reason::NewValues);
         }
-        self.decide_applications(meter)?;
+        if self.instances.are_partial() && self.findings.found.is_none() {
+            // Only a limit keeps values from being tried. It may have come after the last search.
+            let coverage = self.findings.coverage;
+            self.findings.limit.hit(Some(meter.reason(Limit::Stopped)), coverage);
+        }
+        if self.decides_vacuity {
+            self.decide_applications(meter)?;
+        }
         self.instances.gather(&self.whole, &mut self.findings)?;
-        hypotheses::require_runs(&self.whole, &mut self.findings)?;
+        if self.decides_vacuity {
+            hypotheses::require_runs(&self.whole, &mut self.findings)?;
+        }
         if let Some(liars) = &self.liars {
             self.findings.record_lies(liars.lying());
         }
@@ -448,28 +494,13 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    /// Takes back the verdict `held` from the claims that apply to no run. For a claim with
-    /// instances, a run for one instance suffices.
-    fn decide_applications(&mut self, meter: &mut dyn Meter) -> Outcome {
-        let mut open: BTreeMap<Claim, Vec<Application>> = BTreeMap::new();
-        let mut witnessed = BTreeSet::new();
-        for judgement in &self.findings.claims {
-            let origin = self.instances.origin(judgement.claim);
-            match (&judgement.status, self.applications.remove(&judgement.claim)) {
-                (Status::Held(_), Some(question)) => open.entry(origin).or_default().push(question),
-                (Status::Held(_), None) => witnessed.extend([origin]),
-                _ => {}
-            }
-        }
-        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
-        for (_, instances) in open.iter().filter(|(origin, _)| !witnessed.contains(*origin)) {
-            for (claim, obstacle) in causal::without_application(task, instances, meter)? {
-                let status = self.findings.status(claim);
-                *status = match obstacle {
-                    Some(reason) => Status::NotEvaluated(reason.to_string()),
-                    None => Status::Vacuous(status.samples().expect("it has held").clone()),
-                };
-            }
+    /// Keeps the counterexample of a plan that begins again, because the repetition may end at a
+    /// limit before it finds one.
+    fn keep_counterexample(&mut self) -> Outcome {
+        let Some(found) = &self.findings.found else { return Ok(()) };
+        if self.instances.is_certain(&self.whole, found)? {
+            self.instances.gather(&self.whole, &mut self.findings)?;
+            self.earlier = self.findings.found.take();
         }
         Ok(())
     }
@@ -502,7 +533,7 @@ impl<'a> Plan<'a> {
         // Mixed runs get much further than a search that was cut, and do not record what they see.
         let is_known = is_complete || findings.mixed.is_none();
         if is_known && findings.found.is_none() && !matches!(findings.confirmation, Some(Err(_))) {
-            findings.unreached = Unreached::new(&self.whole, &self.occurring, is_complete)?;
+            findings.unreached = Unreached::new(&self.whole, self.gathered.values(), is_complete)?;
         }
         Ok(())
     }
@@ -517,27 +548,6 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    /// Whether liars can send more with the values that have occurred, and another search is due.
-    fn has_new_lies(&mut self, is_trial: bool) -> Outcome<bool> {
-        let is_over = self.is_over();
-        let Some(liars) = &mut self.liars else { return Ok(false) };
-        liars.hear(&self.occurring.messages)?;
-        let NewLies { trials, searches, .. } = &mut self.new_lies;
-        let count = if is_trial { trials } else { searches };
-        Ok(!is_over && tries_more(liars, count, self.whole.bounds.new_lies_max))
-    }
-
-    /// Whether the nodes of the liars can send more when they are honest than the liars have tried,
-    /// and another search is due.
-    fn imitates_more(&mut self, meter: &mut dyn Meter) -> Outcome<bool> {
-        let is_over = self.is_over();
-        let liars = self.liars.as_mut().filter(|liars| !is_over && !liars.have_more());
-        let Some(liars) = liars else { return Ok(false) };
-        liars.imitate(&self.honest.messages(&self.whole, &self.occurring.to_liars, meter)?)?;
-        self.new_lies.searches = 0;
-        Ok(tries_more(liars, &mut self.new_lies.honest_runs, self.whole.bounds.new_lies_max))
-    }
-
     /// Whether another search would not improve the findings.
     fn is_over(&self) -> bool {
         self.findings.found.is_some()
@@ -545,15 +555,4 @@ impl<'a> Plan<'a> {
             || self.is_decided_by_mixed_runs()
             || self.whole.supervisor.is_over()
     }
-}
-
-/// Lets liars try the new lies that they have, unless they have done so too often. Returns whether
-/// they do.
-fn tries_more(liars: &mut Liars<'_>, count: &mut usize, count_max: usize) -> bool {
-    let is_due = liars.have_more() && *count < count_max;
-    if is_due {
-        liars.try_more();
-        *count += 1;
-    }
-    is_due
 }

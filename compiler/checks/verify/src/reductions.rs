@@ -7,6 +7,7 @@ use evc_search::{Ample, Bisimulation, Orders, Reduction, Saturation, Symmetry, S
 
 use crate::bounds::{Bounds, ReductionKind};
 use crate::findings::Remarks;
+use crate::occurring::{Gathered, Occurring};
 use crate::process::DifferentialProcess;
 use crate::round::Method;
 use crate::symmetry_report;
@@ -18,6 +19,8 @@ pub(crate) struct Reductions {
     pub(crate) ample: Option<Ample<DifferentialProcess>>,
     pub(crate) symmetry: Option<Symmetry<DifferentialProcess>>,
     saturation: Option<Saturation>,
+    /// The values of the local analysis from which they come, if the task needs all values.
+    pub(crate) analysed: Option<Occurring>,
 }
 
 impl Reductions {
@@ -45,6 +48,15 @@ impl Reductions {
         let has_symmetry = matches!(method, Method::Reduced | Method::AllOrders);
         let symmetry = self.symmetry.as_mut().filter(|_| has_symmetry);
         Reduction { quotient: self.quotient.as_deref(), symmetry, orders }
+    }
+
+    /// The values of a search with these reductions. Merged processes and other orders can have
+    /// further values.
+    pub(crate) fn gather(&self, seen: Occurring) -> Gathered {
+        if self.quotient.is_none() && self.ample.is_none() {
+            return Gathered::exact(seen);
+        }
+        Gathered::reduced(seen, self.analysed.as_ref())
     }
 
     /// The remarks on them after a search that has visited so many states.

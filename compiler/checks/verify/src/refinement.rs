@@ -27,7 +27,7 @@ use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Suspect};
 use crate::distributed::Distributed;
 use crate::error::{Outcome, input};
-use crate::evidence::Evidence;
+use crate::evidence::{Applies, Evidence};
 use crate::findings::{Ending, Role, Searched};
 use crate::local::{BYTES_MAX, within};
 use crate::observations::Observations;
@@ -63,6 +63,8 @@ struct Steps {
     headers: BTreeSet<Header>,
     /// The labels of the steps that the current search has computed.
     occurring: BTreeSet<LabelId>,
+    /// Whether some run takes a step in a refined specification.
+    has_step: bool,
     /// The distinct steps, indexed by label, and the label of each step.
     seen: Vec<Seen>,
     labels: BTreeMap<Seen, LabelId>,
@@ -134,8 +136,8 @@ impl Refinement {
             evc_search::refine(&observable.system, steps, reduction, &options, &mut progress);
         let Report { verdict, coverage } = report.map_err(input)?;
         observable.check()?;
-        let mut searched =
-            Searched { coverage, occurring: steps.observations.occurring(), ..Searched::default() };
+        let values = Some(reductions.gather(steps.observations.occurring()));
+        let mut searched = Searched { coverage, values, ..Searched::default() };
         let fault = steps.observations.obstacle();
         let evidence = match verdict {
             Verdict::Incomplete(Limit::Misled) => {
@@ -152,7 +154,7 @@ impl Refinement {
             }
             Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
             Verdict::Verified => {
-                Evidence::Unviolated { applies: steps.apply(), samples: Samples::new() }
+                Evidence::Unviolated { applies: steps.applies(), samples: Samples::new() }
             }
             Verdict::Incomplete(Limit::Reduced) => {
                 return Ok(Ending::Again(Reason::NoTransactions));
@@ -210,6 +212,7 @@ impl Refinement {
                 } else {
                     explore(task, at as usize, meter)?.map(|(automaton, actions)| {
                         steps.rules = Monitor::refining(automaton);
+                        steps.rules.await_step(true);
                         Specification::Single(at as usize, actions)
                     })
                 }
@@ -234,6 +237,7 @@ impl Refinement {
         if Self::analyses(task)
             && let Some(reachability) = self.local_reachability(task, round, &mut steps, meter)
         {
+            reductions.analysed = task.needs_all_values().then(|| steps.observations.occurring());
             // Each label takes other steps, so none stands for another.
             let visibility = vec![Visibility::Global; steps.seen.len()];
             let merges = bounds.reductions.contains(&ReductionKind::Alike);
@@ -286,6 +290,7 @@ impl Steps {
             observations,
             headers: task.reference.observed_headers(claim),
             occurring: BTreeSet::new(),
+            has_step: false,
             taken: Vec::new(),
             seen: Vec::new(),
             labels: BTreeMap::new(),
@@ -298,6 +303,10 @@ impl Steps {
     /// Forgets which steps occur. A wrong automorphism may have given steps that no run has.
     fn forget(&mut self) {
         self.occurring.clear();
+        if let Some(Specification::Single(..)) = self.specification {
+            self.has_step = false;
+            self.rules.await_step(true);
+        }
         self.observations.fault = None;
     }
 
@@ -324,12 +333,12 @@ impl Steps {
         }
     }
 
-    /// Whether the claim applies to the steps so far.
-    fn apply(&self) -> bool {
-        match &self.specification {
+    /// Whether the claim applies to the runs so far.
+    fn applies(&self) -> Applies {
+        Applies::known(match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
-            _ => self.taken().flatten().any(|steps| !steps.is_empty()),
-        }
+            _ => self.has_step,
+        })
     }
 
     /// The label of a step that has none yet.
@@ -376,10 +385,15 @@ impl Observer<DifferentialProcess> for Steps {
         let after = match &mut self.specification {
             Some(Specification::Distributed(_, processes)) => {
                 let taken = self.taken[label.index()].as_ref().map_err(Refused::clone);
+                self.has_step |= taken.as_ref().is_ok_and(|steps| !steps.is_empty());
                 taken.and_then(|steps| processes.after(stage, steps))
             }
             Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
-            Some(Specification::Single(..)) | None => panic!("its monitor is not lazy"),
+            Some(Specification::Single(..)) => {
+                self.has_step = true;
+                return self.rules.await_step(false);
+            }
+            None => panic!("no search has an observer that only numbers steps"),
         };
         // The search ends at a step that is refused, and the obstacle is reported instead of a
         // violation.

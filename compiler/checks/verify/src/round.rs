@@ -40,6 +40,8 @@ pub(crate) enum Question {
     Forgetting,
     /// Whether a Zeno run exists. Time stops in it, so the other rounds miss what would follow.
     Zeno,
+    /// Whether a deadline faults, if faults are allowed. A real node then handles nothing more.
+    DeadlineFaults,
     /// Whether values have occurred that liars or instances of claims do not use yet.
     Values,
     /// Whether the definition of the language finds a violation in random runs.
@@ -53,6 +55,8 @@ pub(crate) enum Reason {
     First,
     /// Liars or instances of claims have other values than before.
     NewValues,
+    /// Liars now also use the values that occur only at other places of messages.
+    OtherPlaces,
     /// The last round had no marks for some violations.
     NewResiduals,
     /// The last round has found a run that is complete only because it has merged equal messages.
@@ -110,6 +114,7 @@ impl fmt::Display for Round {
                 "faults and properties, without the data that `[verify.forget]` drops"
             }
             Question::Zeno => "runs in which no time passes",
+            Question::DeadlineFaults => "deadlines that fault",
             Question::Values => "whether new values need another search",
             Question::RandomRuns => "random runs",
         })?;
@@ -119,6 +124,7 @@ impl fmt::Display for Round {
         f.write_str(match self.reason {
             Reason::First => "",
             Reason::NewValues => "; again, with new values for liars or arguments",
+            Reason::OtherPlaces => "; again, with lies made of the values of other messages",
             Reason::NewResiduals => "; again, for violations that the last round could not see",
             Reason::MoreCopies => "; again, with more copies of equal messages",
             Reason::ManyStates => "; again, with the reductions for large systems",

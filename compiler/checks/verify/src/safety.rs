@@ -14,13 +14,14 @@ use evc_search::{
     Verdict, Violation,
 };
 
-use crate::bounds::{Bounds, ReductionKind};
+use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Found, Length, Suspect};
 use crate::error::{Outcome, input};
 use crate::evidence::Evidence;
 use crate::findings::{Ending, Environment, Remarks, Role, Searched};
 use crate::local::{BYTES_MAX, Local, within};
 use crate::monitor::{ClaimMonitor, Goal};
+use crate::occurring::Gathered;
 use crate::reanalysis::Reanalysis;
 use crate::reductions::Reductions;
 use crate::round::{Method, Question, Reason, Round};
@@ -70,7 +71,7 @@ impl Safety {
         if let Some(coverage) = search.probe_vacuity(task, meter) {
             return search.done(task, coverage, Some(Limit::Observer), None);
         }
-        search.reduce(&task.bounds, round, meter);
+        search.reduce(task, round, meter);
         search.search(task, round, meter)
     }
 
@@ -105,13 +106,15 @@ impl Safety {
     }
 
     /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
-    fn reduce(&mut self, bounds: &Bounds, round: &Round, meter: &mut dyn Meter) {
+    fn reduce(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) {
+        let bounds = &task.bounds;
         let Self { observable, monitor, local, reductions, .. } = self;
         // A crash resets a process, so no step commutes with it.
         if let Some(local) = local.as_ref().filter(|_| bounds.network.crash == 0) {
             let merges = bounds.reductions.contains(&ReductionKind::Alike);
             reductions.quotient = merges.then(|| local.quotient(monitor));
             reductions.ample = local.ample(bounds, reductions.quotient.clone(), monitor);
+            reductions.analysed = local.values(task);
         }
         reductions.saturate(bounds, &observable.system);
         // If no violation is possible, the search ends as soon as no claim is vacuous.
@@ -216,7 +219,7 @@ impl Safety {
                 | Verdict::Violated(Counterexample { is_shortest: false, .. }),
                 Method::Reduced,
             ) => {
-                self.pending = Some(report);
+                self.keep_pending(task, report);
                 return Ok(Ending::Again(Reason::Shorter));
             }
             _ => self.with_pending(report)?,
@@ -224,10 +227,33 @@ impl Safety {
         let is_last = matches!(round.method, Method::Strategy(..)) || round.trial.is_some();
         if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
         {
-            self.pending = Some(report);
+            self.keep_pending(task, report);
             return Ok(Ending::Again(Reason::AnyRun));
         }
         self.conclude(task, report, meter)
+    }
+
+    /// Keeps the report of a violation while the next round looks for a run to it.
+    fn keep_pending(&mut self, task: &Task<'_>, report: Report<Message>) {
+        if let Verdict::Violated(Counterexample { violation, .. })
+        | Verdict::Unshown(violation, _) = &report.verdict
+        {
+            let (number, _) = self.violated(violation);
+            task.suspect(number.map(|number| self.monitor.claims[number].claim));
+        }
+        self.pending = Some(report);
+    }
+
+    /// The index of the claim that a violation is about, unless it is a fault, and how its run ends.
+    fn violated(&self, violation: &Violation) -> (Option<usize>, End) {
+        match violation {
+            Violation::BadTransition(bad_transition) => {
+                (Some(self.monitor.claim_of_transition(*bad_transition)), End::Any)
+            }
+            Violation::Due(mark) => (Some(self.monitor.claim_of_mark(*mark)), End::Over),
+            Violation::Fault(_) => (None, End::Any),
+            other => panic!("a search for claims finds no run in which {other}"),
+        }
     }
 
     /// Combines the report of a round with the pending report, if the round has looked for a run to
@@ -305,14 +331,7 @@ impl Safety {
         coverage: Coverage,
     ) -> Outcome<Ending> {
         let Counterexample { violation, choices, is_shortest } = run;
-        let (number, end) = match violation {
-            Violation::BadTransition(bad_transition) => {
-                (Some(self.monitor.claim_of_transition(*bad_transition)), End::Any)
-            }
-            Violation::Due(mark) => (Some(self.monitor.claim_of_mark(*mark)), End::Over),
-            Violation::Fault(_) => (None, End::Any),
-            other => panic!("a search for claims finds no run in which {other}"),
-        };
+        let (number, end) = self.violated(violation);
         let network = self.observable.system.network();
         let claim = number.map(|number| self.monitor.claims[number].claim);
         let found = match task.confirm(&Suspect {
@@ -356,23 +375,19 @@ impl Safety {
         assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
         let network = self.observable.system.network();
         let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
-        let claims = self.monitor.evidence(|claim| match claim.evidence(network) {
+        let claims = self.monitor.evidence(|claim| match claim.obstacle {
             _ if violated == Some(claim.claim) => Evidence::Violated,
-            _ if !network.expects && claim.obstacle.is_none() && claim.needs_complete_runs() => {
-                Evidence::NeedsCompleteRuns
-            }
-            evidence => evidence,
+            None if !network.expects && claim.needs_complete_runs() => Evidence::NeedsCompleteRuns,
+            _ => Evidence::unviolated(claim, &self.observable),
         });
-        let mut occurring = self.monitor.occurring(task);
-        // Processes that count as one can send different values, which liars or instances of
-        // claims could use.
-        let hides_values = self.reductions.quotient.is_some()
-            && (task.bounds.lies.is_some() || task.observes_whole_values);
-        if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_values) {
-            // The search has not visited everything that can happen.
-            occurring.extend(&local.monitor.occurring(task));
-            occurring.is_guess = true;
-        }
+        let seen = self.monitor.occurring(task);
+        let values = match &self.local {
+            // A proof visits hardly any state.
+            Some(local) if is_proved => {
+                Gathered::reduced(seen, Some(&local.monitor.occurring(task)))
+            }
+            _ => self.reductions.gather(seen),
+        };
         let schema = &self.monitor.observations.schema;
         let remarks = Remarks {
             alone: self.local.as_ref().map(|local| local.reachability.steps()),
@@ -387,19 +402,8 @@ impl Safety {
         };
         // A search along single runs does not cover infinite runs, and ends at the first violation.
         let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
-        let mut searched = Searched {
-            claims,
-            environment,
-            found,
-            limit,
-            coverage,
-            role,
-            occurring,
-            ..Default::default()
-        };
-        if searched.limit.is_none() && searched.found.is_none() {
-            searched.applications = self.monitor.applications(&self.observable);
-        }
+        let values = Some(values);
+        let searched = Searched { claims, environment, found, limit, coverage, role, values };
         Ok(searched.into())
     }
 }

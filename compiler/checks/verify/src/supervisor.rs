@@ -24,7 +24,8 @@ pub trait Supervisor: Sync {
     }
 
     /// Receives a description of the claim that a run seems to violate, before the run is judged,
-    /// and `None` afterwards.
+    /// and `None` if the run is refuted. Searches may go on after a counterexample, so a supervisor
+    /// that ends them by force has to report this claim.
     fn suspect(&self, what: Option<String>);
 
     /// Stops the clock, while a program is built or a result is shown.

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed, machines};
-use evc_interp::{Machine, Message, Program};
+use evc_interp::{Machine, Message, Messages, Program};
 use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
-use evc_search::{Client, Deadlines, Delays, Failures, Lies, Model, Network, Outputs, System};
+use evc_search::{
+    Client, Deadlines, Delays, Failures, Faults, Lies, Model, Network, Outputs, System,
+};
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
@@ -41,12 +43,13 @@ pub struct Upgrading<'a> {
     pub(crate) upgrade: &'a Arc<Upgrade>,
     /// The processes that make observations, if the search needs any.
     pub(crate) shadow: Option<&'a Arc<Shadow>>,
+    pub(crate) faults: Faults,
 }
 
 impl Upgrading<'_> {
     /// The nodes at some locations.
     pub(crate) fn nodes(self, locs: impl Iterator<Item = Loc>) -> Outcome<Vec<(Loc, Interpreted)>> {
-        let node = |loc| UpgradingNode::at(self.upgrade, loc, self.shadow);
+        let node = |loc| UpgradingNode::at(self.upgrade, loc, self.shadow, self.faults);
         Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Upgrading(node.into())))?)
     }
 }
@@ -136,6 +139,12 @@ impl Setup<'_> {
         })
     }
 
+    /// The messages that nodes exchange. In an upgrade, the program may be that of the shadows,
+    /// which has neither actions nor signatures.
+    fn schema(&self) -> Messages {
+        self.upgrade.map_or_else(|| self.program.schema(), |upgrading| upgrading.upgrade.schema())
+    }
+
     /// Adds the failures of single nodes and links, the deadlines, and the messages from outside.
     fn environment(
         &self,
@@ -146,10 +155,9 @@ impl Setup<'_> {
             requests: client.requests,
             times: client.times,
         };
-        let clients =
-            self.deployment.clients(&self.program.schema())?.into_iter().map(client).collect();
+        let schema = self.schema();
+        let clients = self.deployment.clients(&schema)?.into_iter().map(client).collect();
         let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
-        let schema = self.program.schema();
         let system = system.with_deadlines(Deadlines {
             is_deadline: Arc::new(move |action| schema.is_deadline(action)),
             takeover: self.upgrade.map(|upgrading| upgrading.upgrade.takeover()),
@@ -164,7 +172,7 @@ impl Setup<'_> {
     /// # Errors
     /// If delays are timed, and a message has a range of times.
     pub fn first_messages(&self) -> Outcome<Vec<(Loc, Message, u64)>> {
-        let messages = self.deployment.messages(&self.program.schema())?;
+        let messages = self.deployment.messages(&self.schema())?;
         let timed = |((to, msg), at): ((Loc, Message), Interval)| match self.network.delays {
             Delays::Any => Ok((to, msg, 0)),
             Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),

@@ -8,13 +8,15 @@ use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
 use evc_hir::{Expr, ExprKind, Fairness, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
-use evc_reference::Reference;
 use evc_reference::datum::Universe;
+use evc_reference::{Claim, Reference};
 use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Loc, Send};
-use evc_search::{Choice, LabelId, Lies, Limit, Monitor, Network, Observer, Progress, System};
+use evc_runtime::{Loc, Schema, Send};
+use evc_search::{
+    Choice, LabelId, Lies, Limit, LivenessCheck, Monitor, Network, Observer, Progress, System,
+};
 use evc_spec::Analysis;
 
 use crate::bounds::{Bounds, ReductionKind};
@@ -29,6 +31,7 @@ use crate::program_cache::ProgramCache;
 use crate::scope::Scope;
 use crate::step_log::StepLog;
 use crate::supervisor::{Meter, Supervisor};
+use crate::suspicion::Suspicion;
 use crate::system::{Setup, Upgrading};
 use crate::upgrade::{Shadow, StandaloneVersion, Upgrade};
 
@@ -63,6 +66,10 @@ pub(crate) struct Task<'a> {
     /// Whether searches also observe the fields that no claim reads. Their values can be arguments
     /// of classes.
     pub(crate) observes_whole_values: bool,
+    /// The classes with whose values keys are compared. Searches observe them for these values.
+    pub(crate) compared: Vec<Observed>,
+    /// The claim that a run seems to violate; `None` if a counterexample is no violation.
+    pub(crate) suspicion: Option<Arc<Suspicion>>,
     /// The caches that the searches with liars share.
     program_cache: Option<ProgramCache>,
     /// The specification of the deployment with the observations that were needed so far.
@@ -104,6 +111,8 @@ impl<'a> Task<'a> {
             program_cache: (!deployment.liars.is_empty()).then(ProgramCache::default),
             parameters: deployment.analysis.hir.params.len(),
             observes_whole_values: false,
+            compared: Vec::new(),
+            suspicion: Some(Arc::default()),
             lowerings: Lowerings::default(),
             recordings: Arc::default(),
             outputs: SharedOutputs::new(deployment.config.internal()),
@@ -127,6 +136,8 @@ impl<'a> Task<'a> {
             bounds: self.bounds.clone(),
             // Its parameters have other values.
             program_cache: None,
+            compared: Vec::new(),
+            suspicion: self.suspicion.clone(),
             lowerings: Lowerings::default(),
             recordings: Arc::clone(&self.recordings),
             outputs: self.outputs.clone(),
@@ -208,7 +219,7 @@ impl<'a> Task<'a> {
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
         let shadow = self.shadow(lowered, &program);
-        let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
+        let upgrade = self.upgrading(shadow.as_ref());
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
         let (system, filter) =
@@ -227,8 +238,12 @@ impl<'a> Task<'a> {
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let program = self.deployment.program(&lowered.system)?;
         let shadow = self.shadow(lowered, &program);
-        let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
+        let upgrade = self.upgrading(shadow.as_ref());
         Setup { program: &program, upgrade, ..self.setup(network) }.walked_system()
+    }
+
+    fn upgrading<'s>(&'s self, shadow: Option<&'s Arc<Shadow>>) -> Option<Upgrading<'s>> {
+        self.upgrade.map(|upgrade| Upgrading { upgrade, shadow, faults: self.bounds.faults })
     }
 
     /// The program that makes the observations of the nodes, if they are upgraded.
@@ -328,7 +343,7 @@ impl<'a> Task<'a> {
             unhandled: self.unhandled,
             lies: self.bounds.lies.as_deref(),
             program_cache: self.program_cache.as_ref(),
-            upgrade: self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: None }),
+            upgrade: self.upgrading(None),
         }
     }
 
@@ -359,6 +374,23 @@ impl<'a> Task<'a> {
         !has_arguments
     }
 
+    /// Whether liars or instances of claims need all values that occur.
+    pub(crate) fn needs_all_values(&self) -> bool {
+        self.bounds.lies.is_some() || self.observes_whole_values
+    }
+
+    /// Tells the supervisor that a run violates a claim, or else faults, although searches go on.
+    pub(crate) fn suspect(&self, claim: Option<Claim>) {
+        let name = || self.name(claim);
+        self.suspicion.iter().for_each(|suspicion| suspicion.keep(self.supervisor, name()));
+    }
+
+    /// A claim in a sentence; `None` is the claim that no step faults.
+    pub(crate) fn name(&self, claim: Option<Claim>) -> String {
+        let Some(claim) = claim else { return "that no step faults".into() };
+        format!("the {} {}", self.reference.kind(claim), self.reference.name(claim))
+    }
+
     /// Whether searches forget a part of each state.
     pub(crate) fn forgets(&self) -> bool {
         !self.deployment.configuration.forget.is_empty()
@@ -377,14 +409,17 @@ impl<'a> Task<'a> {
 
     /// Whether a choice has to be made in the end if it is possible again and again.
     pub(crate) fn is_strongly_fair(&self, choice: &Choice<Message>) -> bool {
-        match choice {
-            // A deadline that is due holds a message back, but not for ever.
-            Choice::Deliver(flight) => self.bounds.network.drift.is_some() && !flight.lossy,
-            _ => {
-                let fairness = fairness::of(choice, &self.reference, &self.plain);
-                matches!(fairness, Some((_, Fairness::Strong)))
-            }
-        }
+        let fairness = fairness::of(choice, &self.reference, &self.plain);
+        matches!(fairness, Some((_, Fairness::Strong)))
+    }
+
+    /// Whether each step that a search computes is a step of some run. A search computes the steps
+    /// of a process before it knows whether deadlines allow them, or whether liars can cause them.
+    pub(crate) fn takes_computed_steps(&self) -> bool {
+        let Bounds { network, lies, .. } = &self.bounds;
+        let mut lies = lies.iter().flat_map(|lies| lies.all());
+        network.drift.is_none()
+            && lies.all(|(_, needs)| network.lies == Network::ANY && needs.is_empty())
     }
 
     /// Whether large searches use transactions, which merge the internal steps of a node with its
@@ -414,6 +449,25 @@ impl<'a> Task<'a> {
         Ok(match evc_search::has_zeno_run(&system, &mut filter, &options, &mut progress) {
             Ok(stands) => stands.then_some(Limit::Standstill),
             Err(limit) => Some(meter.reason(limit)),
+        })
+    }
+
+    /// Whether a deadline faults in some run, or the limit that has ended the search for one.
+    pub(crate) fn has_faulting_deadline(
+        &self,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Result<bool, Limit>> {
+        let (system, _) = self.setup(self.bounds.merged(1)).system(None)?;
+        let options = self.bounds.options();
+        let mut progress = |progress: &Progress| meter.watch(progress);
+        let mut filter = ObservationFilter::new(None);
+        let check = LivenessCheck::new(&system, &mut filter, None, &options, &mut progress);
+        let schema = self.plain.schema();
+        let is_deadline = |choice| matches!(choice, Choice::Act(_, it) if schema.is_deadline(&it));
+        let has_one = check.faulting().any(is_deadline);
+        Ok(match check.limit() {
+            Some(limit) if !has_one => Err(meter.reason(limit)),
+            _ => Ok(has_one),
         })
     }
 }

@@ -4,16 +4,18 @@
 //! reductions keep the messages that nodes send to nodes, and the actions that they offer. So a
 //! search that ends has seen all of these; a proof has seen them, and more, in the local analysis.
 //! Reductions do not keep outputs that no claim observes. So an output counts even if only the
-//! local analysis, from which these reductions come, has seen it.
+//! local analysis, from which these reductions come, has seen it. A message also counts if it is
+//! enclosed in another one, from which `Local` may deliver it.
 
 use std::collections::BTreeSet;
 
 use evc_hir::MessageId;
 use evc_reference::handlers::Handler;
-use evc_runtime::{Header, Loc, Schema};
+use evc_runtime::value::Msg;
+use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::error::Outcome;
-use crate::observations::Occurring;
+use crate::occurring::Occurring;
 use crate::task::Task;
 
 /// The parts of a specification that were not reached. An action whose step faults does not count
@@ -47,6 +49,12 @@ impl Unreached {
         addressed.extend(given.map(|(to, msg)| (to, schema.header(&msg).clone())));
         let mut sent = task.outputs.headers();
         sent.extend(addressed.iter().map(|(_, header)| header.clone()));
+        if task.reference.hir().has_local() {
+            let given = task.messages()?;
+            let outer = occurring.messages.iter().chain(&given);
+            let all = outer.flat_map(|msg| std::iter::successors(Some(msg), |msg| enclosed(msg)));
+            sent.extend(all.map(|msg| msg.header.clone()));
+        }
 
         let headers = task.reference.headers();
         let header = |message: &MessageId| &headers[message.0 as usize];
@@ -62,4 +70,10 @@ impl Unreached {
         });
         Ok(Self { is_certain, messages, handlers })
     }
+}
+
+/// The message that `Local` takes out of another one.
+fn enclosed(msg: &Msg) -> Option<&Msg> {
+    let [Value::Loc(_), Value::Msg(inner)] = msg.body.components()? else { return None };
+    Some(inner)
 }

@@ -12,7 +12,7 @@ mod shadow;
 mod versions;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError};
 
 use evc_claims::Refused;
 use evc_interp::Program;
@@ -20,6 +20,7 @@ use evc_reference::{Claim, Reference};
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Trace};
 use evc_runtime::{Effects, Header, Loc, Schema};
+use evc_search::Faults;
 use evc_spec::Novelty;
 
 use crate::error::{Outcome, input};
@@ -51,6 +52,31 @@ impl Upgrade {
     /// The reason, if a claim cannot be judged while some nodes are old.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
         claims::obstacle(reference, &self.novelties, claim)
+    }
+
+    /// The reason, if a claim observes a message of which old nodes send values that its type
+    /// cannot express. Such a value travels as a twin, which no class of the claim sees. With a
+    /// trace, only its messages count; otherwise those of all steps so far.
+    pub(crate) fn blindness(
+        &self,
+        reference: &Reference,
+        claim: Claim,
+        trace: Option<&Trace>,
+    ) -> Option<String> {
+        let sent: BTreeSet<Header> = match trace {
+            Some(trace) => {
+                let sends = trace.records().iter().flat_map(|record| &record.sends);
+                sends.map(|send| send.header.clone()).collect()
+            }
+            None => self.sent_twins.lock().unwrap_or_else(PoisonError::into_inner).clone(),
+        };
+        let observed = reference.observed_headers(claim);
+        let mut hidden = sent.iter().filter_map(|twin| self.twins.get(twin));
+        let header = hidden.find(|header| observed.contains(header))?;
+        Some(format!(
+            "old nodes send values of `{header}` that its type here cannot express: keep their \
+             fields and constructors for one more version"
+        ))
     }
 
     /// The classes that some claims observe only at the nodes with the new version.
@@ -96,7 +122,9 @@ impl Upgrade {
             };
             let node = match nodes.remove(&record.loc) {
                 Some(node) => node,
-                None => UpgradingNode::at(self, record.loc, None).map_err(input)?,
+                None => {
+                    UpgradingNode::at(self, record.loc, None, Faults::Allowed).map_err(input)?
+                }
             };
             let node = nodes.entry(record.loc).or_insert(node);
             let handled = node.handle(schema.mark(msg, record.signed), &mut Effects::new());

@@ -56,6 +56,7 @@ evc_tests::test_each! {
     copies,
     coverage,
     cut_connections,
+    deadlines,
     delayed_answers,
     false_parts,
     goals,
@@ -64,6 +65,8 @@ evc_tests::test_each! {
     growth,
     halted_processes,
     #[ignore = "slow"]
+    hidden_values,
+    #[ignore = "slow"]
     large_searches,
     #[ignore = "slow"]
     liars_reported,
@@ -71,6 +74,7 @@ evc_tests::test_each! {
     liars_values,
     #[ignore = "slow"]
     lies,
+    lies_of_other_places,
     limits,
     #[ignore = "slow"]
     liveness,
@@ -122,7 +126,10 @@ evc_tests::test_each! {
     unreached,
     #[ignore = "slow"]
     upgrades,
+    upgrades_combined,
     vacuity,
+    #[ignore = "slow"]
+    vacuity_with_reductions,
     #[ignore = "slow"]
     vacuous_claims,
 }

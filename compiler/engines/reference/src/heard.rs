@@ -3,7 +3,7 @@
 //! An output is an event at an external location, where no process runs. A class observes it only
 //! if it contains the base class of the message, so that unrelated states have no value there.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
 
 use evc_base::Span;
@@ -21,8 +21,10 @@ struct Heard<'r> {
     /// Whether a visited class makes up events for another one.
     simulates: bool,
     messages: BTreeSet<MessageId>,
-    /// The places of the visited definitions and classes.
-    places: Vec<Span>,
+    /// The visited definitions.
+    definitions: BTreeSet<DefId>,
+    /// The visited classes, by their numbers, with their places.
+    classes: BTreeMap<u32, Span>,
     /// The visited definitions, classes and functions, by their addresses and those of their
     /// environments.
     known: BTreeSet<(usize, usize)>,
@@ -39,11 +41,23 @@ pub(crate) fn named_messages<'e>(
 }
 
 /// Whether the class of an expression uses any of the definitions `defs`.
-pub(crate) fn uses_any(hir: &Hir, class: &Expr, env: &Env, defs: &BTreeSet<DefId>) -> bool {
+pub(crate) fn uses_any(
+    reference: &Reference,
+    class: &Expr,
+    env: &Env,
+    defs: &BTreeSet<DefId>,
+) -> bool {
+    let hir = reference.hir();
     let mut heard = Heard::default();
     heard.expr(hir, class, env);
-    let mut bodies = defs.iter().map(|id| hir[*id].body.span);
-    bodies.any(|body| heard.places.iter().any(|place| body.contains(*place)))
+    // Two includes of a file have the same places. So a place only identifies a class that a
+    // function has made, and that is the value of a variable.
+    let has_made = |id: DefId| match reference.global(id) {
+        Ok(Meaning::Class(class)) => heard.classes.contains_key(&class.id),
+        _ => heard.classes.values().any(|place| hir[id].body.span.contains(*place)),
+    };
+    defs.iter()
+        .any(|id| heard.definitions.contains(id) || !heard.classes.is_empty() && has_made(*id))
 }
 
 /// The places of the classes and definitions that the process of a location can consist of; `None`
@@ -53,7 +67,8 @@ pub(crate) fn parts_at(reference: &Reference, loc: Loc) -> Option<Vec<Span>> {
         let mut heard = Heard { at: Some((reference, loc)), ..Heard::default() };
         heard.class(reference.hir(), &*reference.main().ok()?);
         reference.offering().ok()?.iter().for_each(|class| heard.class(reference.hir(), class));
-        (!heard.simulates).then_some(heard.places)
+        let bodies = heard.definitions.iter().map(|id| reference.hir()[*id].body.span);
+        (!heard.simulates).then(|| bodies.chain(heard.classes.values().copied()).collect())
     })
 }
 
@@ -121,7 +136,7 @@ impl Heard<'_> {
                 self.messages.insert(*message);
             }
             ExprKind::Global(id, _) if self.is_new(&hir[*id], &Env::default()) => {
-                self.places.push(hir[*id].body.span);
+                self.definitions.insert(*id);
                 self.expr(hir, &hir[*id].body, &Env::default());
             }
             ExprKind::Simulated(..) => self.simulates = true,
@@ -161,7 +176,7 @@ impl Heard<'_> {
         if !self.is_new(class, &class.env) {
             return;
         }
-        self.places.push(class.span);
+        self.classes.insert(class.id, class.span);
         let env = &class.env;
         match &class.form {
             Form::Null | Form::Output(_) => {}

@@ -673,9 +673,8 @@ impl<'a> Judge<'a> {
     fn new_class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
         let class = self.reference.eval_class(expr, env)?;
         let changed = self.run.changed();
-        if !changed.is_empty() && uses_any(self.reference.hir(), expr, env, changed) {
-            self.changed
-                .insert(class.id, uses_any(self.reference.hir(), expr, env, &self.run.altered));
+        if !changed.is_empty() && uses_any(self.reference, expr, env, changed) {
+            self.changed.insert(class.id, uses_any(self.reference, expr, env, &self.run.altered));
         }
         Ok(class)
     }

@@ -107,6 +107,15 @@ impl Hir {
         self.enables.iter().any(|enable| enable.is_deadline)
     }
 
+    /// Whether `Local` occurs in the main class or in a definition.
+    pub fn has_local(&self) -> bool {
+        let mut found = false;
+        for expr in self.defs.iter().skip(self.library).map(|def| &def.body).chain(&self.main) {
+            expr.each(&mut |part| found |= matches!(part.kind, ExprKind::Simulated(..)));
+        }
+        found
+    }
+
     /// Which type of the library a type is, with its arguments.
     pub fn library_type(&self, ty: TyId) -> Option<(LibraryType, &[TyId])> {
         let View::Con(Con::Named(id, _), args) = self.types.view(ty) else { return None };

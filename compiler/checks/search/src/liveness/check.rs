@@ -23,7 +23,7 @@ use crate::search::breadth_first::Options;
 use crate::space::collapse::Successors;
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
-use crate::system::System;
+use crate::system::{Choice, System};
 
 #[cfg(test)]
 mod tests;
@@ -100,6 +100,14 @@ impl<P: Process> LivenessCheck<P> {
         self.coverage
     }
 
+    /// The choices whose steps fault, once for each transition.
+    pub fn faulting(&self) -> impl Iterator<Item = Choice<P::Msg>> {
+        let graph = &self.runs.graph;
+        let edges = (0..graph.explored() as u32).flat_map(|state| graph.edges(state));
+        let faulting = edges.filter(|(_, edge)| self.expander.fault(edge.event).is_some());
+        faulting.map(|(_, edge)| self.expander.choice(edge.event))
+    }
+
     /// The shortest run that ends in an illegitimate state or returns to one infinitely often, if
     /// there is such a run. The states of nodes that stop for good do not matter.
     pub fn divergence(
@@ -140,6 +148,7 @@ impl<P: Process> LivenessCheck<P> {
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> ControlFlow<Limit> {
         let mut found = Successors::default();
+        found.held_back = Some(Vec::new());
         self.rows.number(first);
         // The depth of the state, and the number of the first state of the next depth.
         let mut depth = 0;
@@ -184,15 +193,19 @@ impl<P: Process> LivenessCheck<P> {
 
     /// Adds the successors of a state to the graph.
     fn enter(&mut self, found: &Successors, observer: &dyn Observer<P>) {
-        let mut transitions = Vec::with_capacity(found.events.len());
-        for (row, event) in found.rows.chunks_exact(self.rows.width()).zip(&found.events) {
-            transitions.push((event.number(), self.rows.number(row)));
+        let held_back = found.held_back.iter().flatten();
+        for event in found.events.iter().chain(held_back.clone()) {
             while self.runs.graph.events.len() <= event.index() {
                 let next = EventId::new(self.runs.graph.events.len() as u32);
                 let due = self.expander.due(next, observer).map(|message| message.number());
                 let labels = self.expander.labels(next).to_vec();
                 self.runs.add_event(self.expander.choice(next), due, labels);
             }
+        }
+        self.runs.graph.hold_back(held_back.copied());
+        let mut transitions = Vec::with_capacity(found.events.len());
+        for (row, event) in found.rows.chunks_exact(self.rows.width()).zip(&found.events) {
+            transitions.push((event.number(), self.rows.number(row)));
         }
         self.coverage.transitions += transitions.len() as u64;
         self.runs.add_state(transitions, self.rows.len() as usize);

@@ -84,6 +84,11 @@ impl<M: Clone> StateGraph<M> {
         }
     }
 
+    /// Adds the events that a deadline [holds back](crate::System::held_back) in the next state.
+    pub fn hold_back(&mut self, events: impl IntoIterator<Item = u32>) {
+        self.graph.hold_back(events.into_iter().map(EventId::new));
+    }
+
     /// Adds the transitions of the next state, each an event with the state after it. `states` is
     /// the number of states that are known then.
     pub fn add_state(&mut self, transitions: impl IntoIterator<Item = (u32, u32)>, states: usize) {

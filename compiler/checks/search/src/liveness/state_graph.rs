@@ -37,6 +37,8 @@ pub(crate) struct Graph {
     edges: Vec<Edge>,
     /// Where the edges of each state end. States after the last entry have not been explored.
     ends: Vec<u32>,
+    /// The events that a deadline holds back, each after its state, in the order of the states.
+    held_back: Vec<(u32, EventId)>,
     /// The number of states.
     len: usize,
     /// The events by number.
@@ -60,6 +62,13 @@ impl Graph {
     pub(crate) fn explore(&mut self, edges: impl IntoIterator<Item = Edge>) {
         self.edges.extend(edges);
         self.ends.push(self.edges.len() as u32);
+    }
+
+    /// Adds events that a deadline holds back in the next state.
+    pub(crate) fn hold_back(&mut self, events: impl IntoIterator<Item = EventId>) {
+        let state = self.ends.len() as u32;
+        let due = events.into_iter().filter(|event| self.events[*event].arrival.is_some());
+        self.held_back.extend(due.map(|event| (state, event)));
     }
 
     /// Sets the number of states, explored or not.
@@ -95,16 +104,25 @@ impl Graph {
 
     /// The message that is delivered at an edge, if fairness requires its delivery.
     pub(crate) fn arrival(&self, edge: Edge) -> Option<MessageId> {
-        let event = &self.events[edge.event];
+        self.arrival_at(edge.event)
+    }
+
+    fn arrival_at(&self, event: EventId) -> Option<MessageId> {
+        let event = &self.events[event];
         event.arrival.filter(|_| !self.stopping.contains(&event.node))
     }
 
-    /// The messages that can be delivered in a state, and that fairness requires to be delivered.
+    /// The arrivals that are enabled in a state. A deadline that is due only delays them, so they
+    /// stay enabled, although the state has no edge for them.
     pub(crate) fn arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
-        self.edges(state).filter_map(|(_, edge)| self.arrival(edge))
+        let first = self.held_back.partition_point(|(own, _)| *own < state);
+        let held = self.held_back[first..].iter().take_while(move |(own, _)| *own == state);
+        let events = self.edges(state).map(|(_, edge)| edge.event);
+        events.chain(held.map(|(_, event)| *event)).filter_map(|event| self.arrival_at(event))
     }
 
-    /// Those [arrivals](Self::arrivals) of a state that are strongly fair.
+    /// The strongly fair arrivals that are possible in a state. One that is held back does not
+    /// count, because the deadline may disable it each time.
     pub(crate) fn strong_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
         let strong = self.edges(state).filter(|(_, edge)| self.events[edge.event].is_strong);
         strong.filter_map(|(_, edge)| self.arrival(edge))
@@ -126,6 +144,7 @@ impl Graph {
     pub(crate) fn bytes(&self) -> u64 {
         let bytes = self.edges.capacity() * size_of::<Edge>()
             + self.ends.capacity() * size_of::<u32>()
+            + self.held_back.capacity() * size_of::<(u32, EventId)>()
             + self.events.capacity() * size_of::<Event>();
         bytes as u64
     }

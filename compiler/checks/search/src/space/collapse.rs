@@ -98,6 +98,8 @@ pub(crate) struct Successors {
     known_facts: FixedBitSet,
     /// Whether transitions after which time passes are left out.
     pub(crate) omits_waiting: bool,
+    /// The events that a deadline holds back, if they are wanted.
+    pub(crate) held_back: Option<Vec<EventId>>,
 }
 
 /// The table of all components that a search has found.
@@ -348,7 +350,11 @@ impl CollapsedStates {
         let is_refused =
             self.refused.is_some_and(|it| component_at(made, self.environment()) == it);
         match passes {
-            Ok(passes) if passes && found.omits_waiting || is_refused => found.rows.truncate(start),
+            Ok(_) if is_refused => {
+                found.rows.truncate(start);
+                found.held_back.iter_mut().for_each(|held| held.push(step.event));
+            }
+            Ok(true) if found.omits_waiting => found.rows.truncate(start),
             Ok(_) => found.events.push(step.event),
             Err(missing) => {
                 found.rows.truncate(start);

@@ -46,6 +46,7 @@ impl<'s, P: Process> StateExpander<'s, P> {
         loop {
             found.rows.clear();
             found.events.clear();
+            found.held_back.iter_mut().for_each(Vec::clear);
             self.collapsed.successors(row, found);
             if found.missing.is_empty() {
                 return;

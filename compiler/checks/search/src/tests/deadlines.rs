@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::Recovery;
-use evc_runtime::{Effects, Fault, Loc, Process, Value};
+use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Site, Value};
 
 use crate::model::{Model, Network, Outputs};
-use crate::property::Invariant;
+use crate::property::{Faults, Invariant};
 use crate::search::breadth_first::{Options, explore};
 use crate::state::State;
 use crate::system::System;
@@ -22,7 +22,7 @@ use crate::timing::Deadlines;
 const ACTIONS: [u64; 4] = [0, 1, 2, 3];
 const POKE: u64 = 4;
 
-/// A process whose offers and sends are random functions of its history, which is short.
+/// A process whose offers, sends and faults are random functions of its history, which is short.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Table {
     own: Loc,
@@ -41,6 +41,9 @@ impl Process for Table {
     type Msg = u64;
 
     fn step(&mut self, msg: u64, fx: &mut Effects<u64>) -> Result<(), Fault> {
+        if self.rng().below(30) == msg {
+            return Err(Fault::new(FaultKind::Raised("drawn".to_owned()), Site::UNKNOWN));
+        }
         if self.history.len() < 3 {
             self.history.push(msg);
             if self.rng().below(2) == 0 {
@@ -109,7 +112,8 @@ fn searched(system: &System<Table>) -> Histories {
         collected.borrow_mut().insert(histories(state));
         true
     });
-    explore(system, &[collect], &Options::SAFE, &mut |_| ControlFlow::Continue(())).unwrap();
+    let options = Options { faults: Faults::Allowed, ..Options::SAFE };
+    explore(system, &[collect], &options, &mut |_| ControlFlow::Continue(())).unwrap();
     found.take()
 }
 

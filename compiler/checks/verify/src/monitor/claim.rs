@@ -9,7 +9,6 @@ use evc_search::{LabelId, Network, Visibility};
 
 use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
-use crate::evidence::Evidence;
 use crate::observations::Observations;
 use crate::task::{Observable, Task};
 
@@ -32,6 +31,8 @@ pub(crate) struct MonitoredClaim {
     applies: bool,
     /// Whether it is known to apply to a run.
     pub(super) is_witnessed: bool,
+    /// Whether some run has each step that it sees, so that one step can be a witness.
+    sees_real_steps: bool,
     /// The classes that it observes.
     pub(crate) observed: Vec<Observed>,
     /// The index of its first class among the classes of all claims.
@@ -46,7 +47,7 @@ pub(crate) struct MonitoredClaim {
     /// out whether it is vacuous.
     pub(crate) is_proved: bool,
     /// Whether it is a liveness property that is left to the search for complete runs.
-    pub(super) is_postponed: bool,
+    pub(crate) is_postponed: bool,
     /// Whether some labels are bad transitions after some residuals.
     has_bad_transitions: bool,
     /// The reason, if its marks cannot decide it.
@@ -77,6 +78,7 @@ impl MonitoredClaim {
                 application: Residuals::new(application, Goal::Complete, APPLICATION_WORK_MAX),
                 applies: false,
                 is_witnessed: false,
+                sees_real_steps: task.takes_computed_steps(),
                 first: 0,
                 headers: task.reference.observed_headers(claim),
                 known: BTreeMap::new(),
@@ -164,7 +166,8 @@ impl MonitoredClaim {
             // If there are too many combinations, the claim is taken to apply to some of them.
             self.applies = self.application.add(applied, LabelId::new(0)).is_err();
             self.check_application();
-            self.is_witnessed |= self.applies && self.application.is_satisfied_by(applied);
+            self.is_witnessed |=
+                self.sees_real_steps && self.applies && self.application.is_satisfied_by(applied);
         }
         Ok([letter, applied])
     }
@@ -244,21 +247,6 @@ impl MonitoredClaim {
             Reading::Complete => true,
             Reading::Causes | Reading::Effects => exchanges,
             Reading::Incomplete => false,
-        }
-    }
-
-    /// The evidence about the claim after a search on `network` has found no violation.
-    pub(crate) fn evidence(&self, network: Network) -> Evidence {
-        match &self.obstacle {
-            Some(obstacle) => Evidence::NeedsCauses(Some(obstacle.clone())),
-            None if self.is_postponed => Evidence::NeedsCompleteRuns,
-            None if !self.is_proved && !self.is_read_exactly(network) => {
-                Evidence::NeedsCauses(None)
-            }
-            None => Evidence::Unviolated {
-                applies: self.applies(),
-                samples: self.violation.samples.clone(),
-            },
         }
     }
 

@@ -1,12 +1,14 @@
 //! The process of a node that turns from the old version to the new one, by an action.
 
+use std::fmt::Display;
 use std::sync::Arc;
 
 use evc_interp::{Machine, Message};
 use evc_reference::upgrade::States;
 use evc_runtime::takeover::Takeover;
 use evc_runtime::upgrade::Plan;
-use evc_runtime::{Effects, Fault, FaultKind, Fixed, Loc, Process, Send, Site, Tok, Value};
+use evc_runtime::{Effects, Fault, FaultKind, Fixed, Header, Loc, Process, Send, Site, Tok, Value};
+use evc_search::Faults;
 
 use super::numbering::Numbering;
 use super::shadow::Shadow;
@@ -23,11 +25,15 @@ pub(crate) struct UpgradingNode {
     machine: Option<Machine>,
     shadow: Option<Machine>,
     token: Token,
+    /// The header of a message that the old version has sent in its last event, that waits at the
+    /// node, and that the new version cannot read. It prevents the takeover.
+    unreadable: Option<Header>,
 }
 
 struct Shared {
     upgrade: Arc<Upgrade>,
     shadow: Option<Arc<Shadow>>,
+    faults: Faults,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -62,6 +68,7 @@ impl UpgradingNode {
         upgrade: &Arc<Upgrade>,
         loc: Loc,
         shadow: Option<&Arc<Shadow>>,
+        faults: Faults,
     ) -> Result<Self, Fault> {
         let is_first =
             upgrade.switch.as_ref().is_some_and(|switch| switch.nodes.first() == Some(&loc));
@@ -70,7 +77,12 @@ impl UpgradingNode {
             machine: upgrade.old.program.at(loc)?,
             shadow: shadow.map(|shadow| shadow.program.at(loc)).transpose()?.flatten(),
             token: if is_first { Token::Here } else { Token::Awaited },
-            shared: Fixed::new(Shared { upgrade: Arc::clone(upgrade), shadow: shadow.cloned() }),
+            unreadable: None,
+            shared: Fixed::new(Shared {
+                upgrade: Arc::clone(upgrade),
+                shadow: shadow.cloned(),
+                faults,
+            }),
             loc,
         })
     }
@@ -123,7 +135,9 @@ impl UpgradingNode {
         if let Some(machine) = self.machine.as_mut().filter(|machine| !machine.halted()) {
             let mut sent = Effects::new();
             machine.step(received, &mut sent)?;
+            let first = fx.sends().len();
             self.sent(sent, fx);
+            self.note_unreadable(&fx.sends()[first..]);
         }
         let (Some(machine), Some(shadow)) = (&mut self.shadow, &self.shared.shadow) else {
             return Ok(());
@@ -138,9 +152,35 @@ impl UpgradingNode {
         Ok(())
     }
 
+    /// Notes the messages of an event that the new version cannot read.
+    ///
+    /// A real node refuses the takeover as long as one of them waits there, as a timer or as a
+    /// message to itself. A takeover may directly follow the event, so the node need not remember
+    /// them for longer. If faults are allowed, the takeover has to succeed in some runs, but the
+    /// node does not know when a timer leaves. It then always succeeds, which only adds runs.
+    fn note_unreadable(&mut self, sends: &[Send<Message>]) {
+        let Shared { upgrade, faults, .. } = &*self.shared;
+        self.unreadable = None;
+        for Send { delay_ms, to, msg } in sends {
+            if self.stage == Stage::New || upgrade.new.numbering.received(msg).is_some() {
+                continue;
+            }
+            let header = upgrade.note_unreadable(msg);
+            if (*delay_ms > 0 || *to == self.loc) && *faults == Faults::Violations {
+                self.unreadable.get_or_insert(header);
+            }
+        }
+    }
+
     /// Turns to the new version, with the state of the old one if there is one.
     fn take_over(&mut self, has_state: bool) -> Result<States, Fault> {
-        let Shared { upgrade, shadow } = &*self.shared;
+        let Shared { upgrade, shadow, .. } = &*self.shared;
+        if let Some(header) = &self.unreadable {
+            return Err(refusal(format_args!(
+                "`{header}` waits at the node, as a timer or a message to itself, and this version \
+                 cannot read it. Keep the message, with all its values, for one more version"
+            )));
+        }
         let installed = upgrade.new.program.at(self.loc)?;
         let mut new = installed.clone();
         if let (Some(old), Some(new), true) = (&self.machine, &mut new, has_state) {
@@ -151,10 +191,7 @@ impl UpgradingNode {
             let plan = Plan::new(&upgrade.old.layout, &upgrade.new.layout, &upgrade.drop);
             let takeover =
                 Takeover { plan: &plan, initial: Some(&initial), is_unchanged: &|_| true };
-            takeover.apply(&state, new).map_err(|refusals| {
-                let reason = format!("the upgrade is refused: {}", refusals[0]);
-                Fault::new(FaultKind::Raised(reason), Site::UNKNOWN)
-            })?;
+            takeover.apply(&state, new).map_err(|refusals| refusal(&refusals[0]))?;
         }
         // A class also has values where no process updates it.
         let values = new.iter().zip(&installed).flat_map(|(new, installed)| {
@@ -187,6 +224,11 @@ impl UpgradingNode {
             None => switch.messages.iter().for_each(|(to, msg)| fx.send_after(1, *to, msg.clone())),
         }
     }
+}
+
+/// The fault of a takeover that a node refuses.
+fn refusal(reason: impl Display) -> Fault {
+    Fault::new(FaultKind::Raised(format!("the upgrade is refused: {reason}")), Site::UNKNOWN)
 }
 
 impl Process for UpgradingNode {

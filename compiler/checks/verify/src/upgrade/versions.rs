@@ -33,6 +33,10 @@ pub struct Upgrade {
     pub(super) variables: Vec<Variable>,
     /// Why observations cannot be trusted, if a step has found a reason.
     doubt: Mutex<Option<String>>,
+    /// The header of each twin, with that of the message that it stands for.
+    pub(super) twins: BTreeMap<Header, Header>,
+    /// The twins that some computed step sends.
+    pub(super) sent_twins: Mutex<BTreeSet<Header>>,
 }
 
 /// One of the versions.
@@ -91,6 +95,7 @@ impl Upgrade {
             headers.iter().position(|known| known == header).expect("it is declared") as u32
         };
         let mut entries = Vec::new();
+        let mut twins = BTreeMap::new();
         for (own, message) in old_table.messages.iter().zip(&old.analysis.hir.messages) {
             let header = &own.header;
             let is_changed = new_table.find(header).is_some_and(|other| other != own);
@@ -100,6 +105,9 @@ impl Upgrade {
                 let tokens = header.tokens().iter().map(|token| token.as_str());
                 let twin = Header::new(["evc", "old"].into_iter().chain(tokens));
                 let is_lossy = !to_common.growth().missing.is_empty();
+                if is_lossy {
+                    twins.insert(twin.clone(), header.clone());
+                }
                 Grown {
                     to_common,
                     from_common,
@@ -130,20 +138,37 @@ impl Upgrade {
         let drop = new.config.drop.clone();
         let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
         let variables = variables(&new.analysis.hir, &system, &changes, &novelties);
-        let old = before;
-        let new = after;
-        let doubt = Mutex::default();
-        Ok(Arc::new(Self { old, new, drop, upgraded, switch, novelties, variables, doubt }))
+        Ok(Arc::new(Self {
+            old: before,
+            new: after,
+            drop,
+            upgraded,
+            switch,
+            novelties,
+            variables,
+            doubt: Mutex::default(),
+            twins,
+            sent_twins: Mutex::default(),
+        }))
     }
 
     /// The messages of both versions.
-    pub(super) fn schema(&self) -> Messages {
+    pub(crate) fn schema(&self) -> Messages {
         self.new.program.schema()
     }
 
     /// The action by which a node turns to the new version.
     pub(crate) fn takeover(&self) -> Message {
         self.upgraded.clone()
+    }
+
+    /// Notes a message that an old node sends and new ones cannot read. Returns the header that
+    /// the old version gives it.
+    pub(super) fn note_unreadable(&self, msg: &Message) -> Header {
+        let header = self.schema().header(msg).clone();
+        let Some(own) = self.twins.get(&header) else { return header };
+        self.sent_twins.lock().unwrap_or_else(PoisonError::into_inner).insert(header);
+        own.clone()
     }
 
     /// Notes why observations cannot be trusted.

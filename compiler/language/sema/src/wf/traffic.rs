@@ -9,6 +9,7 @@ use super::mentions::Mentions;
 use super::own_defs;
 use crate::hir::{Component, DefId, Direction, Expr, ExprKind, Hir, MessageId};
 use crate::problems;
+use crate::ty::{Con, View};
 
 /// Compares the messages that the main class sends and receives with the declarations. Unused
 /// definitions count too, because they are reported themselves. A message that a claim observes has
@@ -113,6 +114,11 @@ impl Traffic {
                 let signs = matches!(component, Component::Sign | Component::SignAll);
                 (if signs { &mut self.signed } else { &mut self.unsigned }).insert(*id);
             }
+            // The header of `Local` is any expression, so it may be that of any such message.
+            ExprKind::Simulated(..) => {
+                let all = (0..hir.messages.len() as u32).map(MessageId);
+                self.received.extend(all.filter(|id| encloses_message(hir, *id)));
+            }
             ExprKind::Msg(id, _) => {
                 self.sent.insert(*id);
                 self.unsigned.insert(*id);
@@ -121,4 +127,11 @@ impl Traffic {
             _ => {}
         });
     }
+}
+
+/// Whether the body of a message has the type `Loc * Msg`.
+fn encloses_message(hir: &Hir, id: MessageId) -> bool {
+    let components = hir.types.components(hir[id].ty);
+    let views: Vec<_> = components.iter().map(|ty| hir.types.view(*ty)).collect();
+    matches!(views[..], [View::Con(Con::Loc, _), View::Con(Con::Msg, _)])
 }

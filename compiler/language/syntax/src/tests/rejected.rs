@@ -351,6 +351,17 @@ fn documentation_inside() {
     );
 }
 
+#[test]
+fn reserved_words_in_handlers() {
+    super::check_all_errors(
+        &[
+            "process P = \\slf. 0 on add slf op n = n ;;",
+            "process P = \\slf. 0 on add slf m n if m then n else 0 ;;",
+        ],
+        expect![[r#""#]],
+    );
+}
+
 /// A word that begins declarations does not end a bracket that is closed behind it.
 #[test]
 fn reserved_words_in_brackets() {

@@ -1,6 +1,6 @@
 //! Records, comprehensions, quantifiers and processes, as other languages write them.
 
-use super::{Allowed, Scene, Trap};
+use super::{Allowed, Scene, Trap, is_word};
 use crate::lexer::Spanned;
 use crate::token::Token;
 
@@ -150,6 +150,12 @@ fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
     let first = scene.before.iter().find(|token| token.1 != Token::Comment)?;
     if first.1 != Token::Process {
+        return None;
+    }
+    // These words begin a body, or the next handler, after a missing `=`.
+    let follows_head =
+        matches!(found, Token::If | Token::Let | Token::LetRec | Token::Case | Token::On);
+    if is_word(&scene.found_name()) && allowed.has("NAME") && !follows_head && !scene.begins_line {
         return None;
     }
     let is_head =
