@@ -20,6 +20,8 @@ pub mod variants;
 
 pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
+pub use protocols::additions::{add_keyed_calls, add_local};
+pub use protocols::keyed::keyed;
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, near_copies, specification, specification_of, substitutions};

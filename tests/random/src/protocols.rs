@@ -6,6 +6,8 @@ use evc_runtime::rng::Rng;
 use crate::bodies::Body;
 use crate::claims::Claims;
 
+pub mod additions;
+pub mod keyed;
 pub mod leases;
 pub mod reducible;
 
@@ -24,6 +26,19 @@ pub struct Protocol {
     pub truths: Option<Vec<bool>>,
     /// The texts of its proofs by their files, that of the specification first.
     pub proofs: Vec<(&'static str, String)>,
+}
+
+impl Protocol {
+    /// Adds declarations before the main class, and a part of that class at all nodes.
+    fn add(&mut self, declarations: &str, part: &str) {
+        let (head, main) = self.specification.rsplit_once("main ").expect("it has a main class");
+        let main = main.trim_end();
+        self.specification = format!("{head}{declarations}main ({main}) || {part} @ nodes\n");
+    }
+}
+
+fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
+    all[rng.below(all.len() as u64) as usize]
 }
 
 /// The messages, in an order in which each leads to later ones if every run is to end.
@@ -75,7 +90,7 @@ impl Writer<'_> {
     }
 
     fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
-        all[self.rng.below(all.len() as u64) as usize]
+        pick(all, self.rng)
     }
 
     fn options(&mut self) -> Vec<String> {

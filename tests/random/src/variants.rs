@@ -43,7 +43,12 @@ pub fn aliased(text: &str, rng: &mut Rng) -> String {
 pub fn respelled(text: &str, rng: &mut Rng) -> String {
     // The part of the sub-processes has the name of the class that spawns them.
     let spawns = |class: &&str| text.contains(&format!("({class} >>="));
-    let classes: Vec<&str> = STATELESS.into_iter().filter(|class| !spawns(class)).collect();
+    let mut classes: Vec<&str> = STATELESS.into_iter().filter(|class| !spawns(class)).collect();
+    // The part of a `Once` or `until` in the main class may be named after the classes inside it.
+    let (_, main) = text.rsplit_once("main ").expect("it has a main class");
+    if main.contains("Once (") || main.contains(" until ") {
+        classes.clear();
+    }
     let mut text = rename(text, &classes, rng);
     for [one, other] in SYNONYMS.into_iter().filter(|_| rng.below(2) == 0) {
         text = text.replace(one, other);
@@ -79,16 +84,39 @@ pub fn with_other_state(text: &str, rng: &mut Rng) -> String {
 /// A text that only includes a specification from the file `part.evml`, under another name. A
 /// second copy may follow, which does not run.
 pub fn including(text: &str, rng: &mut Rng) -> String {
+    let has_idle_copy = is_inert(text) && rng.below(3) > 0;
+    let file = ["part", "\"part.evml\""][rng.below(2) as usize];
+    let idle = has_idle_copy.then_some((file, IDLE_COPY));
+    with_includes(text, [(file, "one")].into_iter().chain(idle), "one_main")
+}
+
+/// Two versions of a text that includes a specification twice, if it can be. The second copy is a
+/// part of the main class, but runs at no node. The old version takes it from `old_part.evml`.
+pub fn including_twice(text: &str) -> Option<[String; 2]> {
+    let main = format!("one_main || {IDLE_COPY}_main @ {{}}");
+    let version = |file| with_includes(text, [("part", "one"), (file, IDLE_COPY)], &main);
+    is_inert(text).then(|| ["old_part", "part"].map(version))
+}
+
+/// Whether a copy of a specification has no effect unless its main class runs. Actions and
+/// assumptions hold anyway.
+fn is_inert(text: &str) -> bool {
+    !["\nenable ", "\nassume "].iter().any(|word| text.contains(word))
+}
+
+/// A text with the parameters of a specification, and includes of it: each a file with a name.
+fn with_includes<'a>(
+    text: &str,
+    copies: impl IntoIterator<Item = (&'a str, &'a str)>,
+    main: &str,
+) -> String {
     let parameters: Vec<&str> = text.lines().filter(|it| it.starts_with("parameter ")).collect();
     let names = parameters.iter().filter_map(|line| line.split(' ').nth(1));
     let arguments: Vec<String> = names.map(|name| format!("{name} = {name}")).collect();
-    // The actions and assumptions of a copy hold even if its main class does not run.
-    let is_inert = !["\nenable ", "\nassume "].iter().any(|word| text.contains(word));
-    let copies: &[&str] = if is_inert && rng.below(3) > 0 { &["one", IDLE_COPY] } else { &["one"] };
-    let file = ["part", "\"part.evml\""][rng.below(2) as usize];
-    let include = |copy| format!("include {file} as {copy} where {}\n", arguments.join(" and "));
-    let includes: String = copies.iter().map(include).collect();
-    format!("specification whole\n{}\n{includes}main one_main\n", parameters.join("\n"))
+    let arguments = arguments.join(" and ");
+    let include = |(file, copy)| format!("include {file} as {copy} where {arguments}\n");
+    let includes: String = copies.into_iter().map(include).collect();
+    format!("specification whole\n{}\n{includes}main {main}\n", parameters.join("\n"))
 }
 
 /// Two versions of a specification. The newer has appended a constructor or a field to a message.
@@ -111,14 +139,17 @@ pub fn grown(text: &str, rng: &mut Rng) -> Growth {
             "{head}data Kind = Zero of Unit | Some of Int{constructor}\n\
              internal wide : {{kind : Kind; sender : Loc{field}}}\n\
              let plain n = if n = 0 then Zero () else Some n ;;\n\
-             class Tell = (\\slf. \\n. {{wide'send (next slf) {{{body}}}}}) o go'base ;;\n\
+             class Tell = (\\slf. \\n. {{wide'send (next slf) {{{body}}} | true}}) o go'base ;;\n\
              let number kind = {number}if is_Some kind then get_Some kind else 0 ;;\n\
              class Hear = (\\slf. \\it. {{{heard} (number it.kind)}}) o wide'base ;;\n\
              output echo : Int\n\
              class Echo = (\\slf. \\it. {{echo'send bob (number it.kind) | true}}) o wide'base ;;\n\
              let quiet : Prop = forall e : Event. forall n : Int. \
              echo'base observes n @ e => n <> {loud} ;;\n\
-             guarantee quiet\n\
+             class Heard = (\\slf. \\it. {{number it.kind}}) o wide'base ;;\n\
+             let unheard : Prop = forall e : Event. forall n : Int. \
+             Heard observes n @ e => n <> {loud} ;;\n\
+             guarantee quiet unheard\n\
              main ({}) || (Tell || Hear || Echo) @ nodes\n",
             main.trim_end()
         )
@@ -139,9 +170,10 @@ pub fn grown(text: &str, rng: &mut Rng) -> Growth {
     Growth { old: version("", "", usual, ""), new, is_lossy }
 }
 
-/// A [grown] text that never violates the claim about the further message.
+/// A [grown] text that never violates the claims about the further message.
 pub fn silenced(text: &str) -> String {
-    text.replace("(number it.kind) | true}", "(number it.kind) | false}")
+    let text = text.replace("(number it.kind) | true}", "(number it.kind) | false}");
+    text.replace("} | true}) o go'base", "} | false}) o go'base")
 }
 
 /// Gives most of these classes other names.

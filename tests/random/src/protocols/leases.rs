@@ -2,11 +2,7 @@
 
 use evc_runtime::rng::Rng;
 
-use super::Protocol;
-
-fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
-    all[rng.below(all.len() as u64) as usize]
-}
+use super::{Protocol, pick};
 
 /// Adds a process to a [random protocol](super::protocol) that holds and grants leases. Its
 /// messages lead to the other classes, so the claims of the protocol depend on their order.
@@ -30,6 +26,8 @@ pub fn add_leases(protocol: &mut Protocol, rng: &mut Rng) {
     let trust = pick(&["10", "20", "20"], rng);
     // Many timers are longer than the deadline, but by less than the drift.
     let honour = pick(&["10", "11", "20", "21", "21", "22", "23", "30", "10..30", "21..30"], rng);
+    let has_faults = rng.below(4) == 0;
+    let still_holds = if has_faults { "0 / (l.round - 1) > 0" } else { "false" };
     let mut text = format!(
         "action lapse : Int\n\
          action release : Int\n\
@@ -39,7 +37,7 @@ pub fn add_leases(protocol: &mut Protocol, rng: &mut Rng) {
          ({{l with holds := true; round := l.round + 1}}, {{x'send (next slf) l.round}})\n\
          else (l, {{}})\n\
          on x slf n l = if l.left > 0 then {{l with granted := {grant}}} else l\n\
-         on lapse slf n l = ({{l with holds := false}}, {lapsed})\n\
+         on lapse slf n l = ({{l with holds := {still_holds}}}, {lapsed})\n\
          on release slf n l = ({{l with granted := 0; left := l.left - 1}}, {released}) ;;\n\
          enable lapse within {trust} from (\\slf. \\l. {{l.round | l.holds}}) o Leases'memory ;;\n\
          enable release after {honour} from\n\
@@ -53,10 +51,9 @@ pub fn add_leases(protocol: &mut Protocol, rng: &mut Rng) {
              (\\slf. \\l. {{l.granted | l.granted > 0, l.round > 0}}) o Leases'memory ;;\n"
         );
     }
-    let specification = &mut protocol.specification;
-    let main = specification.rfind("main ").expect("it has a main class");
-    let others = specification.split_off(main);
-    let others = others["main ".len()..].trim_end();
-    *specification += &format!("{text}main ({others}) || Leases @ nodes\n");
+    protocol.add(&text, "Leases");
+    if has_faults && !protocol.options.iter().any(|option| option == "--allow-faults") {
+        protocol.options.push("--allow-faults".to_owned());
+    }
     protocol.options.extend(["--drift", pick(&["0", "10", "50", "50"], rng)].map(str::to_owned));
 }

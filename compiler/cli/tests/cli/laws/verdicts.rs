@@ -19,18 +19,24 @@ use evc_random::{Protocol, formulas, protocol, reducible};
 use evc_runtime::rng::Rng;
 
 use self::case::{Case, Compared};
-use self::laws::{Input, LAWS};
+use self::input::Input;
+use self::laws::LAWS;
 use super::campaign::{self, now};
 use crate::solver::has_solver;
 
+mod arguments;
 mod case;
+mod contexts;
 mod deadlines;
 mod fairness;
+mod input;
+mod interruption;
 mod laws;
 mod lemmas;
 mod mixed;
 mod options;
 mod oracle;
+mod pairs;
 mod reductions;
 mod relations;
 mod translation;
@@ -50,7 +56,8 @@ struct Comparison {
 }
 
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
-const RELATIONS: Comparison = Comparison { generate: protocol, compare: relations::check };
+const RELATIONS: Comparison =
+    Comparison { generate: contexts::protocol, compare: relations::check };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
@@ -59,6 +66,10 @@ const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS
 const LEMMAS: Comparison = Comparison { generate: with_proof, compare: lemmas::twins };
 const FAIRNESS: Comparison =
     Comparison { generate: fairness::protocol, compare: fairness::verdicts };
+const FAIRNESS_WITH_DEADLINES: Comparison =
+    Comparison { compare: fairness::beside_deadlines, ..FAIRNESS };
+const ARGUMENTS: Comparison =
+    Comparison { generate: evc_random::keyed, compare: arguments::truths };
 const DEADLINES: Comparison =
     Comparison { generate: deadlines::protocol, compare: deadlines::simulations };
 const RELATIONS_OF_DEADLINES: Comparison =
@@ -133,6 +144,11 @@ fn compare_with(
 mod first_seed {
     use super::*;
 
+    const FIRST_LAW: Comparison = Comparison {
+        generate: protocol,
+        compare: |case| relations::check_some(case, |at| at == 0),
+    };
+
     /// Compares protocols until one of them has a verdict.
     fn compare_first(folder: &str, comparison: Comparison) {
         let has_verdict = |seed| {
@@ -155,7 +171,7 @@ mod first_seed {
     tests! {
         deadlines: DEADLINES,
         fairness: FAIRNESS,
-        laws: RELATIONS,
+        laws: FIRST_LAW,
         monitors: MONITORS,
         reductions: REDUCTIONS,
         residuals: RESIDUALS,
@@ -206,13 +222,48 @@ fn no_run_has_what_never_happens() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn laws_hold() {
-    let tally = compare(0..2 * PROTOCOLS, "laws", RELATIONS);
+#[ignore = "long"]
+fn each_law_compares_a_violation() {
+    let tally = compare(0..4 * PROTOCOLS, "laws", RELATIONS);
     assert_eq!(tally.differences, 0, "see above");
     for law in LAWS {
         let compared = format!("{}: {}", law.name, relations::VIOLATED);
         assert!(tally.verdicts.contains_key(&compared), "{compared}: {tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn laws_hold_for_each_pair_of_features() {
+    let folder = std::env::temp_dir().join(format!("evc-pairs-{}", std::process::id()));
+    for pairs::Drawn { seed, index } in pairs::cover() {
+        let input = Input::new(contexts::protocol(&mut Rng::new(seed)));
+        let case = Case::new(input, seed, &folder.join(seed.to_string()));
+        let compared = relations::check_some(&case, |at| at == index);
+        compared.unwrap_or_else(|difference| panic!("seed {seed}: {difference}"));
+    }
+    fs::remove_dir_all(folder).expect("the files are there");
+}
+
+#[test]
+#[ignore = "slow"]
+fn verdicts_on_claims_with_class_arguments_are_true() {
+    let tally = compare(0..PROTOCOLS / 2, "arguments", ARGUMENTS);
+    assert_eq!(tally.differences, 0, "see above");
+    for claim in ["now", "later", "early"] {
+        for verdict in [relations::VERIFIED, relations::VIOLATED] {
+            assert!(tally.verdicts.contains_key(&format!("{claim}: {verdict}")), "{tally:?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_deadline_that_changes_nothing_changes_no_fair_run() {
+    let tally = compare(0..2 * PROTOCOLS, "beside-deadlines", FAIRNESS_WITH_DEADLINES);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in [relations::VERIFIED, relations::VIOLATED] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
     }
 }
 
@@ -348,6 +399,18 @@ fn verdicts_for_long() {
 #[ignore = "campaign"]
 fn fairness_for_long() {
     compare_for_long("fairness-for-long", FAIRNESS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn fairness_with_deadlines_for_long() {
+    compare_for_long("fairness-with-deadlines-for-long", FAIRNESS_WITH_DEADLINES);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn arguments_for_long() {
+    compare_for_long("arguments-for-long", ARGUMENTS);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::laws::Input;
+use super::input::Input;
 
 /// The options of each search, unless it has its own. With these limits each protocol takes little
 /// time. The final random runs would hide mistakes of the search.
@@ -30,13 +30,14 @@ impl Case {
     pub fn written(self) -> Self {
         fs::create_dir_all(&self.folder).expect("the folder for temporary files can be written");
         let write = |name, text| fs::write(self.path(name), text).expect("the folder is there");
-        let Input { protocol, old, part } = &self.input;
+        let Input { protocol, old, part, old_part } = &self.input;
         write("f.evml", &protocol.specification);
         write("f.toml", &protocol.configuration);
         protocol.refined.iter().for_each(|text| write("g.evml", text));
         protocol.proofs.iter().for_each(|(name, text)| write(name, text));
         old.iter().for_each(|text| write("old.evml", text));
         part.iter().for_each(|text| write("part.evml", text));
+        old_part.iter().for_each(|text| write("old_part.evml", text));
         self
     }
 

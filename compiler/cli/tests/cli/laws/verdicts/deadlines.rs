@@ -16,7 +16,7 @@ use evc_runtime::{Header, Loc, Schema, Value};
 use evc_search::{Choice, Deadlines, Model, Network, Outputs, System};
 
 use super::case::{Case, Compared};
-use super::laws::Input;
+use super::input::Input;
 use super::verification::{Verification, told};
 
 /// The number of simulations of each protocol, and their greatest number of steps.

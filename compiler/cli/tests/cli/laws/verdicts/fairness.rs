@@ -11,6 +11,8 @@ use evc_search::Choice;
 use evc_verify::{End, Found, Status};
 
 use super::case::{Case, Compared};
+use super::laws::Relation;
+use super::relations::compare;
 use super::verification::Verification;
 
 /// The names of the nodes.
@@ -242,6 +244,17 @@ impl Table {
 /// The protocol of a random table.
 pub fn protocol(rng: &mut Rng) -> Protocol {
     Table::draw(rng).protocol()
+}
+
+/// Compares the verdicts on the protocol of a table with those that it gets beside a deadline and a
+/// timer that change nothing. The timer of one node makes the deadline of the other due.
+pub fn beside_deadlines(case: &Case) -> Compared<Vec<String>> {
+    let unrelated = "action beat : Unit\naction check : Unit\n\
+                     enable beat within 100 from (\\slf. \\s. {()}) o P'memory ;;\n\
+                     enable check after 1000 from (\\slf. \\s. {()}) o P'memory ;;\nmain ";
+    let text = case.input.protocol.specification.replace("main ", unrelated);
+    let second = case.variant(case.input.with_text(text), "deadlines");
+    Ok(compare(case, &second, Relation::Same)?.into_iter().map(str::to_owned).collect())
 }
 
 /// The word for a claim that holds, and would not if all fairness were weak.

@@ -1,18 +1,10 @@
 //! Laws: pairs of verifications whose verdicts are related, whatever the protocol does. They need
 //! no oracle, so they reach liars, upgrades and systems with too many runs to list.
 
-use evc_random::{Protocol, add_leases, variants};
+use evc_random::{add_leases, variants};
 use evc_runtime::rng::Rng;
 
-/// The input of `evc verify`.
-#[derive(Clone)]
-pub struct Input {
-    pub protocol: Protocol,
-    /// The text for `--from`.
-    pub old: Option<String>,
-    /// The text that the specification includes.
-    pub part: Option<String>,
-}
+use super::input::Input;
 
 /// How the verdicts on a claim in two verifications are related.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -28,6 +20,8 @@ pub enum Relation {
     Liar(&'static str),
     /// The second searches for `goal`, and reaches it just if the first violates `avoided`.
     Goal,
+    /// A supervisor ends the second at some call. It then does not verify what the first violates.
+    Interrupted,
 }
 
 /// An instance of a law.
@@ -47,7 +41,7 @@ pub struct Law {
 /// The law that few claims fall under.
 pub const LIAR: Law = Law { name: "a liar", instance: liar };
 
-pub const LAWS: [Law; 18] = [
+pub const LAWS: [Law; 21] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
     Law { name: "more clients", instance: more_clients },
@@ -59,81 +53,19 @@ pub const LAWS: [Law; 18] = [
     Law { name: "aliases", instance: aliases },
     Law { name: "an include", instance: include },
     Law { name: "another search", instance: another_search },
+    Law { name: "no reductions", instance: no_reductions },
+    Law { name: "an interruption", instance: interruption },
     Law { name: "mixed runs", instance: mixed_runs },
     Law { name: "a limit", instance: limit },
     Law { name: "a goal", instance: goal },
     Law { name: "an upgrade without change", instance: upgrade_without_change },
     Law { name: "an upgrade at once", instance: upgrade_at_once },
     Law { name: "an upgrade that waits", instance: upgrade_that_waits },
+    Law { name: "an upgrade of another copy", instance: upgrade_of_another_copy },
     Law { name: "a message that grows", instance: growth },
 ];
 
-impl Input {
-    /// The input of a protocol in one text.
-    pub fn new(protocol: Protocol) -> Self {
-        Self { protocol, old: None, part: None }
-    }
-
-    /// The value of an option; empty for a flag.
-    pub fn option(&self, name: &str) -> Option<&str> {
-        let mut words = self.protocol.options.iter().skip_while(|word| *word != name);
-        words.next()?;
-        Some(words.next().filter(|word| !word.starts_with("--")).map_or("", String::as_str))
-    }
-
-    fn without(&self, name: &str) -> Self {
-        let mut input = self.clone();
-        let options = &mut input.protocol.options;
-        if let Some(at) = options.iter().position(|word| word == name) {
-            options.drain(at..=at + usize::from(self.option(name) != Some("")));
-        }
-        input
-    }
-
-    /// This input with an option; a flag has an empty value.
-    fn with(&self, name: &str, value: &str) -> Self {
-        let mut input = self.without(name);
-        let words = [name, value].into_iter().filter(|word| !word.is_empty());
-        input.protocol.options.extend(words.map(str::to_owned));
-        input
-    }
-
-    fn with_text(&self, specification: String) -> Self {
-        Self::new(Protocol { specification, ..self.protocol.clone() })
-    }
-
-    /// This input with more text in the configuration, before a table.
-    fn configured(&self, text: &str, table: &str) -> Self {
-        let mut input = self.clone();
-        let configuration = &mut input.protocol.configuration;
-        configuration.insert_str(configuration.find(table).expect("it has this table"), text);
-        input
-    }
-
-    /// This input with any delays and without liars, which other options need.
-    pub fn plain(&self) -> Self {
-        self.without("--delays").honest()
-    }
-
-    fn honest(&self) -> Self {
-        self.without("--byzantine").without("--lies")
-    }
-
-    fn is_timed(&self) -> bool {
-        self.option("--delays").is_some()
-    }
-
-    /// The relation to an input with more runs. More runs can be more ways to fulfil a promise, and
-    /// fewer messages that exceed `--copies`.
-    fn wider(&self) -> Relation {
-        match self.option("--promises").or(self.option("--copies")) {
-            Some(_) => Relation::MorePrefixes,
-            None => Relation::MoreRuns,
-        }
-    }
-}
-
-fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
+pub fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
     all[rng.below(all.len() as u64) as usize]
 }
 
@@ -141,8 +73,14 @@ fn same(first: Input, second: Input) -> Option<Instance> {
     Some(Instance { first, second, relation: Relation::Same })
 }
 
+/// The instance for a second input with more runs. More runs can be more ways to fulfil a promise,
+/// and fewer messages that exceed `--copies`.
 fn wider(first: Input, second: Input) -> Option<Instance> {
-    Some(Instance { relation: first.wider(), first, second })
+    let relation = match first.option("--promises").or(first.option("--copies")) {
+        Some(_) => Relation::MorePrefixes,
+        None => Relation::MoreRuns,
+    };
+    Some(Instance { first, second, relation })
 }
 
 fn more_failures(input: &Input, rng: &mut Rng) -> Option<Instance> {
@@ -246,6 +184,15 @@ fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
     same(first, second)
 }
 
+fn no_reductions(input: &Input, _: &mut Rng) -> Option<Instance> {
+    same(input.with("--plain", ""), input.clone())
+}
+
+fn interruption(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let second = if rng.below(2) == 0 { input.with("--plain", "") } else { input.clone() };
+    Some(Instance { first: input.clone(), second, relation: Relation::Interrupted })
+}
+
 /// Mixed runs stay within the scope, so they violate no claim that a search verifies.
 fn mixed_runs(input: &Input, rng: &mut Rng) -> Option<Instance> {
     // With liars, they have other values than the search.
@@ -296,6 +243,16 @@ fn upgrade_that_waits(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let first = second.with_text(old.clone());
     let second = Input { old: Some(old), ..second };
     Some(Instance { first, second, relation: Relation::MorePrefixes })
+}
+
+/// A file is included twice, and only the copy that does not run changes.
+fn upgrade_of_another_copy(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let part = &input.protocol.specification;
+    let [old, new] = variants::including_twice(part)?;
+    let first = input.plain().with("--runs", "20").with_text(new);
+    let first = Input { part: Some(part.clone()), ..first };
+    let old_part = Some(variants::with_other_state(part, rng));
+    same(first.clone(), Input { old: Some(old), old_part, ..first })
 }
 
 /// An appended constructor or field changes no verdict, unless nodes without it miss values

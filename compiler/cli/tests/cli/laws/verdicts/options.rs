@@ -9,7 +9,7 @@ use evc_random::protocol;
 use evc_runtime::rng::Rng;
 
 use super::case::Case;
-use super::laws::Input;
+use super::input::Input;
 use super::relations::draw;
 use super::witnesses::PLAIN;
 

@@ -6,8 +6,11 @@ use evc_runtime::rng::Rng;
 use evc_verify::{Conclusion, End, Findings, Found};
 
 use super::case::{Case, Compared};
-use super::laws::{Input, Instance, LAWS, LIAR, Law, Relation};
+use super::input::Input;
+use super::laws::{Instance, LAWS, LIAR, Law, Relation};
 use super::verification::Verification;
+use super::witnesses::{follows_from_further_lies, has_more_places};
+use super::{contexts, interruption};
 
 /// The number of laws that are drawn for each protocol.
 const LAWS_DRAWN: usize = 3;
@@ -21,13 +24,20 @@ pub fn draw(input: &Input, seed: u64) -> Vec<(Law, Instance)> {
     let mut laws: Vec<Law> =
         (0..LAWS_DRAWN).map(|_| LAWS[rng.below(LAWS.len() as u64) as usize]).collect();
     laws.push(LIAR);
-    laws.into_iter().filter_map(|law| Some((law, (law.instance)(input, rng)?))).collect()
+    let instance = |law: Law| Some((law, contexts::add((law.instance)(input, rng)?, rng)));
+    laws.into_iter().filter_map(instance).collect()
 }
 
 /// Checks some laws for a protocol. Returns the law and the verdicts for each comparison.
 pub fn check(case: &Case) -> Compared<Vec<String>> {
+    check_some(case, |_| true)
+}
+
+/// The same for those of the laws whose indices meet a condition.
+pub fn check_some(case: &Case, is_wanted: impl Fn(usize) -> bool) -> Compared<Vec<String>> {
     let mut words = Vec::new();
-    for (at, (law, instance)) in draw(&case.input, case.seed).into_iter().enumerate() {
+    let drawn = draw(&case.input, case.seed).into_iter().enumerate();
+    for (at, (law, instance)) in drawn.filter(|(at, _)| is_wanted(*at)) {
         let Instance { first, second, relation } = instance;
         let first = case.variant(first, &format!("{at}-first"));
         let second = case.variant(second, &format!("{at}-second"));
@@ -41,7 +51,8 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
 }
 
 /// Compares the verdicts on each claim. Returns the second verdict wherever the first restricts it.
-fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'static str>> {
+pub fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'static str>> {
+    let seed = first.seed;
     let prepare = |case: &Case| match Verification::new(case, &[]) {
         Err(why) if UNSTORABLE.iter().any(|reason| why.contains(reason)) => Ok(None),
         prepared => prepared.map(Some),
@@ -49,16 +60,19 @@ fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'st
     let Some((first, second)) = prepare(first)?.zip(prepare(second)?) else {
         return Ok(vec!["refused"]);
     };
-    let is_idle = |claim: &Claim| second.reference.name(*claim).starts_with(variants::IDLE_COPY);
-    let counterparts = second.claims.iter().copied().filter(|claim| !is_idle(claim));
-    let mut pairs: Vec<(Claim, Claim)> = first.claims.iter().copied().zip(counterparts).collect();
+    let running = |Verification { reference, claims, .. }: &Verification| {
+        let is_idle = |claim: &Claim| reference.name(*claim).starts_with(variants::IDLE_COPY);
+        claims.iter().copied().filter(|claim| !is_idle(claim)).collect::<Vec<_>>()
+    };
+    let mut pairs: Vec<(Claim, Claim)> =
+        running(&first).into_iter().zip(running(&second)).collect();
     if relation == Relation::Goal {
         pairs = vec![(first.reference.claim("avoided").expect("it is defined"), second.claims[0])];
     }
     let mut verdicts = Vec::new();
     for (claim, counterpart) in pairs {
         let name = first.reference.name(claim);
-        if matches!(relation, Relation::Liar(_)) && !name.starts_with("local") {
+        if matches!(relation, Relation::Liar(_)) && !name.contains("local") {
             continue;
         }
         let own = first.search(&[claim])?;
@@ -71,23 +85,39 @@ fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<&'st
         if !is_restricted {
             continue;
         }
-        let other = second.search(&[counterpart])?;
-        let both = [verdict(&own), verdict(&other)];
-        // Random runs also try the values that a search has not met.
-        let is_further_value = second.scope.bounds.runs > 0 && own.claims[0].status.is_sampled();
-        if both[1] != OPEN && both[0] != both[1] && !is_further_value {
-            return Err(format!("{name} is first {}, then {}", both[0], both[1]));
+        let others = match relation {
+            Relation::Interrupted => interruption::findings(&second, counterpart, seed)?,
+            _ => vec![second.search(&[counterpart])?],
+        };
+        for other in &others {
+            let both = [verdict(&own), verdict(other)];
+            // Random runs also try the values that a search has not met.
+            let is_further_value = second.scope.bounds.runs > 0
+                && [&own, other].iter().any(|findings| findings.claims[0].status.is_sampled());
+            let is_further_lie =
+                needs_further_lies(&own, other, &second) || needs_further_lies(other, &own, &first);
+            if both[1] != OPEN && both[0] != both[1] && !is_further_value && !is_further_lie {
+                return Err(format!("{name} is first {}, then {}", both[0], both[1]));
+            }
         }
-        verdicts.push(both[1]);
+        verdicts.push(verdict(&others[0]));
     }
     Ok(verdicts)
+}
+
+/// Whether a counterexample needs lies that the other findings say they do not cover.
+fn needs_further_lies(violated: &Findings, other: &Findings, of: &Verification) -> bool {
+    let is_plain = of.scope.bounds.reductions.is_empty();
+    verdict(violated) == VIOLATED
+        && (has_more_places(violated, other)
+            || is_plain && follows_from_further_lies(violated, other))
 }
 
 /// Whether the second verification has a counterexample like that of the first.
 fn carries_over(found: &Found, relation: Relation) -> bool {
     let (_, violation) = found.claim.as_ref().expect("it violates a claim");
     match relation {
-        Relation::Same | Relation::Goal | Relation::MoreRuns => true,
+        Relation::Same | Relation::Goal | Relation::Interrupted | Relation::MoreRuns => true,
         Relation::MorePrefixes => found.end == End::Any,
         Relation::Liar(liar) => {
             violation.sightings.iter().all(|sighting| sighting.event.loc.name() != liar)

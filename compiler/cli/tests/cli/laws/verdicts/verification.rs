@@ -7,7 +7,7 @@ use evc_api::{Disk, Error, Host, Specification};
 use evc_interp::Program;
 use evc_options::verify::Arguments;
 use evc_reference::{Claim, Reference};
-use evc_verify::{Findings, Scope};
+use evc_verify::{Findings, Scope, Supervisor};
 
 use super::case::{Case, Compared};
 use crate::laws::arguments::parse;
@@ -58,9 +58,13 @@ impl Verification {
 
     /// The findings for some claims.
     pub fn search(&self, claims: &[Claim]) -> Compared<Findings> {
+        self.supervised(claims, &*self.host.supervisor(&self.scope.bounds))
+    }
+
+    /// The same with another supervisor.
+    pub fn supervised(&self, claims: &[Claim], supervisor: &dyn Supervisor) -> Compared<Findings> {
         let Self { host, scope, reference, .. } = self;
-        let supervisor = host.supervisor(&scope.bounds);
-        let found = find(scope, reference, claims, Engine::Interp, &*supervisor, host);
+        let found = find(scope, reference, claims, Engine::Interp, supervisor, host);
         let findings = found.map_err(told)?;
         if let Some(Err(miscompilation)) = &findings.confirmation {
             return Err(miscompilation.to_string());

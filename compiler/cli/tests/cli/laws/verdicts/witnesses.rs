@@ -6,10 +6,10 @@ use evc_prove::{Program, Solver, Task, Verdict, prove};
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_search::{Choice, Keeping, Lie, Network, Stops};
-use evc_verify::{End, Environment, Findings, Length, Scope, Status};
+use evc_verify::{End, Environment, Findings, Length, Lying, Scope, Status};
 
 use super::case::{Case, Compared};
-use super::laws::Input;
+use super::input::Input;
 use super::oracle::{Runs, Witness, random_traces};
 use super::relations::{VIOLATED, verdict};
 use super::translation;
@@ -247,6 +247,7 @@ pub fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     });
     match lengths {
         _ if follows_from_further_lies(reduced, plain) => Ok(()),
+        _ if has_more_places(reduced, plain) || has_more_places(plain, reduced) => Ok(()),
         _ if contradict(&reduced.claims[0].status, &plain.claims[0].status) => {
             Err(format!("with and without reductions {words:?}"))
         }
@@ -257,10 +258,17 @@ pub fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     }
 }
 
+/// Whether only the first findings cover lies with the values of other places. A limit may have
+/// ended the search with these lies for the second.
+pub fn has_more_places(one: &Findings, other: &Findings) -> bool {
+    let places = [one, other].map(|it| it.lying.as_ref().map(Lying::uses_other_places));
+    places == [Some(true), Some(false)]
+}
+
 /// Whether a verdict is due to lies that the plain search does not try: such lies are in the
 /// counterexample, or may make a claim apply. Reductions take values from the analysis of single
 /// processes, which finds more values than occur in runs.
-fn follows_from_further_lies(reduced: &Findings, plain: &Findings) -> bool {
+pub fn follows_from_further_lies(reduced: &Findings, plain: &Findings) -> bool {
     let (Some(all), Some(tried)) = (&reduced.lies, &plain.lies) else { return false };
     let is_further = |told: &Lie<Message>| {
         !tried.all().iter().any(|(lie, _)| lie.to == told.to && tried.stands_for(lie, &told.msg))

@@ -1,0 +1,29 @@
+//! Claims with class arguments whose truth is known, with and without reductions, and with a
+//! supervisor that ends the work.
+
+use super::case::{Case, Compared};
+use super::interruption;
+use super::relations::{VERIFIED, VIOLATED, verdict};
+use super::verification::Verification;
+use super::witnesses::PLAIN;
+
+/// Compares the verdicts with the truths, and returns those of the searches that have ended.
+pub fn truths(case: &Case) -> Compared<Vec<String>> {
+    let truths = case.input.protocol.truths.as_ref().expect("the generator knows them");
+    let options = if case.seed % 4 == 3 { PLAIN } else { &[] };
+    let verification = Verification::new(case, options)?;
+    let mut words = Vec::new();
+    for (claim, holds) in verification.claims.iter().zip(truths) {
+        let name = verification.reference.name(*claim);
+        let all = interruption::findings(&verification, *claim, case.seed)?;
+        let wrong = if *holds { VIOLATED } else { VERIFIED };
+        if let Some(at) = all.iter().position(|findings| verdict(findings) == wrong) {
+            let when = if at == 0 { "" } else { " after an interruption" };
+            return Err(format!(
+                "{name} is {holds}, but {wrong}{when}; further options: {options:?}"
+            ));
+        }
+        words.push(format!("{name}: {}", verdict(&all[0])));
+    }
+    Ok(words)
+}

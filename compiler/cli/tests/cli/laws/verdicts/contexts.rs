@@ -1,0 +1,71 @@
+//! Contexts: features that both verifications of a law get, so that the law meets them. A context
+//! changes no verdict, or only leaves it open.
+
+use evc_random::{Protocol, add_keyed_calls, add_leases, add_local, variants};
+use evc_runtime::rng::Rng;
+
+use super::input::Input;
+use super::laws::{Instance, Relation, pick};
+
+/// A random protocol, which may also have deadlines, `Local`, and calls with keys.
+pub fn protocol(rng: &mut Rng) -> Protocol {
+    let mut protocol = evc_random::protocol(rng);
+    if rng.below(3) == 0 {
+        protocol = Input::new(protocol).without("--delays").protocol;
+        add_leases(&mut protocol, rng);
+    }
+    for add in [add_local, add_keyed_calls] {
+        if rng.below(4) == 0 {
+            add(&mut protocol, rng);
+        }
+    }
+    protocol
+}
+
+/// An instance of a law in some random contexts.
+pub fn add(mut instance: Instance, rng: &mut Rng) -> Instance {
+    for context in [included, upgraded] {
+        if rng.below(4) == 0 {
+            context(&mut instance, rng);
+        }
+    }
+    for (name, values) in
+        [("--max-states", &["60", "300"][..]), ("--depth", &["6", "12"]), ("--memory", &["1"])]
+    {
+        let value = pick(values, rng);
+        let is_drawn = rng.below(8) == 0;
+        for input in [&mut instance.first, &mut instance.second] {
+            if is_drawn && input.option(name).is_none() && input.option("--search").is_none() {
+                *input = input.with(name, value);
+            }
+        }
+    }
+    instance
+}
+
+/// Moves each text into a file that another one includes.
+fn included(Instance { first, second, relation }: &mut Instance, rng: &mut Rng) {
+    // The options of a goal have names without the prefix of the include.
+    if *relation == Relation::Goal || first.part.is_some() || second.part.is_some() {
+        return;
+    }
+    // Only the second text may have actions, and then it allows no second copy.
+    let whole = variants::including(&second.protocol.specification, rng);
+    for input in [first, second] {
+        input.part = Some(std::mem::replace(&mut input.protocol.specification, whole.clone()));
+        let old_whole = whole.replace("part", "old_part");
+        input.old_part = input.old.as_mut().map(|old| std::mem::replace(old, old_whole));
+    }
+}
+
+/// Lets the nodes of each verification turn from its text to the same one.
+fn upgraded(Instance { first, second, .. }: &mut Instance, _: &mut Rng) {
+    let allows = |input: &Input| {
+        input.old.is_none() && !input.is_timed() && input.option("--byzantine").is_none()
+    };
+    if allows(first) && allows(second) {
+        for input in [first, second] {
+            input.old = Some(input.protocol.specification.clone());
+        }
+    }
+}
