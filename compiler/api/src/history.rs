@@ -1,11 +1,12 @@
 //! Histories as Jepsen records them: whether they are linearizable.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use evc_base::counted;
 use evc_chart::intervals::{self, Interval};
 use evc_driver::Files;
-use evc_history::{Call, History, Verdict, Witness};
+use evc_history::{Call, History, Process, Text, Verdict, Witness};
 use serde::Serialize;
 
 use crate::answer::Answer;
@@ -21,10 +22,22 @@ const BYTES_MAX: usize = 128 << 20;
 /// The greatest number of uncertain calls that a violation shows: the latest ones.
 const OTHERS_MAX: usize = 6;
 
+/// What a user says about a history. The default leaves it to evc, whose report says what it took.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Settings {
+    /// Whether values have the form `[KEY VALUE]`.
+    pub has_keys_in_values: Option<bool>,
+    /// The first value of each key in EDN, if that is not `nil` or the empty string.
+    pub initial: Option<String>,
+}
+
 /// The result for a history.
 pub struct Report {
     file: String,
     object: Object,
+    settings: Settings,
+    first: Option<Text>,
     history: History,
     verdict: Verdict,
 }
@@ -34,6 +47,22 @@ pub struct Report {
 /// # Errors
 /// If the file cannot be read, has no call, or has one that the object does not have.
 pub fn check(files: &dyn Files, object: Object, path: &Path) -> Result<Report> {
+    check_with(files, object, path, &Settings::default())
+}
+
+/// The same as [`check`], with settings.
+///
+/// # Errors
+/// Those of [`check`], and if the first value is not one of the object.
+pub fn check_with(
+    files: &dyn Files,
+    object: Object,
+    path: &Path,
+    settings: &Settings,
+) -> Result<Report> {
+    let first = settings.initial.as_ref().map(|text| evc_history::first_value(object, text));
+    let first =
+        first.transpose().map_err(|why| Error::environment(format!("`--initial`: {why}")))?;
     let file = path.display().to_string();
     let mut text = String::new();
     source::lines(files, path, |_, line| {
@@ -44,16 +73,18 @@ pub fn check(files: &dyn Files, object: Object, path: &Path) -> Result<Report> {
         text.push_str(line);
         Ok(())
     })?;
-    let history = History::read(object, &text)
-        .map_err(|mistake| Error::input(format!("{file}:{}: {}", mistake.line, mistake.reason)))?;
+    let history = History::read(object, &text, settings.has_keys_in_values).map_err(|mistake| {
+        let error = Error::input(format!("{file}:{}: {}", mistake.line, mistake.reason));
+        mistake.help.into_iter().fold(error, Error::help)
+    })?;
     if history.calls.is_empty() && history.failed == 0 {
         let forms = "`0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`";
         return Err(
             Error::input(format!("`{file}` has no call")).help(format!("a line is like {forms}"))
         );
     }
-    let verdict = evc_history::check(object, &history.calls);
-    Ok(Report { file, object, history, verdict })
+    let verdict = evc_history::check(object, first.clone(), &history.calls);
+    Ok(Report { file, object, settings: settings.clone(), first, history, verdict })
 }
 
 impl Report {
@@ -70,6 +101,50 @@ impl Report {
         self.history.calls.iter().filter(|call| call.ended.is_some()).count()
     }
 
+    /// The number of keys of the calls that have not failed.
+    fn keys(&self) -> usize {
+        BTreeSet::from_iter(self.history.calls.iter().filter_map(|call| call.key.as_ref())).len()
+    }
+
+    /// The first value of each key in EDN. A queue has none.
+    fn initial(&self) -> Option<String> {
+        match self.object {
+            Object::Register => Some(self.first.as_deref().unwrap_or("nil").to_owned()),
+            Object::Store => Some(format!("{:?}", self.first.as_deref().unwrap_or(""))),
+            Object::Queue => None,
+        }
+    }
+
+    /// The numbers of calls, and what a verdict on all of them rests on.
+    fn coverage(&self) -> String {
+        let History { calls, failed, skipped, .. } = &self.history;
+        let certain = self.certain();
+        let unknown = calls.len() - certain;
+        let calls = counted(certain as u64, "call");
+        let mut parts = vec![format!("{calls} succeeded, {failed} failed, {unknown} unknown")];
+        if self.keys() > 0 {
+            parts.push(counted(self.keys() as u64, "key"));
+        }
+        parts.extend(self.initial().map(|value| format!("first value {value}")));
+        if *skipped > 0 {
+            parts.push(format!("{} without a call", counted(*skipped as u64, "line")));
+        }
+        parts.join("; ")
+    }
+
+    /// The sentence that says how evc has read pairs, if it had to guess.
+    fn guess(&self) -> Option<&'static str> {
+        match (self.settings.has_keys_in_values, self.history.has_keys_in_values?) {
+            (Some(_), _) => None,
+            (None, true) => {
+                Some("Pairs are read as [KEY VALUE]; `--keys no` reads them as values.")
+            }
+            (None, false) => {
+                Some("Pairs are read as values; `--keys yes` reads them as [KEY VALUE].")
+            }
+        }
+    }
+
     /// The place of the verdict, the verdict, and its reason.
     fn headline(&self) -> (String, &'static str, String) {
         let of_key = |call: &Call| {
@@ -79,12 +154,8 @@ impl Report {
             |call: &Call| format!("{}:{}", self.file, call.ended.unwrap_or(call.began).line);
         match &self.verdict {
             Verdict::Linearizable => {
-                let certain = self.certain();
-                let unknown = self.history.calls.len() - certain;
-                let calls = counted(certain as u64, "call");
-                let reason =
-                    format!("{calls} succeeded, {} failed, {unknown} unknown", self.history.failed);
-                (self.file.clone(), if certain > 0 { "linearizable" } else { "vacuous" }, reason)
+                let verdict = if self.certain() > 0 { "linearizable" } else { "vacuous" };
+                (self.file.clone(), verdict, self.coverage())
             }
             Verdict::Undecided(call) => {
                 (place(call), "undecided", format!("too many calls{} are open here", of_key(call)))
@@ -123,21 +194,15 @@ impl Report {
             from: call.began.index,
             to: call.ended.map(|ended| ended.index),
         };
-        let state = match (self.object, is_from_any_state) {
-            (Object::Queue, _) => {
-                "The queue begins empty. Calls with other elements do not matter."
-            }
-            (_, true) => "No value before them helps.",
-            (Object::Register, false) => "The register begins as nil.",
-            (Object::Store, false) => "The value begins empty.",
+        let state = match self.initial() {
+            None => "The queue begins empty. Calls with other elements do not matter.".to_owned(),
+            Some(_) if *is_from_any_state => "No value before them helps.".to_owned(),
+            Some(value) => format!("The first value is {value}; `--initial` gives another one."),
         };
         let more = if hidden > 0 { format!(", or of {hidden} more,") } else { String::new() };
         let choice = (!others.is_empty())
             .then(|| format!("It does not help if any of the dashed calls{more} take effect."));
-        (
-            shown.into_iter().map(interval).collect(),
-            [state.to_owned()].into_iter().chain(choice).collect(),
-        )
+        (shown.into_iter().map(interval).collect(), [state].into_iter().chain(choice).collect())
     }
 
     /// The verdict, with the calls of a violation.
@@ -153,6 +218,7 @@ impl Report {
             let (calls, notes) = self.shown(witness);
             text += &format!("{}  {}\n", intervals::text(&calls), notes.join(" "));
         }
+        text.extend(self.guess().map(|guess| format!("  {guess}\n")));
         text
     }
 
@@ -161,7 +227,8 @@ impl Report {
         let Verdict::Violated(witness) = &self.verdict else { return None };
         let (place, verdict, reason) = self.headline();
         let name = place.rsplit(['/', '\\']).next().expect("a text has a last part");
-        let (calls, notes) = self.shown(witness);
+        let (calls, mut notes) = self.shown(witness);
+        notes.extend(self.guess().map(str::to_owned));
         Some(intervals::svg(&format!("{name}: {verdict}: {reason}"), &calls, &notes))
     }
 
@@ -173,10 +240,14 @@ impl Report {
             verdict: &'a str,
             summary: String,
             calls: Vec<Shown<'a>>,
+            keys: usize,
+            keys_in_values: bool,
+            initial: Option<String>,
+            skipped: usize,
         }
         #[derive(Serialize)]
         struct Shown<'a> {
-            process: i64,
+            process: serde_json::Value,
             key: Option<&'a str>,
             call: String,
             invoked: usize,
@@ -186,17 +257,26 @@ impl Report {
         let calls =
             if let Verdict::Violated(witness) = &self.verdict { &witness.calls[..] } else { &[] };
         let calls = calls.iter().map(|call| Shown {
-            process: call.process,
+            process: match &call.process {
+                Process::Number(number) => (*number).into(),
+                Process::Name(name) => name.to_string().into(),
+            },
             key: call.key.as_deref(),
             call: call.operation.shown(self.object),
             invoked: call.began.line,
             completed: call.ended.map(|ended| ended.line),
         });
         let summary = format!("{place}: {verdict}: {reason}");
-        json::line(
-            "history",
-            self.answer(),
-            &Details { file: &self.file, verdict, summary, calls: calls.collect() },
-        )
+        let details = Details {
+            file: &self.file,
+            verdict,
+            summary,
+            calls: calls.collect(),
+            keys: self.keys(),
+            keys_in_values: self.history.has_keys_in_values == Some(true),
+            initial: self.initial(),
+            skipped: self.history.skipped,
+        };
+        json::line("history", self.answer(), &details)
     }
 }

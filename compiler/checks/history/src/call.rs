@@ -1,5 +1,6 @@
 //! Calls of an object.
 
+use std::fmt::{self, Display};
 use std::sync::Arc;
 
 /// A value, as text. Values of a register and of a queue are written as in EDN.
@@ -11,12 +12,41 @@ pub const NIL: &str = "nil";
 /// A sequential object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Object {
-    /// A register that begins as `nil`, with `:read`, `:write` and `:cas`.
+    /// A register that usually begins as `nil`, with `:read`, `:write` and `:cas`.
     Register,
-    /// A string that begins empty, with `:get`, `:put` and `:append`.
+    /// A string that usually begins empty, with `:get`, `:put` and `:append`.
     Store,
     /// A queue in which the oldest element comes first, with `:enqueue` and `:dequeue`.
     Queue,
+}
+
+impl Object {
+    /// The names of its functions.
+    pub(crate) fn functions(self) -> &'static [&'static str] {
+        match self {
+            Self::Register => &["read", "write", "cas"],
+            Self::Store => &["get", "put", "append"],
+            Self::Queue => &["enqueue", "dequeue"],
+        }
+    }
+}
+
+/// A client.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Process {
+    /// One with a number, as usual.
+    Number(i64),
+    /// One with any other value, such as `:final`.
+    Name(Text),
+}
+
+impl Display for Process {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Name(name) => f.write_str(&name.replace(char::is_control, "\u{fffd}")),
+        }
+    }
 }
 
 /// An operation with its result.
@@ -49,7 +79,7 @@ pub struct Moment {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
     /// The client.
-    pub process: i64,
+    pub process: Process,
     /// Its key as in EDN, if the history has several objects.
     pub key: Option<Text>,
     /// What it does.

@@ -1,101 +1,59 @@
-//! Decides whether the calls of one object are linearizable.
+//! The verdict on the calls of one key, by two methods.
+//!
+//! The search for one order is fast if there is one. To keep all orders is fast if few calls are
+//! open at once, also for a violation.
 
-use std::collections::BTreeMap;
-use std::convert::Infallible;
+use std::cell::Cell;
 
-use evc_reference::linearizability::{Effect, History, Stop};
+use crate::all_orders::{self, Decision};
+use crate::call::{Call, Object};
+use crate::sequential::Start;
+use crate::witness::Witness;
+use crate::{Verdict, one_order};
 
-use crate::call::{Call, Object, Operation, Text};
-use crate::sequential::{Sequential, State, expected};
+/// The work for the search for one order before all orders are kept, and after that has failed.
+const SHORT_WORK: usize = 500_000;
+const LONG_WORK: usize = 30_000_000;
 
-/// The state in which an object begins.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Start {
-    Initial,
-    /// Any state of a register or a store.
-    Any,
-}
+/// The further work for each call of the history.
+const WORK_FOR_CALL: usize = 100;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
-    Linearizable,
-    Violated,
-    /// Too many orders fit the completion of the call with this index.
-    Undecided(usize),
-}
-
-/// The states that have occurred, by their numbers.
-#[derive(Default)]
-struct States {
-    all: Vec<State>,
-    numbers: BTreeMap<State, usize>,
-}
-
-impl States {
-    fn number(&mut self, state: State) -> usize {
-        *self.numbers.entry(state).or_insert_with_key(|state| {
-            self.all.push(state.clone());
-            self.all.len() - 1
-        })
+pub fn verdict(object: Object, calls: Vec<Call>, start: &Start) -> Verdict {
+    let allowance = WORK_FOR_CALL * calls.len();
+    let search = |mut work: usize| one_order::exists(object, &calls, start, &mut work);
+    let has_order = search(SHORT_WORK + allowance);
+    if has_order == Some(true) {
+        return Verdict::Linearizable;
     }
-}
-
-/// Follows calls in the order of their invocations and completions.
-pub fn decide(object: Object, calls: &[Call], start: Start) -> Decision {
-    let sequential = Sequential::new(object, calls);
-    let needed = calls.iter().enumerate();
-    let needed =
-        needed.filter(|(_, call)| call.ended.is_some() || sequential.may_need(&call.operation));
-    let mut moments = BTreeMap::new();
-    // An operation has the number of its first call.
-    let mut operations: BTreeMap<&Operation, usize> = BTreeMap::new();
-    // For each value, the number of open calls that expect it.
-    let mut wanted: BTreeMap<&Text, usize> = BTreeMap::new();
-    for (index, call) in needed {
-        operations.entry(&call.operation).or_insert(index);
-        moments.extend([Some(call.began), call.ended].into_iter().flatten().map(|at| (at, index)));
-    }
-    let mut states = States::default();
-    let first = if start == Start::Any { State::Any } else { sequential.initial() };
-    let mut history = History::new(states.number(first));
-    let mut steps: BTreeMap<(usize, usize), Option<usize>> = BTreeMap::new();
-    for (moment, index) in moments {
-        let call = &calls[index];
-        if moment == call.began {
-            expected(&call.operation)
-                .into_iter()
-                .for_each(|it| *wanted.entry(it).or_default() += 1);
-            let operation = operations[&call.operation];
-            let added = match call.ended {
-                Some(_) => history.request(index, operation),
-                None => history.abandon(index, operation),
-            };
-            added.expect("each call has its own number");
-            continue;
+    match all_orders::decide(object, &calls, start) {
+        Decision::Linearizable => {
+            assert_eq!(has_order, None, "one method finds an order, and the other refutes it");
+            Verdict::Linearizable
         }
-        let mut effect = |call: &usize, operation: &usize, state: &usize| {
-            let step = || sequential.after(&calls[*operation].operation, &states.all[*state]);
-            let next = match steps.get(&(*operation, *state)) {
-                Some(next) => *next,
-                None => {
-                    let next = step().map(|next| states.number(next));
-                    *steps.entry((*operation, *state)).or_insert(next)
-                }
-            };
-            // An uncertain call can wait until another needs its effect.
-            let is_needed = |next: &usize| match &states.all[*next] {
-                State::Value(value) if object == Object::Register => wanted.get(value) > Some(&0),
-                other => *other != State::Unread,
-            };
-            let next = next.filter(|next| calls[*call].ended.is_some() || is_needed(next));
-            Ok::<_, Infallible>(next.map(|state| Effect { result: 0, state }))
-        };
-        match history.answer(&index, &0, &mut effect) {
-            Ok(()) => {}
-            Err(Stop::Conflict(_)) => return Decision::Violated,
-            Err(Stop::TooMany) => return Decision::Undecided(index),
-        }
-        expected(&call.operation).into_iter().for_each(|it| *wanted.entry(it).or_default() -= 1);
+        Decision::Violated => Verdict::Violated(witness_by_all_orders(object, calls, start)),
+        Decision::Undecided(index) => match has_order.or_else(|| search(LONG_WORK + allowance)) {
+            Some(true) => Verdict::Linearizable,
+            Some(false) => Verdict::Violated(witness_by_one_order(object, calls, start)),
+            None => Verdict::Undecided(calls[index].clone()),
+        },
     }
-    Decision::Linearizable
+}
+
+pub fn witness_by_all_orders(object: Object, calls: Vec<Call>, start: &Start) -> Witness {
+    Witness::of(object, calls, start, |calls, start| {
+        all_orders::decide(object, calls, start) == Decision::Violated
+    })
+}
+
+/// The searches share a limit for their work, and each may use a quarter of what is left. A witness
+/// is larger if they give up, but it still proves the violation.
+pub fn witness_by_one_order(object: Object, calls: Vec<Call>, start: &Start) -> Witness {
+    let left = Cell::new(4 * (LONG_WORK + WORK_FOR_CALL * calls.len()));
+    Witness::of(object, calls, start, |calls, start| {
+        let mut work = left.get() / 4;
+        let others = left.get() - work;
+        let has_order = one_order::exists(object, calls, start, &mut work);
+        left.set(others + work);
+        has_order == Some(false)
+    })
 }

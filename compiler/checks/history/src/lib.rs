@@ -1,10 +1,11 @@
 //! Linearizability of the histories that Jepsen records, for a register, a store and a queue.
 //!
-//! Reading order: `jepsen` turns a text into [`Call`]s. `decision` follows the calls of one key
-//! with the [algorithm](evc_reference::linearizability) of the library's `linearizable`.
-//! `sequential` has the objects, which know the whole history and so keep few states apart.
-//! `witness` reduces a violation to a few calls. Keys are independent: a history is linearizable if
-//! that of each key is (M. Herlihy, J. Wing, 1990).
+//! Reading order: `jepsen` turns a text into [`Call`]s, with the values of `edn`. `decision` judges
+//! the calls of one key. It first looks for `one_order`, and then keeps `all_orders` with the
+//! [algorithm](evc_reference::linearizability) of the library's `linearizable`. `sequential` has
+//! the objects, which know the whole history and so keep few states apart. `witness` reduces a
+//! violation to a few calls. Keys are independent: a history is linearizable if that of each key is
+//! (M. Herlihy, J. Wing, 1990).
 //!
 //! # Terms
 //!
@@ -17,9 +18,12 @@
     reason = "a wrong number has to end the decision: to leave out a call would change the verdict"
 )]
 
+mod all_orders;
 mod call;
 mod decision;
+mod edn;
 mod jepsen;
+mod one_order;
 mod sequential;
 #[cfg(test)]
 mod tests;
@@ -27,9 +31,9 @@ mod witness;
 
 use std::collections::BTreeMap;
 
-pub use call::{Call, Moment, Object, Operation};
-use decision::{Decision, Start, decide};
-pub use jepsen::{History, Mistake};
+pub use call::{Call, Moment, Object, Operation, Process, Text};
+pub use jepsen::{History, Mistake, first_value};
+use sequential::Start;
 pub use witness::Witness;
 
 /// Whether a history is linearizable.
@@ -43,16 +47,17 @@ pub enum Verdict {
     Undecided(Call),
 }
 
-/// Decides whether calls are linearizable.
-pub fn check(object: Object, calls: &[Call]) -> Verdict {
+/// Decides whether calls are linearizable. Each key begins with the [`first_value`], or else empty.
+pub fn check(object: Object, first: Option<Text>, calls: &[Call]) -> Verdict {
+    let start = first.map_or(Start::Empty, Start::Value);
     let mut keys: BTreeMap<_, Vec<Call>> = BTreeMap::new();
     calls.iter().for_each(|call| keys.entry(&call.key).or_default().push(call.clone()));
     let mut verdict = Verdict::Linearizable;
     for calls in keys.into_values() {
-        match decide(object, &calls, Start::Initial) {
-            Decision::Linearizable => {}
-            Decision::Violated => return Verdict::Violated(Witness::of(object, calls)),
-            Decision::Undecided(index) => verdict = Verdict::Undecided(calls[index].clone()),
+        match decision::verdict(object, calls, &start) {
+            Verdict::Linearizable => {}
+            violated @ Verdict::Violated(_) => return violated,
+            undecided @ Verdict::Undecided(_) => verdict = undecided,
         }
     }
     verdict

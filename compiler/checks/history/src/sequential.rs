@@ -5,7 +5,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::call::{Call, NIL, Object, Operation, Text};
+use crate::call::{Call, Moment, NIL, Object, Operation, Text};
+
+/// The state in which an object begins.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Start {
+    /// `nil`, the empty string or the empty queue.
+    Empty,
+    /// This value of a register or a store.
+    Value(Text),
+    /// Any value of a register or a store.
+    Any,
+}
 
 /// The state of an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,6 +28,17 @@ pub enum State {
     Unread,
     /// The elements of a queue, with `None` for those that no certain call dequeues.
     Queue(Vec<Option<Text>>),
+}
+
+impl State {
+    /// About the number of its words in memory.
+    pub fn size(&self) -> usize {
+        match self {
+            Self::Any | Self::Unread => 0,
+            Self::Value(text) => text.len() / 8,
+            Self::Queue(elements) => 2 * elements.len(),
+        }
+    }
 }
 
 /// An object with what its calls find.
@@ -36,6 +58,14 @@ pub fn expected(operation: &Operation) -> Option<&Text> {
         Operation::Read(found) | Operation::Dequeue(found) => found.as_ref(),
         Operation::Swap(old, _) => Some(old),
         Operation::Write(_) | Operation::Append(_) | Operation::Enqueue(_) => None,
+    }
+}
+
+/// The value or the element that an operation leaves, whatever was there before.
+pub fn left(operation: &Operation) -> Option<&Text> {
+    match operation {
+        Operation::Write(new) | Operation::Swap(_, new) | Operation::Enqueue(new) => Some(new),
+        Operation::Read(_) | Operation::Append(_) | Operation::Dequeue(_) => None,
     }
 }
 
@@ -61,11 +91,14 @@ impl<'c> Sequential<'c> {
         Self { object, found: found.collect(), dequeues: dequeues.collect(), first_loss }
     }
 
-    pub fn initial(&self) -> State {
-        match self.object {
-            Object::Register => self.value(NIL),
-            Object::Store => self.value(""),
-            Object::Queue => State::Queue(Vec::new()),
+    pub fn initial(&self, start: &Start) -> State {
+        match (start, self.object) {
+            (Start::Empty, Object::Register) => self.value(NIL),
+            (Start::Empty, Object::Store) => self.value(""),
+            (Start::Empty, Object::Queue) => State::Queue(Vec::new()),
+            (_, Object::Queue) => panic!("a queue begins empty"),
+            (Start::Value(text), _) => self.value(text),
+            (Start::Any, _) => State::Any,
         }
     }
 
@@ -126,14 +159,44 @@ impl<'c> Sequential<'c> {
         }
     }
 
-    /// Whether one element may leave a queue before another.
-    fn may_precede(&self, first: Option<&str>, second: &str) -> bool {
-        let Some(limit) = self.dequeues.get(second).and_then(|call| call.ended) else {
-            return true;
-        };
-        match first {
-            Some(first) => self.dequeues.get(first).is_none_or(|call| call.began < limit),
+    /// Whether an operation fits a state, and changes no state that it fits.
+    pub fn observes(&self, operation: &Operation, state: &State) -> bool {
+        match (operation, state) {
+            (Operation::Read(Some(found)), State::Value(own)) => found == own,
+            (Operation::Swap(old, new), State::Value(own)) => old == own && new == own,
+            (Operation::Dequeue(Some(found)), State::Queue(queue)) => {
+                queue.is_empty() && **found == *NIL
+            }
+            _ => false,
+        }
+    }
+
+    /// The moment by which all elements that are enqueued before a call have left the queue: the
+    /// end of the dequeue of its own element, or its own end if it finds the queue empty.
+    pub fn deadline(&self, call: &Call) -> Option<Moment> {
+        match &call.operation {
+            Operation::Enqueue(element) => self.dequeues.get(&**element)?.ended,
+            Operation::Dequeue(Some(found)) if **found == *NIL => call.ended,
+            _ => None,
+        }
+    }
+
+    /// Whether an element may leave a queue before a moment.
+    pub fn may_leave(&self, element: &str, limit: Moment) -> bool {
+        self.may_leave_as(self.found.get(element).copied(), limit)
+    }
+
+    /// The same for an element as a state has it.
+    fn may_leave_as(&self, element: Option<&str>, limit: Moment) -> bool {
+        match element {
+            Some(element) => self.dequeues.get(element).is_none_or(|call| call.began < limit),
             None => self.first_loss.is_some_and(|began| began < limit.index),
         }
+    }
+
+    /// Whether one element may leave a queue before another.
+    fn may_precede(&self, first: Option<&str>, second: &str) -> bool {
+        let limit = self.dequeues.get(second).and_then(|call| call.ended);
+        limit.is_none_or(|limit| self.may_leave_as(first, limit))
     }
 }

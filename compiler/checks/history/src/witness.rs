@@ -8,7 +8,7 @@
 use std::collections::BTreeSet;
 
 use crate::call::{Call, Object, Operation, Text};
-use crate::decision::{Decision, Start, decide};
+use crate::sequential::Start;
 
 /// The greatest number of attempts to leave out calls.
 const ATTEMPTS_MAX: usize = 300;
@@ -20,22 +20,23 @@ pub struct Witness {
     pub calls: Vec<Call>,
     /// The other calls that may change the object meanwhile. No choice among them helps.
     pub others: Vec<Call>,
-    /// Whether no state before these calls helps; otherwise the object begins as usual.
+    /// Whether no state before these calls helps; otherwise the violation rests on the first value.
     pub is_from_any_state: bool,
 }
 
 impl Witness {
-    /// Reduces the calls of one key, which are violated.
-    pub(crate) fn of(object: Object, calls: Vec<Call>) -> Self {
-        let is_violated =
-            |calls: &[Call], start| decide(object, calls, start) == Decision::Violated;
+    /// Reduces the calls of one key, which are violated. `is_violated` may miss a violation.
+    pub(crate) fn of(
+        object: Object,
+        calls: Vec<Call>,
+        mut start: &Start,
+        is_violated: impl Fn(&[Call], &Start) -> bool,
+    ) -> Self {
         let mut ends: Vec<usize> =
             calls.iter().filter_map(|call| Some(call.ended?.index)).collect();
         ends.sort_unstable();
-        let last =
-            least(ends.len() - 1, |at| is_violated(&until(&calls, ends[at]), Start::Initial));
+        let last = least(ends.len() - 1, |at| is_violated(&until(&calls, ends[at]), start));
         let mut calls = until(&calls, ends[last]);
-        let mut start = Start::Initial;
         if object == Object::Queue {
             let elements: BTreeSet<Text> = calls.iter().filter_map(element).cloned().collect();
             let with = |kept: &[Text]| {
@@ -47,10 +48,10 @@ impl Witness {
         } else {
             let begins: Vec<usize> = calls.iter().rev().map(|call| call.began.index).collect();
             let count =
-                least(begins.len(), |at| is_violated(&since(&calls, begins[at]), Start::Any));
+                least(begins.len(), |at| is_violated(&since(&calls, begins[at]), &Start::Any));
             if let Some(begin) = begins.get(count) {
                 calls = since(&calls, *begin);
-                start = Start::Any;
+                start = &Start::Any;
             }
             let with = |certain: &[usize]| {
                 let weakened = |(index, call): (usize, &Call)| match certain.binary_search(&index) {
@@ -64,7 +65,7 @@ impl Witness {
         }
         calls.retain(|call| call.operation != Operation::Read(None));
         let (calls, others) = calls.into_iter().partition(|call| call.ended.is_some());
-        Self { calls, others, is_from_any_state: start == Start::Any }
+        Self { calls, others, is_from_any_state: *start == Start::Any }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 use std::path::PathBuf;
 
-use evc_api::history::{self, Object};
+use evc_api::history::{self, Object, Settings};
 use evc_api::{Answer, Disk};
 
 use crate::failure::{Outcome, answered, environment, write};
@@ -16,9 +16,15 @@ use crate::terminal;
 pub struct Arguments {
     /// The object that the clients call
     object: Kind,
-    /// The histories, each as EDN or as Jepsen's log; `-` for standard input
+    /// The histories, each as EDN, as JSON or as Jepsen's log; `-` for standard input
     #[arg(value_name = "HISTORY", required = true)]
     files: Vec<PathBuf>,
+    /// Whether values have the form `[KEY VALUE]` [default: what the calls show]
+    #[arg(long)]
+    keys: Option<Keys>,
+    /// The first value of each register or string, in EDN [default: nil]
+    #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
+    initial: Option<String>,
     /// Draw the calls of the first violation to a .svg file
     #[arg(long, value_name = "OUT")]
     chart: Option<PathBuf>,
@@ -37,6 +43,12 @@ enum Kind {
     Queue,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Keys {
+    Yes,
+    No,
+}
+
 /// Checks each history, and prints its result.
 pub fn run(arguments: &Arguments) -> Outcome {
     let object = match arguments.object {
@@ -44,6 +56,9 @@ pub fn run(arguments: &Arguments) -> Outcome {
         Kind::Kv => Object::Store,
         Kind::Queue => Object::Queue,
     };
+    let mut settings = Settings::default();
+    settings.has_keys_in_values = arguments.keys.map(|keys| keys == Keys::Yes);
+    settings.initial.clone_from(&arguments.initial);
     let mut chart = arguments.chart.as_ref();
     if let Some(path) = chart.filter(|path| path.extension() != Some(OsStr::new("svg"))) {
         return Err(environment(format!(
@@ -54,7 +69,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
     Inputs::default().and(&arguments.files).protect(chart)?;
     let mut answer = Answer::Yes;
     for file in &arguments.files {
-        let report = history::check(&Disk, object, file)?;
+        let report = history::check_with(&Disk, object, file, &settings)?;
         print(&if arguments.json { report.json() } else { report.text(&terminal::style()) })?;
         if let Some((path, picture)) = chart.and_then(|path| Some((path, report.picture()?))) {
             write(path, &picture)?;

@@ -1,5 +1,7 @@
 //! `evc history`.
 
+mod forms;
+
 use std::path::PathBuf;
 
 use expect_test::expect;
@@ -49,9 +51,9 @@ fn a_violation_is_shown_as_a_few_calls() {
           process 2  read → 1    lines 11-12        ├─┤
           No value before them helps. It does not help if any of the dashed calls take effect.
         [Some(1)]
-        {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:12: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"cas 1 to 2","invoked":5,"completed":8},{"process":2,"key":null,"call":"read → 1","invoked":11,"completed":12}]}
+        {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:12: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"cas 1 to 2","invoked":5,"completed":8},{"process":2,"key":null,"call":"read → 1","invoked":11,"completed":12}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0}
         [Some(1)]
-        -: linearizable: 4 calls succeeded, 0 failed, 2 unknown
+        -: linearizable: 4 calls succeeded, 0 failed, 2 unknown; first value nil
         [Some(0)]
         -:8: not linearizable: no order explains these 2 calls of the key 7
           process 2  get → "ab"  lines 5-6  ├─┤
@@ -93,14 +95,14 @@ fn what_is_no_history_is_refused() {
         "0 :invoke :add 1\n",
         "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok\n",
         "[{:process 0 :type :invoke :f :read}\n 5]",
-        "{:process \"a\" :type :invoke :f :read}",
+        "{:type :invoke :f :read}",
         &deep,
     ];
     expect![[r#"
         error: `-` has no call
           help: a line is like `0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`
         [Some(1)]
-        -: vacuous: 0 calls succeeded, 1 failed, 0 unknown
+        -: vacuous: 0 calls succeeded, 1 failed, 0 unknown; first value nil
         [Some(3)]
         error: -:1: process 0 completes a call that it has not invoked
         [Some(1)]
@@ -114,13 +116,13 @@ fn what_is_no_history_is_refused() {
         [Some(1)]
         error: -:1: this object has `:read`, `:write`, `:cas`, but no `:add`
         [Some(1)]
-        error: -:2: the map that begins here is not EDN, or does not end
+        error: -:2: the map that begins here does not end
         [Some(1)]
-        error: -:2: expected a map with `:process`, `:type` and `:f`
+        error: -:2: expected a map with `:process`, `:type` and `:f`, found `5`
         [Some(1)]
-        error: -:1: expected a number after `:process`, and keywords after `:type` and `:f`
+        error: -:1: this map has no `:process`
         [Some(1)]
-        error: -:1: this value has more than 64 levels
+        error: -:1: this value has more than 128 levels
         [Some(1)]
     "#]]
     .assert_eq(&texts.map(|text| said(&["register"], text)).concat());

@@ -1,0 +1,51 @@
+//! Entries: invocations and completions, as they are written.
+
+use super::Mistake;
+use crate::call::Process;
+use crate::edn::{Value, quoted};
+
+/// The name of the process that causes faults. It has no calls, whatever its entries say.
+pub const NEMESIS: &str = "nemesis";
+
+/// The `:type` of an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Invoke,
+    Ok,
+    Fail,
+    Info,
+}
+
+impl Kind {
+    pub fn named(name: &str, line: usize) -> Result<Self, Mistake> {
+        match name {
+            "invoke" => Ok(Self::Invoke),
+            "ok" => Ok(Self::Ok),
+            "fail" => Ok(Self::Fail),
+            "info" => Ok(Self::Info),
+            other => {
+                let found = quoted(format!(":{other}"));
+                let reason =
+                    format!("expected `:invoke`, `:ok`, `:fail` or `:info`, found {found}");
+                Err(Mistake::new(line, reason))
+            }
+        }
+    }
+}
+
+pub struct Entry {
+    pub line: usize,
+    pub process: Process,
+    pub kind: Kind,
+    pub function: String,
+    pub key: Option<Value>,
+    pub value: Option<Value>,
+}
+
+/// The entries of a text.
+#[derive(Default)]
+pub struct Entries {
+    pub all: Vec<Entry>,
+    /// The number of lines and maps that are no entries of clients.
+    pub skipped: usize,
+}

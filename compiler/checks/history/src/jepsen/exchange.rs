@@ -1,0 +1,82 @@
+//! Exchanges: each invocation with its completion.
+
+use std::collections::BTreeMap;
+
+use super::Mistake;
+use super::entry::{Entry, Kind};
+use crate::call::{Moment, Process};
+use crate::edn::{Value, quoted};
+
+/// A call as it is written.
+pub struct Exchange {
+    pub invocation: Entry,
+    pub began: Moment,
+    pub completion: Option<(Moment, Entry)>,
+}
+
+impl Exchange {
+    /// The completion, if it is of a kind.
+    pub fn completed(&self, kind: Kind) -> Option<&(Moment, Entry)> {
+        self.completion.as_ref().filter(|(_, entry)| entry.kind == kind)
+    }
+
+    pub fn has_failed(&self) -> bool {
+        self.completed(Kind::Fail).is_some()
+    }
+
+    /// Whether the call has a result and no argument.
+    pub fn is_query(&self) -> bool {
+        matches!(&*self.invocation.function, "read" | "get" | "dequeue")
+    }
+
+    /// The value of the invocation, unless it is `nil`.
+    pub fn argument(&self) -> Option<&Value> {
+        self.invocation.value.as_ref().filter(|value| **value != Value::Nil)
+    }
+
+    /// The value of the `:ok`.
+    pub fn result(&self) -> Option<&Value> {
+        self.completed(Kind::Ok)?.1.value.as_ref()
+    }
+}
+
+/// The exchanges in the order of their invocations, and the number of notes. A note is an `:info`
+/// of a process that has a name and no open call.
+pub fn join(entries: Vec<Entry>) -> Result<(Vec<Exchange>, usize), Mistake> {
+    let mut exchanges: Vec<Exchange> = Vec::new();
+    let mut notes = 0;
+    let mut open: BTreeMap<Process, usize> = BTreeMap::new();
+    for (index, entry) in entries.into_iter().enumerate() {
+        let now = Moment { index, line: entry.line };
+        let wrong = |reason: String| Err(Mistake::new(now.line, reason));
+        let process = &entry.process;
+        match (entry.kind, open.remove(process).map(|at| &mut exchanges[at])) {
+            (Kind::Invoke, None) => {
+                open.insert(process.clone(), exchanges.len());
+                exchanges.push(Exchange { invocation: entry, began: now, completion: None });
+            }
+            (Kind::Invoke, Some(earlier)) => {
+                let first = earlier.began.line;
+                return wrong(format!(
+                    "process {process} invokes a call while that of line {first} is open"
+                ));
+            }
+            (Kind::Info, None) if matches!(process, Process::Name(_)) => notes += 1,
+            (_, None) => {
+                return wrong(format!(
+                    "process {process} completes a call that it has not invoked"
+                ));
+            }
+            (_, Some(call)) if call.invocation.function != entry.function => {
+                let expected = quoted(format!(":{}", call.invocation.function));
+                let found = quoted(format!(":{}", entry.function));
+                let first = call.began.line;
+                return wrong(format!(
+                    "expected the completion of {expected} of line {first}, found {found}"
+                ));
+            }
+            (_, Some(call)) => call.completion = Some((now, entry)),
+        }
+    }
+    Ok((exchanges, notes))
+}

@@ -1,0 +1,321 @@
+//! The forms that histories have in practice. Each gets its verdict, or an error.
+
+use expect_test::expect;
+
+use super::said;
+
+/// A log in which one process makes calls: each a function, an argument and a result.
+fn calls(calls: &[[&str; 3]]) -> String {
+    let call = |[function, argument, result]: &[&str; 3]| {
+        format!("0 :invoke :{function} {argument}\n0 :ok :{function} {result}\n")
+    };
+    calls.iter().map(call).collect()
+}
+
+/// A call with the same value in both entries.
+fn update<'t>(function: &'t str, value: &'t str) -> [&'t str; 3] {
+    [function, value, value]
+}
+
+fn register(history: &str) -> String {
+    said(&["register"], history)
+}
+
+#[test]
+fn both_entries_of_a_call_count() {
+    let late = calls(&[["write", "nil", "3"], ["write", "nil", "4"]]);
+    let all = [
+        late.clone() + &calls(&[["read", "nil", "nil"]]),
+        late.clone() + &calls(&[["read", "nil", "4"]]),
+        late + "1 :invoke :write nil\n",
+        calls(&[["write", "3", "nil"], ["read", "nil", "3"]]),
+        calls(&[["write", "3", "4"]]),
+        calls(&[["write", "[7 [nil 3]]", "[7 [1 3]]"], ["read", "[7 [nil nil]]", "[7 [1 3]]"]]),
+        calls(&[["cas", "[nil [nil 3]]", "[1 [nil 3]]"]]),
+        calls(&[update("write", "[1 5]"), update("write", "[2 6]"), ["read", "[1 nil]", "[2 5]"]]),
+        calls(&[["read", "1", "nil"], ["read", "2", "nil"]]),
+        "{:process 0 :type :invoke :f :read :key 1}\n{:process 0 :type :ok :f :read :key 2}".into(),
+        "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :result 2}".into(),
+        "{:process 0 :type :invoke :f :write :value 1 :value 2}".into(),
+    ];
+    expect![[r#"
+        -:6: not linearizable: no order explains these 2 calls
+          process 0  write 4     lines 3-4  ├─┤
+          process 0  read → nil  lines 5-6      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        error: -:5: this call may have taken effect, but it has no `:ok` with its value
+          help: write the value in the invocation
+        [Some(1)]
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        error: -:2: expected the value `3` of line 1, found `4`
+          help: write the value that took effect in both entries
+        [Some(1)]
+        error: -:1: this call has `[VERSION VALUE]`, and evc has no object with versions
+          help: remove the versions to check only the values
+        [Some(1)]
+        error: -:1: this call has `[VERSION VALUE]`, and evc has no object with versions
+          help: remove the versions to check only the values
+        [Some(1)]
+        error: -:6: expected the key `1` of line 5, found `2`
+        [Some(1)]
+        error: -:3: expected `nil` or the result, found `2`
+          help: if it is a key, write values as `[KEY VALUE]`, without `--keys no`
+        [Some(1)]
+        error: -:2: expected the key `1` of line 1, found `2`
+        [Some(1)]
+        error: -:2: this `:ok` has no `:value`
+          help: write `nil` for no value
+        [Some(1)]
+        error: -:1: this map has `:value` twice
+        [Some(1)]
+    "#]]
+    .assert_eq(&all.map(|history| register(&history)).concat());
+}
+
+#[test]
+fn the_report_says_how_pairs_are_read_and_an_option_decides_it() {
+    let without_reads = calls(&[update("write", "[1 0]"), update("cas", "[1 [0 2]]")]);
+    let writes = calls(&[update("write", "[1 5]"), update("write", "[2 6]")]);
+    let keyed = writes.clone() + &calls(&[["read", "[1 nil]", "[1 5]"]]);
+    let pairs = writes.clone() + &calls(&[["read", "nil", "[1 5]"]]);
+    let queues = [
+        update("enqueue", "[:a 1]"),
+        update("enqueue", "[:b 2]"),
+        ["dequeue", "[:b nil]", "[:b 2]"],
+    ];
+    let all = [
+        register(&without_reads),
+        said(&["register", "--keys", "no"], &without_reads),
+        register(&(keyed.clone() + "2 :invoke :read nil\n2 :fail :read nil\n")),
+        said(&["register", "--json"], &keyed),
+        register(&(keyed + "2 :invoke :write 3\n")),
+        register(&pairs),
+        said(&["register", "--keys", "yes"], &pairs),
+        register(&(writes + &calls(&[update("cas", "[[2 6] [2 7]]")]))),
+        said(&["queue"], &calls(&queues)),
+        register(
+            "{:process 0 :type :invoke :f :write :key 1 :value 1}\n{:process 1 :type :invoke :f :write :value 1}",
+        ),
+    ];
+    expect![[r#"
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; first value nil
+          Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
+        [Some(0)]
+        -:4: not linearizable: no order explains these 2 calls
+          process 0  write [1 0]     lines 1-2  ├─┤
+          process 0  cas 1 to [0 2]  lines 3-4      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -: linearizable: 3 calls succeeded, 1 failed, 0 unknown; 2 keys; first value nil
+          Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
+        [Some(0)]
+        {"command":"history","answer":"yes","status":0,"file":"-","verdict":"linearizable","summary":"-: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; first value nil","calls":[],"keys":2,"keys_in_values":true,"initial":"nil","skipped":0}
+        [Some(0)]
+        error: -:7: this call has no key, but that of line 5 has one
+          help: say whether values are `[KEY VALUE]`, with `--keys yes` or `--keys no`
+        [Some(1)]
+        -:6: not linearizable: no order explains these 2 calls
+          process 0  write [2 6]   lines 3-4  ├─┤
+          process 0  read → [1 5]  lines 5-6      ├─┤
+          No value before them helps.
+          Pairs are read as values; `--keys yes` reads them as [KEY VALUE].
+        [Some(1)]
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; first value nil
+        [Some(0)]
+        error: -:5: no call shows whether this pair begins with a key
+          help: say whether values are `[KEY VALUE]`, with `--keys yes` or `--keys no`
+        [Some(1)]
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys
+          Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
+        [Some(0)]
+        error: -:2: this call has no key, but that of line 1 has one
+        [Some(1)]
+    "#]].assert_eq(&all.concat());
+}
+
+#[test]
+fn a_log_skips_only_lines_without_a_call() {
+    let ends = [
+        "1 :invoke :read nil\n\x1b[31m1\t:ok\t:read\t2\x1b[0m\n",
+        ":final :invoke :read nil\n:final :ok :read 2\n",
+        "1 :invoke :read nil\r1 :ok :read 2\r",
+        ":nemesis :info :status [:node 0 :ok :up]\n1 :ok-count 2\n",
+        "1 :invoke :read nil\n1 :OK :read 2\n",
+        "1 :invoke :read nil\n#033[31m1 :ok :read 2\n",
+        "1 :invoke :read nil\n{:process 1, :type :ok, :f :read, :value 2}\n",
+        "1 :invoke :read nil\n:nemesis :info :stop nil 1 :ok :read 2\n",
+        "1 :invoke :read nil\n1 :ok :read 1 2\n",
+    ];
+    let start = calls(&[update("write", "1")]);
+    let named = said(&["register", "--json"], &format!("{start}{}", ends[1]));
+    expect![[r#"
+        -:4: not linearizable: no order explains these 2 calls
+          process 0  write 1   lines 1-2  ├─┤
+          process 1  read → 2  lines 3-4      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -:4: not linearizable: no order explains these 2 calls
+          process 0       write 1   lines 1-2  ├─┤
+          process :final  read → 2  lines 3-4      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -:4: not linearizable: no order explains these 2 calls
+          process 0  write 1   lines 1-2  ├─┤
+          process 1  read → 2  lines 3-4      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 2 lines without a call
+        [Some(0)]
+        error: -:4: `1 :OK :read 2` looks like a call, but is no line of Jepsen's log
+          help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
+        [Some(1)]
+        error: -:4: `#033[31m1 :ok :read 2` looks like a call, but is no line of Jepsen's log
+          help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
+        [Some(1)]
+        error: -:4: expected a line of Jepsen's log, found a map
+          help: write all entries in one form, and no other text before a first map
+        [Some(1)]
+        error: -:4: `1 :ok :read 2` looks like a call, but is no line of Jepsen's log
+          help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
+        [Some(1)]
+        error: -:4: expected the end of the line after the value, found `2`
+          help: write several parts as `[1 2]`
+        [Some(1)]
+        {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:4: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"write 1","invoked":1,"completed":2},{"process":":final","key":null,"call":"read → 2","invoked":3,"completed":4}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0}
+        [Some(1)]
+    "#]]
+        .assert_eq(&(ends.map(|end| register(&format!("{start}{end}"))).concat() + &named));
+}
+
+#[test]
+fn values_are_compared_as_in_edn() {
+    let found =
+        |written, read| register(&calls(&[update("write", written), ["read", "nil", read]]));
+    let appends = [update("append", "1"), update("append", "2"), ["get", "nil", "[1 2]"]];
+    let all = [
+        found("[1 2 3]", "(1 2 3)"),
+        found("1", "1.0"),
+        found("010", "10"),
+        said(&["kv"], &calls(&appends)),
+    ];
+    expect![[r#"
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        -:4: not linearizable: no order explains these 2 calls
+          process 0  write 1     lines 1-2  ├─┤
+          process 0  read → 1.0  lines 3-4      ├─┤
+          No value before them helps.
+        [Some(1)]
+        error: -:1: expected a value in EDN or JSON, found `010`
+        [Some(1)]
+        error: -:1: `kv` has only strings, found `1`
+        [Some(1)]
+    "#]]
+    .assert_eq(&all.concat());
+}
+
+#[test]
+fn an_option_gives_the_first_value() {
+    let zero = calls(&[["read", "nil", "0"], update("cas", "[0 1]")]);
+    let appended = calls(&[update("append", "\"b\""), ["get", "nil", "\"ab\""]]);
+    let all = [
+        register(&zero),
+        said(&["register", "--initial", "0"], &zero),
+        said(&["register", "--initial", "-1"], &zero),
+        said(&["register", "--initial", "0 1"], ""),
+        said(&["kv", "--initial", "\"a\""], &appended),
+        said(&["kv", "--initial", "a"], ""),
+        said(&["queue", "--initial", "[1]"], ""),
+    ];
+    expect![[r#"
+        -:2: not linearizable: no order explains this call
+          process 0  read → 0  lines 1-2  ├─┤
+          The first value is nil; `--initial` gives another one.
+        [Some(1)]
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value 0
+        [Some(0)]
+        -:2: not linearizable: no order explains this call
+          process 0  read → 0  lines 1-2  ├─┤
+          The first value is -1; `--initial` gives another one.
+        [Some(1)]
+        error: `--initial`: expected one value in EDN, found `0 1`
+        [Some(2)]
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value "a"
+        [Some(0)]
+        error: `--initial`: `kv` has only strings, found `a`
+        [Some(2)]
+        error: `--initial`: a queue begins empty, and has no first value
+        [Some(2)]
+    "#]]
+    .assert_eq(&all.concat());
+}
+
+/// Both have too many orders to keep them all.
+#[test]
+fn one_order_is_found_among_many_clients() {
+    let history =
+        |name: &str| evc_tests::read(&evc_tests::root().join("tests/histories").join(name));
+    let all =
+        [register(&history("many-clients.txt")), said(&["queue"], &history("many-at-a-queue.txt"))];
+    expect![[r#"
+        -: linearizable: 83 calls succeeded, 17 failed, 0 unknown; first value nil
+        [Some(0)]
+        -: linearizable: 118 calls succeeded, 2 failed, 0 unknown
+        [Some(0)]
+    "#]]
+    .assert_eq(&all.concat());
+}
+
+/// The wrong read ends after the line at which there are too many orders to keep them all.
+#[test]
+#[ignore = "slow"]
+fn a_violation_is_found_among_many_clients() {
+    let history = evc_tests::read(&evc_tests::root().join("tests/histories/many-clients.txt"));
+    let mut lines = Vec::from_iter(history.lines());
+    lines[45] = "14 :ok :read 9";
+    expect![[r#"
+        -:46: not linearizable: no order explains these 2 calls
+          process 14  write 0     lines 5-11   ├─┤
+          process 14  read → 9    lines 12-46      ├─────────────┤
+          process 16  write 3     line 13            ├┄┄┄┄┄┄┄┄┄┄┄┄┄
+          process 9   write 4     line 16              ├┄┄┄┄┄┄┄┄┄┄┄
+          process 1   write 3     line 30                ├┄┄┄┄┄┄┄┄┄
+          process 2   write 0     line 31                  ├┄┄┄┄┄┄┄
+          process 4   cas 4 to 2  line 32                    ├┄┄┄┄┄
+          process 19  write 2     line 39                      ├┄┄┄
+          No value before them helps. It does not help if any of the dashed calls, or of 3 more, take effect.
+        [Some(1)]
+    "#]].assert_eq(&register(&lines.join("\n")));
+}
+
+#[test]
+fn maps_have_any_literal_and_may_be_json() {
+    let invocation = r#"{"process":0,"type":"invoke","f":"write","value":1}"#;
+    let completion = invocation.replace("invoke", "ok");
+    let write =
+        "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write";
+    let all = [
+        format!(r#"{write}, :error {{:code 5N, :wait 1.5M, :rate ##NaN, :text "a\f\b \u001b"}}}}"#),
+        format!("{write}}}\n{{:process :watcher, :type :info, :f :note, :value nil}}"),
+        format!("[{invocation},{completion}]"),
+        format!("{invocation}\n{completion}\n"),
+        format!("[{invocation},\n{completion},\n"),
+    ];
+    expect![[r#"
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 1 line without a call
+        [Some(0)]
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        error: -:1: the list that begins here does not end
+          help: if the history is complete, close its bracket
+        [Some(1)]
+    "#]].assert_eq(&all.map(|history| register(&history)).concat());
+}
