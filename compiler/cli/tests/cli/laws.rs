@@ -3,5 +3,6 @@
 
 mod arguments;
 pub mod campaign;
+mod histories;
 mod logs;
 mod verdicts;
