@@ -24,7 +24,14 @@ pub fn candidates(
     candidates.retain(|candidate| {
         (line.may_fault || candidate.fault().is_none()) && matches_state(line, &candidate.state)
     });
-    candidates.iter_mut().for_each(|candidate| candidate.line = Some(Rc::clone(line)));
+    for candidate in &mut candidates {
+        candidate.line = Some(Rc::clone(line));
+        for (index, pattern) in &line.state {
+            let (old, _) = variable(&candidate.state, *index).expect("the state matches");
+            let shown = pattern.mismatches(&old).into_iter().map(|path| (*index, path));
+            candidate.state.shown.extend(shown);
+        }
+    }
     candidates
 }
 
@@ -82,14 +89,28 @@ pub fn candidates_ignoring_state(
 /// Whether each part of a line's state matches the state before or after the latest event.
 pub fn matches_state(line: &Line, state: &NodeState) -> bool {
     line.state.iter().all(|(index, pattern)| {
-        variable(state, *index).is_some_and(|(before, after)| pattern.matches_either(before, after))
+        variable(state, *index).is_some_and(|(old, new)| pattern.matches_either(&old, new))
     })
 }
 
-/// The value of a variable before and after the latest event; `None` without a process.
-pub fn variable(state: &NodeState, index: usize) -> Option<(&Value, &Value)> {
-    let before = state.before.machine.as_ref()?.variables().get(index);
-    before.zip(state.after.machine.as_ref()?.variables().get(index))
+/// The value of a variable before and after the latest event; `None` without a process. A part
+/// whose new value a line has shown has that value in both.
+pub fn variable(state: &NodeState, index: usize) -> Option<(Value, &Value)> {
+    let before = state.before.machine.as_ref()?.variables().get(index)?;
+    let after = state.after.machine.as_ref()?.variables().get(index)?;
+    let shown = state.shown.iter().filter(|(variable, _)| *variable == index);
+    Some((shown.fold(before.clone(), |old, (_, path)| updated(&old, after, path)), after))
+}
+
+/// The value `old`, with the part of `new` at a path of components.
+fn updated(old: &Value, new: &Value, path: &[usize]) -> Value {
+    let [changed, rest @ ..] = path else { return new.clone() };
+    let (olds, news) = old.components().zip(new.components()).expect("the path follows the type");
+    let part = |(at, (old, new)): (usize, (&Value, &Value))| {
+        if at == *changed { updated(old, new, rest) } else { old.clone() }
+    };
+    let parts: Vec<_> = olds.iter().zip(news).enumerate().map(part).collect();
+    Value::product(old.fields().as_ref(), parts)
 }
 
 /// For each unlogged send of `entry` that matches, a copy of `entry` in which that send is logged.

@@ -205,6 +205,18 @@ impl Pattern {
         }
     }
 
+    /// The paths of the components that do not match those of a value.
+    pub fn mismatches(&self, value: &Value) -> Vec<Vec<usize>> {
+        let (Self::Product(_, parts), Some(values)) = (self, value.components()) else {
+            return Vec::from_iter((!self.matches(value)).then(Vec::new));
+        };
+        let mut paths = Vec::new();
+        for (at, (part, value)) in parts.iter().zip(values).enumerate() {
+            paths.extend(part.mismatches(value).iter().map(|path| [&[at][..], path].concat()));
+        }
+        paths
+    }
+
     /// The components that match neither of two values.
     pub fn differences(&self, before: &Value, after: &Value) -> Vec<Difference> {
         let (Self::Product(fields, parts), Some(old), Some(new)) =

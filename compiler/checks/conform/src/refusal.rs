@@ -1,6 +1,7 @@
 //! The report on a line that no run explains. It compares the line with what the specification
 //! allows.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use evc_interp::Message;
@@ -8,12 +9,12 @@ use evc_ir::Direction;
 use evc_runtime::Loc;
 use regex::{Captures, Regex};
 
-use crate::candidates::{candidates_ignoring_state, senders, variable};
+use crate::candidates::{candidates_ignoring_state, matches_state, senders, variable};
 use crate::explanation::{Explanation, describe_event};
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
 use crate::pattern::{Difference, Pattern, abbreviated};
-use crate::run::entry::{Entry, Envelope, Trigger};
+use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
 use crate::run::{Histories, Run};
 
 /// The number of alternatives that a refusal shows.
@@ -278,7 +279,7 @@ fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
             comparison.possible = vec![format!("no process runs at {node}")];
             continue;
         };
-        for Difference { path, logged, before, after } in pattern.differences(before, after) {
+        for Difference { path, logged, before, after } in pattern.differences(&before, after) {
             comparison.logged.push(format!("{node} has {name}{path} = {logged}"));
             let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
@@ -287,6 +288,11 @@ fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
             };
             comparison.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
         }
+    }
+    if matches_state(line, &NodeState { shown: BTreeSet::new(), ..candidate.state.clone() }) {
+        comparison.help = Some(format!(
+            "this is the value before the latest event, but {node} has logged the new one since"
+        ));
     }
     comparison
 }

@@ -7,7 +7,7 @@ pub mod entry;
 mod inbox;
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use evc_interp::Message;
@@ -54,6 +54,7 @@ impl<'m> Run<'m> {
             let state = NodeState {
                 before,
                 after,
+                shown: BTreeSet::new(),
                 unlogged: Vec::new(),
                 incarnation: 0,
                 faulted: Vec::new(),
@@ -196,7 +197,9 @@ impl<'m> Run<'m> {
         let before = Rc::clone(&state.after);
         let after =
             if machine == before.machine { Rc::clone(&before) } else { Snapshot::new(machine) };
-        let state = NodeState { before, after, unlogged: sent.clone(), incarnation, faulted };
+        let shown = BTreeSet::new();
+        let state =
+            NodeState { before, after, shown, unlogged: sent.clone(), incarnation, faulted };
         Entry { line: None, event: Some(Event { trigger, sent, fault: fault.map(Rc::new) }), state }
     }
 
@@ -207,6 +210,7 @@ impl<'m> Run<'m> {
         let mut entry = self.event(node, state, trigger);
         if Rc::ptr_eq(&entry.state.after, &state.after) {
             entry.state.before = Rc::clone(&state.before);
+            entry.state.shown.clone_from(&state.shown);
             entry.state.unlogged.splice(0..0, state.unlogged.iter().cloned());
         }
         entry

@@ -1,6 +1,7 @@
 //! The elements of the history of a node.
 
 use std::cell::{Cell, OnceCell};
+use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
@@ -122,6 +123,9 @@ pub struct NodeState {
     /// The process before its latest event.
     pub before: Rc<Snapshot>,
     pub after: Rc<Snapshot>,
+    /// The parts of its state whose new values a line has shown since its latest event: the index
+    /// of a variable, and a path of components. Their old values no longer fit.
+    pub shown: BTreeSet<(usize, Vec<usize>)>,
     /// The sends of its latest event that no line has matched yet.
     pub unlogged: Vec<Rc<Envelope>>,
     /// Its incarnation: the number of restarts in which it has lost its state.
@@ -134,7 +138,7 @@ impl Hash for NodeState {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         (self.before.fingerprint(), self.after.fingerprint(), self.incarnation, &self.faulted)
             .hash(hasher);
-        self.unlogged.len().hash(hasher);
+        (&self.shown, self.unlogged.len()).hash(hasher);
         self.unlogged.iter().for_each(|sent| sent.fingerprint().hash(hasher));
     }
 }
