@@ -4,6 +4,7 @@
 mod explore;
 mod follow;
 mod interactive;
+mod tail;
 
 use std::path::{Path, PathBuf};
 
@@ -93,7 +94,7 @@ impl Program for Local {
         wait_ms: u64,
     ) -> Result<conform::Report> {
         conform::follow(deployment, settings, self, |log, search| {
-            follow::follow(log, search, wait_ms)
+            follow::follow(log, search, wait_ms, self)
         })
     }
 }

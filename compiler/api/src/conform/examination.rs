@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use evc_base::SourceMap;
-use evc_conform::{Kind, Mapping, Model, Options, Places, Precedence, Reader, Refusal, Search};
+use evc_conform::{
+    Kind, Line, Mapping, Model, Options, Places, Precedence, Reader, Refusal, Search,
+};
 use evc_driver::Files;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::Gap;
@@ -15,6 +17,7 @@ use super::log::Log;
 use super::report::{Outcome, Report};
 use super::subject::{self, Subject};
 use super::{claims, text};
+use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
 use crate::host::{Host, diagnose};
@@ -102,7 +105,8 @@ fn examine(
     };
     let is_inferring = !options.omits.is_empty();
     let mut log = Log { paths: &settings.logs, reader: Reader::new(model, &mapping) };
-    let mut search = Search::new(model, options);
+    let mut search = Search::new(model, options.clone());
+    let mut unsorted = None;
     let name = deployment.name();
     let is_following = feed.is_some();
     let ending = match feed {
@@ -114,7 +118,12 @@ fn examine(
             }
             feed(&mut log, &mut search)?
         }
-        None => log.read(files, &mut search, host).map(|()| Ending::Read)?,
+        None => {
+            let merged = log.read(files, host)?;
+            merged.lines.into_iter().for_each(|line| search.add(line));
+            unsorted = merged.unsorted;
+            Ending::Read
+        }
     };
     diagnose(host, &sources, log.reader.warnings())?;
     let result = match ending {
@@ -129,14 +138,18 @@ fn examine(
         }
     };
     if let Err(refusal) = result {
+        let Refused { refusal, answer, order } = match unsorted {
+            Some(lines) => in_either_order(refusal, lines, Search::new(model, options)),
+            None => Refused { answer: subject::answer(&refusal), refusal, order: "" },
+        };
         let origin = refusal.origin();
         let outcome = Outcome::Refused {
             file: log.path(origin.file).display().to_string(),
             line: origin.number,
             item: origin.item,
-            answer: subject::answer(&refusal),
+            answer,
         };
-        let text = text::refused(&refusal, model, &log, is_inferring);
+        let text = text::refused(&refusal, model, &log, is_inferring) + order;
         let replay = || {
             let replay = subject.replay(&refusal.explanation(), settings.keeps_states, places);
             replay.refused(&refusal, &log.place(origin))
@@ -177,6 +190,33 @@ fn examine(
         run: Some(replay),
         ..Report::new(name, &log, outcome, text)
     })
+}
+
+/// A refusal with its consequence.
+struct Refused {
+    refusal: Box<Refusal>,
+    answer: Answer,
+    /// The line about the orders in which the log was tried, or nothing.
+    order: &'static str,
+}
+
+/// Tries the lines in the order of their files, after they were refused in the order of their
+/// times. Either order may be that of the events, so the answer is no only if both are refused.
+fn in_either_order(by_time: Box<Refusal>, unsorted: Vec<Line>, mut search: Search<'_>) -> Refused {
+    unsorted.into_iter().for_each(|line| search.add(line));
+    let Err(by_file) = search.explain(u64::MAX) else {
+        let order = "  a run explains the lines in the order of their files\n";
+        return Refused { refusal: by_time, answer: Answer::Unknown, order };
+    };
+    let is_certain = [&by_time, &by_file].iter().all(|it| subject::answer(it) == Answer::No);
+    let answer = if is_certain { Answer::No } else { Answer::Unknown };
+    if by_file.origin().order > by_time.origin().order {
+        let order = "  this is in the order of the files; sorted by time, an earlier line fails\n";
+        Refused { refusal: by_file, answer, order }
+    } else {
+        let order = "  in the order of the files, a line fails too\n";
+        Refused { refusal: by_time, answer, order }
+    }
 }
 
 /// The mapping of the settings, or that of evc's own form.

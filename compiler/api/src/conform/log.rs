@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use evc_base::listed;
-use evc_conform::{Line, Mapping, Origin, Reader, Search, Unread, Unreadable, merge};
+use evc_conform::{FileEnd, Line, LogError, Mapping, Merged, Origin, Reader, Unread};
 use evc_driver::Files;
 
 use crate::error::{Error, Result};
@@ -31,13 +31,30 @@ impl Log<'_> {
         format!("{}:{}", self.path(origin.file).display(), number(origin))
     }
 
-    /// The statements of the record that ends with a line of text.
+    /// The statements of the records that are complete with a line of text.
     pub fn line(&mut self, file: usize, number: usize, text: &str) -> Result<Vec<Line>, Unread> {
-        let path = self.paths.get(file).expect("the line is from one of the files");
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        self.reader.line(file, &self.stem(file), number, text)
+    }
+
+    /// Ends a file, and returns the statements of the lines that have waited for later ones. Tells
+    /// the host if the last line is ignored, because a killed program may leave half a line.
+    pub fn end(&mut self, file: usize, host: &dyn Host) -> Result<Vec<Line>, Unread> {
+        let FileEnd { lines, ignored, .. } = self.reader.end(file, &self.stem(file))?;
+        if let Some(error) = ignored {
+            host.note(&format!("{}; it is the last one, and is ignored", self.told(file, &error)));
+        }
+        Ok(lines)
+    }
+
+    /// The name of a file without its extensions.
+    fn stem(&self, file: usize) -> String {
+        let name = self.path(file).file_name().unwrap_or_default().to_string_lossy();
         let name = Path::new(name.strip_suffix(".gz").unwrap_or(&name));
-        let stem = name.file_stem().unwrap_or_default().to_string_lossy();
-        self.reader.line(file, &stem, number, text)
+        name.file_stem().unwrap_or_default().to_string_lossy().into_owned()
+    }
+
+    fn error(&self, error: LogError) -> Error {
+        Error::input(format!("{}: {}", self.place(error.origin), error.reason))
     }
 
     /// The place of a line, followed by the reason why it cannot be read.
@@ -47,6 +64,7 @@ impl Log<'_> {
 
     /// Fails if any specification would explain the log, or one of its files.
     pub(super) fn check_understood(&self, mapping: &Mapping) -> Result {
+        self.reader.check_nested().map_err(|error| self.error(error))?;
         let files = self.reader.files();
         let unread = files.iter().find(|(_, content)| !content.is_understood);
         let subject = match unread {
@@ -74,44 +92,27 @@ impl Log<'_> {
         Err(Error::input(message + first.as_deref().unwrap_or("")).help(help))
     }
 
-    /// Gives all lines to a search.
-    pub(super) fn read(
-        &mut self,
-        files: &dyn Files,
-        search: &mut Search<'_>,
-        host: &dyn Host,
-    ) -> Result {
+    /// Reads all files.
+    pub(super) fn read(&mut self, files: &dyn Files, host: &dyn Host) -> Result<Merged> {
         let mut statements = Vec::new();
         let mut errors = Vec::new();
         let mut count = 0;
         for (file, path) in self.paths.iter().enumerate() {
-            let mut report = |log: &Self, error: Unread, is_last: bool| match error.reason {
-                // A program that is killed may leave half a line.
-                Unreadable::Cut if is_last => {
-                    let error = log.told(file, &error);
-                    host.note(&format!("{error}; it is the last one, and is ignored"));
-                }
-                _ => {
+            let mut keep = |read: Result<Vec<Line>, Unread>, log: &Self| match read {
+                Ok(lines) => statements.extend(lines),
+                Err(error) => {
                     count += 1;
                     errors.extend((count <= ERRORS_MAX).then(|| log.told(file, &error)));
                 }
             };
-            let mut is_cut = false;
             source::lines(files, path, |number, line| {
-                is_cut = !line.ends_with('\n');
-                match self.line(file, number, line) {
-                    Ok(lines) => statements.extend(lines),
-                    Err(error) => report(self, error, is_cut),
-                }
+                keep(self.line(file, number, line), self);
                 Ok(())
             })?;
-            if let Err(error) = self.reader.finish(file) {
-                report(self, error, is_cut);
-            }
+            keep(self.end(file, host), self);
         }
         if errors.is_empty() {
-            merge(statements).into_iter().for_each(|line| search.add(line));
-            return Ok(());
+            return self.reader.merge(statements).map_err(|error| self.error(error));
         }
         errors.extend((count > ERRORS_MAX).then(|| format!("and {} more", count - ERRORS_MAX)));
         Err(Error::input(errors.join("\n       ")))

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use evc_chart::sequence::Chart;
-use evc_conform::Totals;
+use evc_conform::{Guess, Totals};
 use evc_runtime::trace::Trace;
 use evc_sim::Verdicts;
 use serde::Serialize;
@@ -24,6 +24,7 @@ pub struct Report {
     pub(super) totals: Totals,
     /// The lines about the run, or about the reason for a refusal.
     pub(super) details: String,
+    pub(super) guesses: Vec<PlacedGuess>,
     /// The number of events that the log omits.
     pub(super) inferred: usize,
     /// The verdicts on the claims, if the log is explained and there are any.
@@ -32,6 +33,15 @@ pub struct Report {
     pub(super) help: String,
     /// The run that explains the log, or its lines before the refused one.
     pub run: Option<Replay>,
+}
+
+/// A [`Guess`] with the name of its file.
+#[derive(Serialize)]
+pub(super) struct PlacedGuess {
+    key: &'static str,
+    file: String,
+    line: usize,
+    text: String,
 }
 
 /// Whether a run explains a log.
@@ -55,7 +65,22 @@ impl Report {
     pub(super) fn new(name: String, log: &Log<'_>, outcome: Outcome, details: String) -> Self {
         let totals = log.reader.totals();
         let help = String::new();
-        Self { name, outcome, totals, details, inferred: 0, verdicts: None, help, run: None }
+        let placed = |Guess { origin, key, text, .. }| {
+            let file = log.path(origin.file).display().to_string();
+            PlacedGuess { key, file, line: origin.number, text }
+        };
+        let guesses = log.reader.guesses().into_iter().map(placed).collect();
+        Self {
+            name,
+            outcome,
+            totals,
+            details,
+            guesses,
+            inferred: 0,
+            verdicts: None,
+            help,
+            run: None,
+        }
     }
 
     /// [`Answer::Yes`] if a run without faults explains the log, and violates no claim.
@@ -94,6 +119,9 @@ impl Report {
             text += &format!("{file}:{line}: {bad}{verdict}{bad:#}\n");
         }
         text += &self.details;
+        for PlacedGuess { file, line, text: guess, .. } in &self.guesses {
+            text += &format!("guess at {file}:{line}: {guess}\n");
+        }
         text.extend(self.verdicts.iter().map(|verdicts| verdicts::text(verdicts, palette)));
         text + &self.help
     }
@@ -108,6 +136,7 @@ impl Report {
             lines: u64,
             skipped: u64,
             inferred: usize,
+            guesses: &'a [PlacedGuess],
             refused: Option<Refused<'a>>,
             claims: Vec<Raw>,
         }
@@ -134,6 +163,7 @@ impl Report {
             lines: self.totals.stating,
             skipped: self.totals.skipped,
             inferred: self.inferred,
+            guesses: &self.guesses,
             refused,
             claims: self.verdicts.iter().flat_map(verdicts::json).map(json::raw).collect(),
         };

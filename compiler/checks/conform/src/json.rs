@@ -37,16 +37,36 @@ pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
     child(path).or_else(|| path.match_indices('.').find_map(inside))
 }
 
-/// Parses an integer. A form such as `5.0` is accepted, too.
+/// Parses an integer in base 16, 8 or 2, such as `0x1f`, `-0o17` or `0b11`.
+pub fn prefixed_integer(text: &str) -> Option<i128> {
+    let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
+    let (prefix, digits) = text.split_at_checked(2)?;
+    let radix = match prefix {
+        "0x" | "0X" => 16,
+        "0o" => 8,
+        "0b" => 2,
+        _ => return None,
+    };
+    if digits.starts_with(['+', '-']) {
+        return None;
+    }
+    Some(sign * i128::from_str_radix(digits, radix).ok()?)
+}
+
+/// Parses an integer. Forms such as `5.0` and `0x5` are accepted, too.
 fn integer(text: &str, json: &Json) -> Result<i64, String> {
     /// Beyond this, a number with a fraction may have been rounded.
     const EXACT_MAX: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
+    let too_large = || mismatch("an integer that fits 64 bits with a sign", json);
+    if let Some(number) = prefixed_integer(text) {
+        return number.try_into().map_err(|_| too_large());
+    }
     text.parse().or_else(|_| match text.parse::<f64>().ok().filter(|real| real.fract() == 0.0) {
         Some(real) if real.abs() < EXACT_MAX => Ok(real as i64),
         Some(_) if json.is_f64() => {
             Err(mismatch("an integer without a fraction or exponent", json))
         }
-        Some(_) => Err(mismatch("an integer that fits 64 bits with a sign", json)),
+        Some(_) => Err(too_large()),
         None => Err(mismatch("an integer", json)),
     })
 }

@@ -10,8 +10,10 @@
 //! - A *statement* says that a node receives or sends a message, takes an action, or restarts. A
 //!   [`Line`] holds one statement, so a line of text may become several.
 //! - A *member* is a key of a JSON object with its value, as in RFC 8259.
-//! - A *record* is a line of text, or the lines of one JSON object.
+//! - A *record* is a line of text, or the lines of one JSON object or of one match.
 //! - A *payload* is the part of a record's object that the mapping reads.
+//! - A *torn* line is the half line that a killed program leaves at the end of its file.
+//! - A *guess* is a reading that evc chooses where a log allows several.
 //! - An *entry* is an element of the history of a node: a line, an event, or both.
 //! - A *candidate* is an entry that would explain the next line of a node.
 //! - An *inferred* event is one that the log omits.
@@ -24,9 +26,10 @@
 //! # Reading order
 //!
 //! 1. A [`Model`] is the specification with its configuration.
-//! 2. `records` finds the objects in the text of a log. A [`Reader`] turns them into [`Line`]s,
-//!    which contain `pattern`s. A [`Mapping`] describes a program's own log format, and a
-//!    [`LogSample`] proposes a mapping.
+//! 2. `records` joins the lines of a log, `parts` splits a record, and `events` makes `object`s of
+//!    the parts. An object knows what could not be read, so that an unread key never counts as a
+//!    missing one. A [`Reader`] turns objects into [`Line`]s, which contain `pattern`s. A
+//!    [`Mapping`] describes a program's own log format, and a [`LogSample`] proposes a mapping.
 //! 3. `run` holds the histories and the messages in flight, and `candidates` lists the entries that
 //!    can extend a history.
 //! 4. [`Search`] chooses among the candidates. It backtracks if the log has all events, and edits
@@ -40,13 +43,17 @@
 mod candidates;
 mod container;
 pub mod drive;
+mod events;
 mod explanation;
+mod guess;
 mod json;
 mod line;
 mod mapping;
 mod merge;
 mod model;
 mod native;
+mod object;
+mod parts;
 mod pattern;
 mod payloads;
 mod precedence;
@@ -59,20 +66,22 @@ mod replay;
 mod run;
 mod search;
 mod summary;
+mod syslog;
 #[cfg(test)]
 mod tests;
 mod text;
 mod timestamp;
 
 pub use explanation::{Explanation, Inferred};
+pub use guess::Guess;
 pub use line::{Line, Origin};
 pub use mapping::Mapping;
-pub use merge::merge;
+pub use merge::{LogError, Merged};
 pub use model::{Kind, Model, Setting};
 pub use precedence::Precedence;
 pub use probes::Probes;
 pub use proposal::LogSample;
-pub use reader::{Content, Reader, Totals, UnknownLine};
+pub use reader::{Content, FileEnd, Reader, Totals, UnknownLine};
 pub use records::LINE_BYTES_MAX;
 pub use refusal::{Certainty, Refusal, Split};
 pub use replay::Places;

@@ -1,9 +1,11 @@
 //! Mappings: translations from a program's own log lines to statements about the specification.
 //!
-//! `template` has the syntax of their patterns, `fill` applies a pattern to a line, and `read`
-//! reads a mapping file. The page `conform.md` of the manual describes that file.
+//! `template` has the syntax of their patterns, `fill` applies a pattern to a line, `keys` lists
+//! the keys that they read, and `read` reads a mapping file. The page `conform.md` of the manual
+//! describes that file.
 
 mod fill;
+mod keys;
 mod read;
 mod template;
 
@@ -20,21 +22,29 @@ use crate::json::{member, mismatch, scalar};
 use crate::line::{MessagePattern, Statement};
 use crate::model::{Kind, Model};
 use crate::native;
+use crate::object::Object;
 use crate::pattern::Pattern;
 use crate::records::Format;
-use crate::timestamp::Time;
+use crate::timestamp::{ClockForm, Time};
 pub(crate) use fill::Usage;
-use fill::{Filler, Substitutions, unknown};
+use fill::{Filler, Source, Substitutions, unknown};
+pub(crate) use keys::Naming;
 use template::Template;
 
 /// The description of a format of lines. Without `name` and `[state]`, lines have evc's own form.
 #[derive(Default)]
 pub struct Mapping {
     pub(crate) format: Format,
+    /// The meaning of objects within text; `None` if evc guesses it.
+    pub(crate) objects: Option<Objects>,
     /// The words of the name of a line.
     name: Vec<Template>,
     node: Option<Template>,
     time: Option<Template>,
+    /// The meaning of a time with several numbers; `None` if evc guesses it.
+    pub(crate) clock: Option<ClockForm>,
+    /// The order of a node's lines if their time goes back; `None` if evc guesses it.
+    pub(crate) order: Option<Order>,
     /// The maximum clock skew between two nodes, in billionths of the unit of `time`.
     pub(crate) tolerance: i128,
     from: Option<Template>,
@@ -45,15 +55,40 @@ pub struct Mapping {
     substitutions: Substitutions,
     /// The defaults for missing members: the first words of a line's name, a path and a value.
     missing: Vec<(Vec<String>, String, Json)>,
-    /// The parts of states that are not compared: the first words of a line's name, the index of a
-    /// variable, and a path of fields.
-    uncompared: Vec<(Vec<String>, usize, Vec<usize>)>,
+    uncompared: Vec<Uncompared>,
     /// The state variables that all lines give: their indices, types and templates.
     state: Vec<(usize, Ty, Template)>,
     /// The statements of lines, by the first words of their names.
     lines: BTreeMap<Vec<String>, Vec<Rule>>,
     /// The place of the table `lines` in the file.
     lines_at: Option<Span>,
+}
+
+/// The values of the key `objects`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Objects {
+    /// Each object is an event, and its keys override those of the text around it.
+    Merged,
+    /// The value of a pair stays in that pair, and the text around an object overrides its keys.
+    Nested,
+}
+
+/// The values of the key `order`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Order {
+    Time,
+    File,
+}
+
+/// A part of a state that is not compared in some lines.
+struct Uncompared {
+    /// The first words of the names of these lines.
+    words: Vec<String>,
+    /// The index of the variable.
+    index: usize,
+    /// The fields that lead to the part, by their names and by their indices.
+    fields: Vec<String>,
+    path: Vec<usize>,
 }
 
 /// A rule of the table `[lines]`: the template of one statement.
@@ -132,11 +167,11 @@ impl Mapping {
     pub(crate) fn apply(
         &self,
         model: &Model,
-        whole: &Json,
-        payload: Option<&Json>,
+        whole: &Object,
+        payload: Option<&Object>,
         usage: &mut Usage,
     ) -> Result<MappedLine, String> {
-        let is_skipped = self.skip.iter().any(|it| meets(payload.unwrap_or(whole), it));
+        let is_skipped = self.skips(payload.unwrap_or(whole));
         let Some(line) = payload.filter(|_| !is_skipped) else {
             return Ok(MappedLine { is_known: is_skipped, ..MappedLine::default() });
         };
@@ -144,11 +179,16 @@ impl Mapping {
             Some(hint) => format!("{}: {hint}", error.message),
             None => error.message,
         };
-        let mut filler =
-            Filler { model, substitutions: &self.substitutions, line: Some(line), usage };
+        let line = if line.is_partial() && self.is_foreign(model, line) {
+            &line.as_complete()
+        } else {
+            line
+        };
+        let source = Some(Source::Line(line));
+        let mut filler = Filler { model, substitutions: &self.substitutions, line: source, usage };
         let name = self.name(&mut filler).map_err(error_text)?;
         let completed = self.completed(line, &name);
-        filler.line = Some(&completed);
+        filler.line = Some(Source::Line(&completed));
         let mut mapped = if self.is_native() {
             read_native(model, &completed)?
         } else {
@@ -158,16 +198,40 @@ impl Mapping {
         mapped.node.take_if(|_| self.node.is_some());
         // Loggers put the node and the time beside the member that `event` names.
         for line in [&*completed, whole] {
-            filler.line = Some(line);
+            filler.line =
+                Some(if is_relevant { Source::Line(line) } else { Source::Value(line.outline()) });
             if let Some(node) = self.node.as_ref().filter(|_| mapped.node.is_none()) {
                 mapped.node = filler.text(node).map_err(error_text)?;
             }
             if let Some(time) = self.time.as_ref().filter(|_| is_relevant && mapped.time.is_none())
             {
-                mapped.time = filler.time(time).map_err(error_text)?;
+                mapped.time = filler.time(time, self.clock).map_err(error_text)?;
             }
         }
         Ok(mapped)
+    }
+
+    /// Whether a line certainly meets a condition of `skip`.
+    pub(crate) fn skips(&self, line: &Object) -> bool {
+        self.skip.iter().any(|condition| {
+            let mut paths = condition.as_object().into_iter().flatten();
+            meets(line.outline(), condition) && paths.all(|(path, _)| line.get(path).is_ok())
+        })
+    }
+
+    /// Whether a line is none of the mapping's, whatever is in the text that evc has not read. A
+    /// line that is cut may have lost its name, so it is foreign only if it has no known key.
+    fn is_foreign(&self, model: &Model, line: &Object) -> bool {
+        match self.naming(model, line) {
+            Naming::Listed(_) => false,
+            Naming::Unlisted => true,
+            Naming::Nameless => !line.is_cut() || !self.paths().iter().any(|path| line.has(path)),
+        }
+    }
+
+    /// The rules of the longest entry with which a name begins.
+    fn rules(&self, name: &[String]) -> Option<&Vec<Rule>> {
+        (1..=name.len()).rev().find_map(|count| self.lines.get(name.get(..count)?))
     }
 
     /// The words of the name of a line.
@@ -181,16 +245,22 @@ impl Mapping {
     }
 
     /// A line with defaults for its missing members. Entries with longer names have priority.
-    fn completed<'j>(&self, line: &'j Json, name: &[String]) -> Cow<'j, Json> {
+    fn completed<'j>(&self, line: &'j Object, name: &[String]) -> Cow<'j, Object> {
         let mut line = Cow::Borrowed(line);
+        // An entry needs only the first words of a name, as of `"sent ack sum=5"`. A name with
+        // braces or quotes is a group around values that are read.
+        if name.iter().any(|word| word.contains([':', '=']))
+            && !name.iter().any(|word| word.contains(['{', '"']))
+            && self.rules(name).is_some()
+        {
+            line.to_mut().leave_unread(&format!(" {}", name.join(" ")));
+        }
         let mut entries: Vec<_> =
             self.missing.iter().filter(|(words, ..)| name.starts_with(words)).collect();
         entries.sort_by_key(|(words, ..)| Reverse(words.len()));
         for (_, path, value) in entries {
-            if member(&line, path).is_none_or(Json::is_null)
-                && let Some(members) = line.to_mut().as_object_mut()
-            {
-                members.insert(path.clone(), value.clone());
+            if line.get(path).is_ok_and(|found| found.is_none_or(Json::is_null)) {
+                line.to_mut().set(path, value.clone());
             }
         }
         line
@@ -201,7 +271,7 @@ impl Mapping {
         name: &[String],
         filler: &mut Filler<'_>,
     ) -> Result<MappedLine, Box<Diagnostic>> {
-        let rules = (1..=name.len()).rev().find_map(|count| self.lines.get(name.get(..count)?));
+        let rules = self.rules(name);
         let mut statements = Vec::new();
         for rule in rules.into_iter().flatten() {
             let node = rule.node.as_ref().map(|node| filler.text(node)).transpose()?.flatten();
@@ -210,12 +280,13 @@ impl Mapping {
         }
         let mut state = Vec::new();
         for (index, ty, template) in &self.state {
-            let mut pattern = filler.pattern(template, ty)?;
-            for (words, variable, path) in &self.uncompared {
-                if variable == index && name.starts_with(words) {
-                    pattern.ignore_at(path);
-                }
-            }
+            let uncompared = self.uncompared.iter();
+            let uncompared =
+                uncompared.filter(|it| it.index == *index && name.starts_with(&it.words));
+            let mut template = Cow::Borrowed(template);
+            uncompared.clone().for_each(|it| template.to_mut().ignore_at(&it.fields));
+            let mut pattern = filler.pattern(&template, ty)?;
+            uncompared.for_each(|it| pattern.ignore_at(&it.path));
             state.push((*index, pattern));
         }
         state.retain(|(_, pattern)| pattern.is_restrictive());
@@ -270,7 +341,9 @@ impl MappedLine {
 }
 
 /// Reads a line in evc's own form.
-fn read_native(model: &Model, line: &Json) -> Result<MappedLine, String> {
+fn read_native(model: &Model, line: &Object) -> Result<MappedLine, String> {
+    keys::native_keys().try_for_each(|key| line.get(key).map(drop))?;
+    let line = line.outline();
     let name = |it| scalar(it).ok_or_else(|| mismatch("the name of a node", it));
     let node = line.get("node").map(name).transpose()?;
     let statements = native::statements(model, line)?.into_iter();

@@ -1,94 +1,169 @@
 //! Payloads: the parts of an object that a mapping reads. They may be nested in strings and arrays.
 
-use std::borrow::Cow;
+use std::rc::Rc;
 
 use serde_json::{Map, Value as Json};
 
-use crate::json::member;
-use crate::text::{self, Unreadable};
+use crate::events::Grouping;
+use crate::guess::Reading;
+use crate::mapping::Mapping;
+use crate::model::Model;
+use crate::object::{Object, Winner};
+use crate::parts::Parts;
+use crate::syslog::{Repeat, decode_journal};
+use crate::text::{self, Unread, Unreadable};
 
-/// The payloads of an object: the values at `path`, which is the mapping's key `event`, or else the
-/// log records of an OpenTelemetry export.
-///
-/// # Errors
-/// If a string on the path contains malformed JSON.
-pub fn payloads<'j>(object: &'j Json, path: &str) -> Result<Vec<Cow<'j, Json>>, Unreadable> {
-    let mut found = Vec::new();
-    match object.get("resourceLogs") {
-        Some(resources) if path.is_empty() => {
-            for resource in items(Some(resources)) {
-                let scopes = items(resource.get("scopeLogs"));
-                let records = scopes.flat_map(|scope| items(scope.get("logRecords")));
-                found.extend(records.map(|record| Cow::Owned(flattened(resource, record))));
-            }
-        }
-        _ => walk(object, path, &mut found)?,
-    }
-    Ok(found)
+/// A payload with the event that has it.
+#[derive(Clone)]
+pub struct Payload {
+    /// The number of the line in which the event begins.
+    pub number: usize,
+    pub event: Rc<Object>,
+    /// The part that the mapping reads; `None` if the event has none.
+    pub part: Option<Rc<Object>>,
 }
 
-fn walk<'j>(json: &'j Json, path: &str, found: &mut Vec<Cow<'j, Json>>) -> Result<(), Unreadable> {
-    if let Some(inner) = member(json, path).filter(|_| !path.is_empty()) {
-        return walk(inner, "", found);
-    }
-    match json {
-        Json::String(text) if let objects @ [_, ..] = &within(text)?[..] => {
-            for object in objects {
-                let mut inner = Vec::new();
-                walk(object, path, &mut inner)?;
-                found.extend(inner.into_iter().map(|payload| Cow::Owned(payload.into_owned())));
-            }
-        }
-        // An array of anything but objects is one payload. A mapping addresses its elements by
-        // index.
-        Json::Array(items) if !path.is_empty() || items.iter().all(Json::is_object) => {
-            items.iter().try_for_each(|item| walk(item, path, found))?;
-        }
-        _ if path.is_empty() => found.push(Cow::Borrowed(json)),
-        _ => {
-            let mut splits = path.match_indices('.').map(|(at, _)| path.split_at(at));
-            let inner = splits.find_map(|(first, rest)| Some((json.get(first)?, &rest[1..])));
-            inner.into_iter().try_for_each(|(inner, rest)| walk(inner, rest, found))?;
-        }
-    }
-    Ok(())
+/// The search for the payloads of one record.
+pub struct Finder<'a> {
+    model: &'a Model,
+    mapping: &'a Mapping,
+    /// The guesses so far.
+    pub readings: Vec<Reading>,
 }
 
-/// The objects in a string: JSON, or else logfmt.
-fn within(text: &str) -> Result<Vec<Json>, Unreadable> {
-    let text = text::plain(text);
-    // The enclosing line is complete, so a truncated object in the string is not `Unreadable::Cut`.
-    let parts = text::parts(&text).map_err(|error| format!("in a string: {error}"))?;
-    if !parts.objects.is_empty() {
-        return Ok(parts.objects.into_iter().map(|(_, object)| object).collect());
+impl<'a> Finder<'a> {
+    pub fn new(model: &'a Model, mapping: &'a Mapping) -> Self {
+        Self { model, mapping, readings: Vec::new() }
     }
-    let pairs = text::pairs(&text);
-    Ok(Vec::from_iter((!pairs.is_empty()).then(|| pairs.into())))
+
+    /// The payloads of the record that begins in the line `number`: the values at the mapping's key
+    /// `event`, or else the log records of an OpenTelemetry export.
+    ///
+    /// # Errors
+    /// If the record or a string on the path has a malformed object, or a payload is unknown.
+    pub fn payloads(&mut self, number: usize, parts: Parts) -> Result<Vec<Payload>, Unread> {
+        let path = &self.mapping.format.payload_path;
+        let mut payloads = Vec::new();
+        for (breaks, mut event) in self.events(parts, path).map_err(|it| it.at(number))? {
+            decode_journal(&mut event);
+            let number = number + breaks;
+            let event = Rc::new(event);
+            let mut found = Vec::new();
+            let walked = if path.is_empty() && event.has("resourceLogs") {
+                self.export(&event, &mut found)
+            } else {
+                self.walk(Rc::clone(&event), path, &mut found)
+            };
+            match walked {
+                Err(_) if self.mapping.skips(&event) => found.clear(),
+                _ => walked.map_err(|error| error.certain().at(number))?,
+            }
+            let payload = |part| Payload { number, event: Rc::clone(&event), part };
+            payloads.extend(found.is_empty().then(|| payload(None)));
+            payloads.extend(found.into_iter().map(Some).map(payload));
+        }
+        Ok(payloads)
+    }
+
+    fn events(&mut self, parts: Parts, path: &str) -> Result<Vec<(usize, Object)>, Unreadable> {
+        let Self { model, mapping, readings } = self;
+        Grouping { model, mapping, path, readings }.events(parts)
+    }
+
+    fn walk(
+        &mut self,
+        object: Rc<Object>,
+        path: &str,
+        found: &mut Vec<Rc<Object>>,
+    ) -> Result<(), Unreadable> {
+        if !path.is_empty()
+            && let Some(inner) = object.part(path)?
+        {
+            return self.walk(inner.into(), "", found);
+        }
+        match object.outline() {
+            Json::String(text) if let events @ [_, ..] = &self.within(text, path)?[..] => {
+                events.iter().try_for_each(|event| self.walk(Rc::clone(event), path, found))?;
+            }
+            // An array of anything but objects is one payload. A mapping addresses its elements by
+            // index.
+            Json::Array(items) if !path.is_empty() || items.iter().all(Json::is_object) => {
+                for at in 0..items.len() {
+                    let item = object.part(&at.to_string())?.expect("the array has this index");
+                    self.walk(item.into(), path, found)?;
+                }
+            }
+            _ if path.is_empty() => found.push(Rc::clone(&object)),
+            json => {
+                let mut splits = path.match_indices('.').map(|(at, _)| path.split_at(at));
+                if let Some((first, rest)) = splits.find(|(first, _)| json.get(first).is_some()) {
+                    let inner = object.part(first)?.expect("the object has this key");
+                    self.walk(inner.into(), &rest[1..], found)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The events in a string, which is read like a line.
+    fn within(&mut self, text: &str, path: &str) -> Result<Vec<Rc<Object>>, Unreadable> {
+        let text = text::plain(text);
+        let repeat = Repeat::of(&text)?.unwrap_or(Repeat { count: 1, line: Some(text.into()) });
+        let line = repeat.line.ok_or_else(|| {
+            "a string repeats the previous message: turn off that reduction in syslog".to_owned()
+        })?;
+        let events = self.events(Parts::of(&line), path);
+        let events = events.map_err(|error| format!("in a string: {error}"))?;
+        let events: Vec<_> = events.into_iter().map(|(_, event)| Rc::new(event)).collect();
+        Ok(std::iter::repeat_n(events, repeat.count).flatten().collect())
+    }
+
+    /// Adds the log records of an OpenTelemetry export. The attributes of a record and of its
+    /// resource are its keys, and so are the keys of its body if that is an object.
+    fn export(&mut self, export: &Object, found: &mut Vec<Rc<Object>>) -> Result<(), Unreadable> {
+        for resource in items(export.get("resourceLogs")?) {
+            let scopes = items(resource.get("scopeLogs"));
+            for record in scopes.flat_map(|scope| items(scope.get("logRecords"))) {
+                let mut keys = flattened(resource, record);
+                let body = match keys.outline().get("body") {
+                    Some(Json::String(text)) => text.trim().to_owned(),
+                    Some(object @ Json::Object(_)) => object.to_string(),
+                    _ => String::new(),
+                };
+                let mut parts = Parts::default();
+                if body.starts_with('{') {
+                    parts = Parts::of(&body);
+                } else {
+                    keys.leave_unread(&body);
+                }
+                let around = keys.merged(parts.around, |_| Winner::Neither);
+                let events = self.events(Parts { around, is_described: true, ..parts }, "");
+                let events = events.map_err(|error| format!("in a body: {error}"))?;
+                found.extend(events.into_iter().map(|(_, event)| Rc::new(event)));
+            }
+        }
+        Ok(())
+    }
 }
 
 fn items(array: Option<&Json>) -> impl Iterator<Item = &Json> {
     array.and_then(Json::as_array).into_iter().flatten()
 }
 
-/// Flattens an OpenTelemetry log record into one object. Its attributes and those of its resource
-/// become members, and so do the members of its body if that is an object.
-fn flattened(resource: &Json, record: &Json) -> Json {
-    let mut members = attributes(resource.pointer("/resource/attributes"));
+/// The keys of an OpenTelemetry log record. Its attributes override those of its resource.
+fn flattened(resource: &Json, record: &Json) -> Object {
+    let mut keys: Map<_, _> = attributes(resource.pointer("/resource/attributes")).collect();
     let own = record.as_object().into_iter().flatten().filter(|(name, _)| *name != "attributes");
-    members.extend(own.map(|(name, value)| (name.clone(), untagged(value))));
-    members.extend(attributes(record.get("attributes")));
-    let body = match members.get("body") {
-        Some(Json::String(text)) => serde_json::from_str(text).ok(),
-        body => body.and_then(Json::as_object).cloned(),
-    };
-    members.extend(body.into_iter().flatten());
-    members.into()
+    keys.extend(own.map(|(name, value)| (name.clone(), untagged(value))));
+    let mut own = Object::default();
+    attributes(record.get("attributes")).for_each(|(key, value)| own.add(&key, value.into()));
+    Object::from(Json::Object(keys)).merged(own, |_| Winner::Second)
 }
 
-fn attributes(all: Option<&Json>) -> Map<String, Json> {
+fn attributes(all: Option<&Json>) -> impl Iterator<Item = (String, Json)> {
     let attribute =
         |it: &Json| Some((it.get("key")?.as_str()?.to_owned(), untagged(it.get("value")?)));
-    items(all).filter_map(attribute).collect()
+    items(all).filter_map(attribute)
 }
 
 /// A value of OpenTelemetry without the name of its type.
@@ -97,7 +172,7 @@ fn untagged(value: &Json) -> Json {
         Some((tag, inner)) if tag == "arrayValue" => {
             items(inner.get("values")).map(untagged).collect()
         }
-        Some((tag, inner)) if tag == "kvlistValue" => attributes(inner.get("values")).into(),
+        Some((tag, inner)) if tag == "kvlistValue" => attributes(inner.get("values")).collect(),
         Some((tag, inner)) if tag.ends_with("Value") => inner.clone(),
         _ => value.clone(),
     }

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use crate::json::scalar;
 use crate::mapping::Mapping;
 use crate::model::{Declaration, Model};
-use crate::payloads::payloads;
+use crate::payloads::Finder;
 use crate::records::Assembler;
 use crate::text::Unread;
 use crate::timestamp::Time;
@@ -57,15 +57,20 @@ impl<'m> LogSample<'m> {
         if number == 1 {
             self.assembler = Assembler::default();
         }
-        let format = &self.mapping.format;
-        let record =
-            if number > LINES_MAX { None } else { self.assembler.line(format, number, text)? };
-        for (number, object) in record.iter().flat_map(|record| &record.objects) {
-            for payload in
-                payloads(object, &format.payload_path).map_err(|error| error.at(*number))?
-            {
+        if number > LINES_MAX {
+            return Ok(());
+        }
+        for record in self.assembler.line(&self.mapping.format, number, text) {
+            let mut record = record?;
+            // No name is known yet, so the groups of a regular expression count as one.
+            if record.parts.is_described {
+                record.parts.flaw = None;
+            }
+            let mut finder = Finder::new(self.model, self.mapping);
+            let payloads = finder.payloads(record.number, record.parts)?;
+            for part in payloads.into_iter().filter_map(|payload| payload.part) {
                 let mut members = Members::new();
-                flatten(&payload, "", 0, &mut members);
+                flatten(part.outline(), "", 0, &mut members);
                 self.lines.push(members);
             }
         }
@@ -76,13 +81,15 @@ impl<'m> LogSample<'m> {
     pub fn mapping(&self) -> Option<String> {
         let node = self.node();
         let name = self.name(node.as_ref().map(|(path, _)| *path))?;
-        let time = self.first(&TIMES, |values| values.iter().all(|value| Time::of(value).is_ok()));
+        let time =
+            self.first(&TIMES, |values| values.iter().all(|value| Time::of(value, None).is_ok()));
         let quoted = |text: &str| Json::from(text).to_string();
         let format = &self.mapping.format;
         let mut text =
             "# A first mapping. Remove the `#` before each entry that you complete.\n".to_owned();
         if !format.patterns.is_empty() {
-            let patterns: Vec<_> = format.patterns.iter().map(|it| quoted(it.as_str())).collect();
+            let patterns: Vec<_> =
+                format.patterns.iter().map(|it| quoted(it.regex.as_str())).collect();
             text += &format!("pattern = [{}]\n", patterns.join(", "));
         }
         text.extend(
@@ -268,8 +275,9 @@ fn template(ty: &Ty, name: &str, members: &Members) -> String {
 fn flatten(json: &Json, path: &str, depth: usize, members: &mut Members) {
     match json {
         Json::Object(inner) if depth < DEPTH_MAX && !TIMES.contains(&last(path)) => {
-            let is_sign = |c: char| c.is_ascii_alphanumeric() || "_.@-".contains(c);
-            for (name, value) in inner.iter().filter(|(name, _)| name.chars().all(is_sign)) {
+            let is_sign = |c: char| c.is_ascii_alphanumeric() || "_.@#:/-".contains(c);
+            let is_plain = |name: &str| name.strip_prefix('$').unwrap_or(name).chars().all(is_sign);
+            for (name, value) in inner.iter().filter(|(name, _)| is_plain(name)) {
                 let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
                 flatten(value, &path, depth + 1, members);
             }

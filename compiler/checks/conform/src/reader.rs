@@ -1,18 +1,21 @@
 //! Reads the text of a log, line by line.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::{discriminant, take};
 
 use evc_base::Diagnostic;
 use evc_deployment::columns::{printable, shortened};
-use serde_json::Value as Json;
 
+use crate::guess::{Guess, Reading};
 use crate::line::{Line, Origin, Statement};
 use crate::mapping::{MappedLine, MappedStatement, Mapping, Usage};
+use crate::merge::{LogError, Merged, merge};
 use crate::model::Model;
-use crate::payloads::payloads;
+use crate::parts::Parts;
+use crate::payloads::{Finder, Payload};
 use crate::records::{Assembler, Record};
 use crate::text::{self, Unread, Unreadable};
-use crate::timestamp::{Clock, Time, Timestamp};
+use crate::timestamp::{Clock, ClockForm, Time, Timestamp};
 
 /// The greatest number of names to keep for lines that have no entry in the mapping.
 const UNLISTED_MAX: usize = 100;
@@ -45,6 +48,23 @@ pub struct Reader<'m> {
     unlisted: BTreeSet<String>,
     /// The first unknown line with each name, and the first one without a name.
     unknown: Vec<UnknownLine>,
+    /// For each file, the error of its latest line if the program may have been killed within it.
+    /// The error counts as soon as another line follows.
+    torn: BTreeMap<usize, Unread>,
+    /// The first guess of each kind.
+    readings: Vec<(Origin, Reading)>,
+    /// For each path of the mapping, the first pair whose value has it: its line and its key.
+    nested: BTreeMap<String, (Origin, String)>,
+}
+
+/// The end of a file.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct FileEnd {
+    /// The statements of the lines that have waited for later ones.
+    pub lines: Vec<Line>,
+    /// The last line, if it is ignored because the program may have been killed within it.
+    pub ignored: Option<Unread>,
 }
 
 /// A summary of a file that is not empty.
@@ -82,6 +102,9 @@ impl<'m> Reader<'m> {
             totals: Totals::default(),
             unlisted: BTreeSet::new(),
             unknown: Vec::new(),
+            torn: BTreeMap::new(),
+            readings: Vec::new(),
+            nested: BTreeMap::new(),
         }
     }
 
@@ -115,9 +138,40 @@ impl<'m> Reader<'m> {
         self.usage.warnings()
     }
 
-    /// The statements of the record that ends with a line; `file` is the index of its file. A line
-    /// that names no node belongs to the node named `stem`, which is the name of the file without
-    /// its extensions.
+    /// The first guess of each kind.
+    pub fn guesses(&self) -> Vec<Guess> {
+        self.readings.iter().map(|(origin, reading)| reading.at(*origin)).collect()
+    }
+
+    /// The number of lines of a file whose meaning depends on later lines.
+    pub fn waiting(&self, file: usize) -> usize {
+        let torn = usize::from(self.torn.contains_key(&file));
+        torn + self.assemblers.get(&file).map_or(0, Assembler::waiting)
+    }
+
+    /// Fails if no line has a key that the mapping reads, but an object in a pair has it. The
+    /// mapping probably means that key, and nothing would be compared with it.
+    pub fn check_nested(&self) -> Result<(), LogError> {
+        let unused = self.nested.iter().find(|(path, _)| self.usage.is_never_found(path));
+        let Some((path, (origin, key))) = unused else { return Ok(()) };
+        let reason = format!(
+            "no line has the key `{path}`, but the object after `{key}=` has it: write \
+             `${key}.{path}` in the mapping, or `objects = \"merged\"`"
+        );
+        Err(LogError { origin: *origin, reason })
+    }
+
+    /// Sorts the statements of all files, which `lines` has one after the other.
+    ///
+    /// # Errors
+    /// If their times cannot be compared.
+    pub fn merge(&mut self, lines: Vec<Line>) -> Result<Merged, LogError> {
+        merge(lines, self.mapping, |origin, reading| self.guess(origin, reading))
+    }
+
+    /// The statements of the records that are complete with a line; `file` is the index of its
+    /// file, and `text` includes the line break. A line that names no node belongs to the node
+    /// named `stem`, which is the name of the file without its extensions.
     ///
     /// # Errors
     /// If the record is malformed, or the mapping cannot be applied to it.
@@ -129,38 +183,82 @@ impl<'m> Reader<'m> {
         text: &str,
     ) -> Result<Vec<Line>, Unread> {
         let assembler = self.assemblers.entry(file).or_default();
-        let record = assembler.line(&self.mapping.format, number, text);
-        if !matches!(record, Ok(None)) {
-            let first = || (number, shortened(&printable(text.trim()), QUOTED_COLUMNS_MAX));
-            let content = || Content { first: first(), has_objects: false, is_understood: false };
-            self.files.entry(file).or_insert_with(content);
+        let records = assembler.line(&self.mapping.format, number, text);
+        if records.first().is_some_and(Result::is_err) {
+            self.content(file, number, text);
         }
-        record?.map_or(Ok(Vec::new()), |record| self.record(file, stem, &record))
+        self.records(file, stem, records)
     }
 
-    /// Ends a file.
+    /// Ends a file; the arguments are those of [`Self::line`].
+    ///
+    /// # Errors
+    /// If it ends within a record, although its last line is complete.
+    pub fn end(&mut self, file: usize, stem: &str) -> Result<FileEnd, Unread> {
+        let records = self.assemblers.entry(file).or_default().end(&self.mapping.format);
+        let lines = self.records(file, stem, records)?;
+        Ok(FileEnd { lines, ignored: self.torn.remove(&file) })
+    }
+
+    /// Ends a file of which no line waits for later ones. [`Self::end`] ends any file.
     ///
     /// # Errors
     /// If it ends within a record.
     pub fn finish(&mut self, file: usize) -> Result<(), Unread> {
-        self.assemblers.get_mut(&file).map_or(Ok(()), Assembler::finish)
+        let FileEnd { lines, ignored } = self.end(file, "")?;
+        let reason = || Unreadable::from("the file ends within a record".to_owned());
+        lines.first().map(|line| reason().at(line.origin.number)).or(ignored).map_or(Ok(()), Err)
     }
 
-    fn record(&mut self, file: usize, stem: &str, record: &Record) -> Result<Vec<Line>, Unread> {
+    /// The summary of a file that has a line.
+    fn content(&mut self, file: usize, number: usize, text: &str) -> &mut Content {
+        let first = || (number, shortened(&printable(text.trim()), QUOTED_COLUMNS_MAX));
+        let content = || Content { first: first(), has_objects: false, is_understood: false };
+        self.files.entry(file).or_insert_with(content)
+    }
+
+    fn records(
+        &mut self,
+        file: usize,
+        stem: &str,
+        records: Vec<Result<Record, Unread>>,
+    ) -> Result<Vec<Line>, Unread> {
+        let mut lines = Vec::new();
+        for record in records {
+            if let Some(Unread { number, reason }) = self.torn.remove(&file) {
+                return Err(reason.certain().at(number));
+            }
+            let may_be_torn = match &record {
+                Ok(record) => record.may_be_torn,
+                Err(error) => error.reason == Unreadable::Cut,
+            };
+            match record.and_then(|record| self.record(file, stem, record)) {
+                Ok(more) => lines.extend(more),
+                Err(error) if may_be_torn => drop(self.torn.insert(file, error)),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(lines)
+    }
+
+    fn record(&mut self, file: usize, stem: &str, mut record: Record) -> Result<Vec<Line>, Unread> {
+        let parts = take(&mut record.parts);
+        let has_keys = !record.is_guessed || !parts.around.is_empty();
+        self.content(file, record.number, &record.text).has_objects |= has_keys;
+        // A regular expression accounts for the whole line, so no rest has to be checked.
+        let rest = if parts.is_described { "" } else { parts.around.unread() }.to_owned();
         let wrong = |reason: String| Unreadable::from(reason).at(record.number);
-        let items = self.items(record)?;
+        let items = self.items(file, &record, parts)?;
         let is_known = items.iter().any(Item::is_known);
         // Without objects, check the raw text: an unfinished escape sequence hides what follows it
         // from the plain text.
         let has_objects = !items.is_empty();
-        if text::has_member(if has_objects { &record.rest } else { &record.text })
+        if text::has_member(if has_objects { &rest } else { &record.text })
             && !(record.is_guessed && has_objects)
         {
             return Err(wrong("this line has a JSON member outside any complete object".into()));
         }
-        let content = self.files.get_mut(&file).expect("a file with a record has content");
-        content.has_objects |= !record.objects.is_empty();
-        content.is_understood |= is_known;
+        self.content(file, record.number, &record.text).is_understood |= is_known;
         if !is_known && text::is_binary(&record.text) {
             return Err(wrong("this line is binary data, not text".to_owned()));
         }
@@ -171,6 +269,8 @@ impl<'m> Reader<'m> {
                 .and_then(|()| self.check_unmatched(&plain))
                 .map_err(wrong)?;
             self.skip(origin(self, record.number, 0), None);
+        } else if !is_known && items.iter().all(|item| item.mapped.unlisted.is_none()) {
+            self.check_unmatched(&rest).map_err(wrong)?;
         }
         let mut lines = Vec::new();
         for item in items {
@@ -188,6 +288,11 @@ impl<'m> Reader<'m> {
                     self.skip(origin, unlisted);
                 }
             } else if item.mapped.is_relevant() {
+                match item.mapped.time.as_ref().and_then(|time| time.guessed) {
+                    Some(ClockForm::Vector) => self.guess(origin, Reading::VectorClock),
+                    Some(ClockForm::Seconds) => self.guess(origin, Reading::Seconds),
+                    None => {}
+                }
                 lines.extend(self.statements(origin, stem, item.mapped).map_err(wrong)?);
                 self.totals.stating += 1;
             } else {
@@ -198,26 +303,25 @@ impl<'m> Reader<'m> {
     }
 
     /// The payloads of a record, with the mapping applied to each.
-    fn items(&mut self, record: &Record) -> Result<Vec<Item>, Unread> {
+    fn items(&mut self, file: usize, record: &Record, parts: Parts) -> Result<Vec<Item>, Unread> {
+        let mut finder = Finder::new(self.model, self.mapping);
+        let payloads = finder.payloads(record.number, parts)?;
+        let origin = Origin { file, number: record.number, item: 0, order: self.count() };
+        finder.readings.into_iter().for_each(|reading| self.guess(origin, reading));
+        let payloads: Vec<_> = std::iter::repeat_n(payloads, record.count).flatten().collect();
         let mut items = Vec::new();
-        for line in record.objects.chunk_by(|(one, _), (other, _)| one == other) {
-            let mut found = Vec::new();
-            for (number, object) in line {
-                let payloads = payloads(object, &self.mapping.format.payload_path)
-                    .map_err(|it| it.at(*number))?;
-                found.extend(payloads.is_empty().then_some((*number, object, None)));
-                found.extend(payloads.into_iter().map(|payload| (*number, object, Some(payload))));
-            }
-            let indices = usize::from(found.len() > 1)..;
-            for ((number, object, payload), index) in found.into_iter().zip(indices) {
-                let payload: Option<&Json> = payload.as_deref();
-                let mapped = self.mapping.apply(self.model, object, payload, &mut self.usage);
+        for line in payloads.chunk_by(|one, other| one.number == other.number) {
+            let indices = usize::from(line.len() > 1)..;
+            for (Payload { number, event, part }, index) in line.iter().zip(indices) {
+                let number = *number;
+                let mapped =
+                    self.mapping.apply(self.model, event, part.as_deref(), &mut self.usage);
                 let mapped = mapped.map_err(|reason| unread(number, index, reason))?;
                 let mut item = Item { number, index, mapped, text: String::new() };
                 if !item.is_known() {
                     item.text = match index {
                         0 => text::plain(&record.text).into_owned(),
-                        _ => payload.unwrap_or(object).to_string(),
+                        _ => part.as_ref().unwrap_or(event).outline().to_string(),
                     };
                 }
                 items.push(item);
@@ -232,6 +336,18 @@ impl<'m> Reader<'m> {
             !record.is_guessed || is_named || is_relevant
         });
         Ok(items)
+    }
+
+    /// Records a guess, if it is the first of its kind.
+    fn guess(&mut self, origin: Origin, reading: Reading) {
+        if let Reading::Nested { key, paths } = &reading {
+            for path in paths {
+                self.nested.entry(path.clone()).or_insert_with(|| (origin, key.clone()));
+            }
+        }
+        if self.readings.iter().all(|(_, known)| discriminant(known) != discriminant(&reading)) {
+            self.readings.push((origin, reading));
+        }
     }
 
     /// Counts an unknown line.
@@ -285,7 +401,7 @@ impl<'m> Reader<'m> {
         };
         let place = ((origin.number as i128) << 32) + origin.item as i128;
         let (timestamp, vector) = match time {
-            Some(Time { timestamp, vector }) => (Some(timestamp), vector),
+            Some(Time { timestamp, vector, .. }) => (Some(timestamp), vector),
             None if self.mapping.has_time() => (None, None),
             None => (Some(Timestamp { clock: Clock::File(origin.file), time: place }), None),
         };

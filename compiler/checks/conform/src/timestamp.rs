@@ -8,26 +8,59 @@ use time::format_description::well_known::{Rfc2822, Rfc3339};
 use time::format_description::{OwnedFormatItem, parse_owned};
 use time::{OffsetDateTime, PrimitiveDateTime};
 
-use crate::json::mismatch;
+use crate::json::{mismatch, prefixed_integer, scalar};
 
 /// The resolution of timestamps: the number of ticks in one unit of the log's time.
 const TICKS_PER_UNIT: i128 = 1_000_000_000;
 
-/// The spellings of dates besides those of RFCs: of Go, Java and Python, of web servers, of syslog
-/// and of klog.
-const DATES: [&str; 5] = [
+/// The spellings of dates besides those of RFCs: of Go, Java and Python, of web servers, of syslog,
+/// of klog and of Redis.
+const DATES: [&str; 9] = [
     "[year]-[month]-[day][first [T][ ]]",
     "[year]/[month]/[day] ",
     "[day]/[month repr:short]/[year]:",
     "[year] [month repr:short] [day padding:none] ",
     "[year] [month][day] ",
+    "[month repr:short] [day padding:none], [year] ",
+    "[day padding:none] [month repr:short] [year] ",
+    "[day]-[month repr:short]-[year] ",
+    "[year] [day padding:none] [month repr:short] ",
 ];
-const TIME_OF_DAY: &str = "[hour]:[minute]:[second][optional [[first [.][,]][subsecond]]]";
+const HOURS: [[&str; 2]; 2] = [["[hour]", ""], ["[hour repr:12 padding:none]", " [period]"]];
+const MINUTES: &str = ":[minute][optional [:[second][optional [[first [.][,]][subsecond]]]]]";
+const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const ZONE: &str =
     "[optional [ ]][offset_hour sign:mandatory][optional [[optional [:]][offset_minute]]]";
 
 /// The year of dates that have none. It has a leap day.
 const YEAR: &str = "2000";
+
+/// The keys of whole seconds in a time with several numbers, in lower case and without `_`: of
+/// Java, Rust, Protocol Buffers and C.
+const SECONDS: [&str; 7] =
+    ["epochsecond", "epochseconds", "secssinceepoch", "secs", "seconds", "sec", "tvsec"];
+
+/// The words in the key of a fraction of a second, each with the ticks of its unit.
+const FRACTIONS: [(&str, i128); 6] = [
+    ("nano", 1),
+    ("nsec", 1),
+    ("micro", 1_000),
+    ("usec", 1_000),
+    ("milli", 1_000_000),
+    ("msec", 1_000_000),
+];
+
+/// The least first number with which a pair counts as seconds since 1970. No log has that many
+/// events of one node.
+const EPOCH_SECONDS_MIN: i128 = 1_000_000_000;
+
+/// The meaning of a time with several numbers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ClockForm {
+    Vector,
+    /// Seconds and their fraction.
+    Seconds,
+}
 
 /// A source of times that can be compared with each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,26 +88,47 @@ pub struct VectorClock(Arc<BTreeMap<String, u64>>);
 pub struct Time {
     pub timestamp: Timestamp,
     pub vector: Option<VectorClock>,
+    /// Its form, if it has several numbers and the mapping does not give the form.
+    pub guessed: Option<ClockForm>,
 }
 
 impl Time {
-    /// Reads a number in any unit, a date, or a vector clock.
+    /// Reads a number in any unit, a date, seconds with their fraction, or a vector clock.
     ///
     /// # Errors
     /// If the JSON is none of these. The message says what was expected and found.
-    pub fn of(json: &Json) -> Result<Self, String> {
-        let shared =
-            |time| Self { timestamp: Timestamp { clock: Clock::Shared, time }, vector: None };
+    pub fn of(json: &Json, form: Option<ClockForm>) -> Result<Self, String> {
         let time = match json {
-            Json::Number(number) => of_number(&number.to_string()).map(shared),
+            Json::Number(number) => of_number(&number.to_string()).map(Self::shared),
             Json::String(text) if text.starts_with(['{', '[']) => {
-                serde_json::from_str(text).ok().and_then(|json| Self::of_vector(&json))
+                serde_json::from_str(text).ok().and_then(|json| Self::of_numbers(&json, form))
             }
-            Json::String(text) => of_number(text).or_else(|| of_date(text)).map(shared),
-            _ => Self::of_vector(json),
+            Json::String(text) => of_number(text).or_else(|| of_date(text)).map(Self::shared),
+            _ => Self::of_numbers(json, form),
         };
-        let expected = "a number, a time like 2025-03-01T12:00:00.250Z, or a vector clock";
+        let expected = match form {
+            Some(ClockForm::Seconds) => "a number, a date, or seconds like [1740830400, 250000000]",
+            _ => "a number, a time like 2025-03-01T12:00:00.250Z, or a vector clock",
+        };
         time.ok_or_else(|| mismatch(expected, json))
+    }
+
+    fn shared(time: i128) -> Self {
+        Self { timestamp: Timestamp { clock: Clock::Shared, time }, vector: None, guessed: None }
+    }
+
+    /// Reads an object or an array.
+    fn of_numbers(json: &Json, form: Option<ClockForm>) -> Option<Self> {
+        let is_date =
+            |ticks: &i128| json.is_object() || *ticks >= EPOCH_SECONDS_MIN * TICKS_PER_UNIT;
+        match (form, of_seconds(json)) {
+            (Some(ClockForm::Vector), _) => Self::of_vector(json),
+            (Some(ClockForm::Seconds), ticks) => ticks.map(Self::shared),
+            (None, Some(ticks)) if is_date(&ticks) => {
+                Some(Self { guessed: Some(ClockForm::Seconds), ..Self::shared(ticks) })
+            }
+            (None, _) => Some(Self { guessed: Some(ClockForm::Vector), ..Self::of_vector(json)? }),
+        }
     }
 
     fn of_vector(json: &Json) -> Option<Self> {
@@ -91,6 +145,7 @@ impl Time {
         Some(Self {
             timestamp: Timestamp { clock: Clock::Vector, time },
             vector: Some(VectorClock(counts.into())),
+            guessed: None,
         })
     }
 }
@@ -110,9 +165,30 @@ impl VectorClock {
     }
 }
 
+/// The ticks of `[seconds, nanoseconds]`, or of an object whose keys name such units.
+fn of_seconds(json: &Json) -> Option<i128> {
+    let number = |json: &Json| scalar(json)?.parse::<i64>().ok().map(i128::from);
+    if let Some([seconds, nanoseconds]) = json.as_array().map(Vec::as_slice) {
+        let nanoseconds = number(nanoseconds).filter(|it| (0..TICKS_PER_UNIT).contains(it))?;
+        return Some(number(seconds)? * TICKS_PER_UNIT + nanoseconds);
+    }
+    let mut seconds = None;
+    let mut fraction = 0;
+    for (key, value) in json.as_object()? {
+        let key = key.to_ascii_lowercase().replace('_', "");
+        if SECONDS.contains(&key.as_str()) {
+            seconds = Some(number(value)?);
+        } else {
+            let (_, ticks) = FRACTIONS.iter().find(|(word, _)| key.contains(word))?;
+            fraction += number(value)? * ticks;
+        }
+    }
+    Some(seconds? * TICKS_PER_UNIT + fraction)
+}
+
 /// Parses a number as ticks.
 pub fn of_number(text: &str) -> Option<i128> {
-    if let Ok(whole) = text.parse::<i128>() {
+    if let Some(whole) = text.parse::<i128>().ok().or_else(|| prefixed_integer(text)) {
         return whole.checked_mul(TICKS_PER_UNIT);
     }
     let real = text.parse::<f64>().ok().filter(|real| real.is_finite())?;
@@ -125,17 +201,32 @@ pub fn of_number(text: &str) -> Option<i128> {
 fn of_date(text: &str) -> Option<i128> {
     static FORMATS: LazyLock<Vec<[OwnedFormatItem; 2]>> = LazyLock::new(|| {
         let format = |text: String| parse_owned::<2>(&text).expect("the description is valid");
-        let both = |date| ["", ZONE].map(|zone| format(format!("{date}{TIME_OF_DAY}{zone}")));
-        DATES.iter().map(both).collect()
+        let both = |date, [hour, period]: [&str; 2]| {
+            ["", ZONE].map(|zone| format(format!("{date}{hour}{MINUTES}{period}{zone}")))
+        };
+        HOURS.iter().flat_map(|hour| DATES.map(|date| both(date, *hour))).collect()
     });
     let standard = OffsetDateTime::parse(text, &Rfc3339);
     if let Ok(date) = standard.or_else(|_| OffsetDateTime::parse(text, &Rfc2822)) {
         return Some(date.unix_timestamp_nanos());
     }
-    // Go writes the name of a zone behind its offset.
+    // Java writes the region of a zone in brackets behind its offset.
+    let text = text.strip_suffix(']').and_then(|it| it.split_once('[')).map_or(text, |it| it.0);
     let mut words: Vec<&str> = text.split_whitespace().collect();
+    // Go adds the reading of its monotonic clock.
+    words.pop_if(|word| word.starts_with("m="));
+    // C's `ctime` has the weekday first and the year last.
+    if let [first, .., last] = words[..]
+        && WEEKDAYS.contains(&first.trim_end_matches(','))
+    {
+        words.remove(0);
+        if last.len() == YEAR.len() && last.bytes().all(|byte| byte.is_ascii_digit()) {
+            words.rotate_right(1);
+        }
+    }
+    // Go writes the name of a zone behind its offset.
     if let [.., before, name] = words[..]
-        && (name == "UTC" || before.starts_with(['+', '-']))
+        && (["UTC", "GMT"].contains(&name) || before.starts_with(['+', '-']))
     {
         words.pop();
     }
@@ -151,30 +242,4 @@ fn of_date(text: &str) -> Option<i128> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::of_date;
-
-    #[test]
-    fn all_spellings_of_a_date_give_one_time() {
-        let spellings = [
-            "2000-03-01T12:00:05Z",
-            "2000-03-01 12:00:05",
-            "2000-03-01 12:00:05,000",
-            "2000-03-01T13:00:05.000+0100",
-            "2000-03-01 13:00:05+01",
-            "2000-03-01 07:00:05.000000001 -0500 EST",
-            "2000-03-01 12:00:05 UTC",
-            "2000/03/01 12:00:05",
-            "01/Mar/2000:11:30:05 -0030",
-            "Wed, 01 Mar 2000 12:00:05 GMT",
-            "Mar  1 12:00:05",
-            "0301 12:00:05.000000",
-        ];
-        for text in spellings {
-            assert_eq!(of_date(text).map(|ns| ns / 10), Some(951_912_005 * 100_000_000), "{text}");
-        }
-        for text in ["12:00:05", "2000-03-01", "2000-03-01 12:00:05 CET", "Feb 30 12:00:05"] {
-            assert_eq!(of_date(text), None, "{text}");
-        }
-    }
-}
+mod tests;

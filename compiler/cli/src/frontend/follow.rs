@@ -2,15 +2,16 @@
 
 use std::collections::VecDeque;
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read, Seek};
+use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};
 use std::time::{Duration, Instant};
 
 use evc_api::conform::{Ending, Log, check_plain, read_line, unreadable};
-use evc_api::{Error, Result};
+use evc_api::{Error, Host, Result};
 use evc_conform::Search;
 
+use super::tail::Tail;
 use crate::interruption;
 
 /// The number of lines that are read from a file at once.
@@ -33,7 +34,12 @@ type Numbered = io::Result<(usize, String)>;
 
 /// Explains lines until one does not fit, all inputs have ended, or a signal comes.
 #[expect(clippy::disallowed_methods, reason = "files grow in real time")]
-pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> Result<Ending> {
+pub fn follow(
+    log: &mut Log<'_>,
+    search: &mut Search<'_>,
+    patience_ms: u64,
+    host: &dyn Host,
+) -> Result<Ending> {
     interruption::listen();
     let files = log.paths.iter().map(|path| spawn(path)).collect::<Result<Vec<_>>>()?;
     let patience = Duration::from_millis(patience_ms);
@@ -60,7 +66,9 @@ pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> R
                 lines.into_iter().for_each(|line| search.add(line));
             }
             if !is_open {
-                log.reader.finish(file).map_err(|error| Error::input(log.told(file, &error)))?;
+                let lines = log.end(file, host);
+                let lines = lines.map_err(|error| Error::input(log.told(file, &error)))?;
+                lines.into_iter().for_each(|line| search.add(line));
             }
             open += usize::from(is_open);
         }
@@ -82,7 +90,8 @@ pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> R
             std::thread::sleep(PAUSE);
         }
     }
-    let waiting: usize = (0..files.len()).map(|file| search.backlog(file)).sum();
+    let waiting = |file| search.backlog(file) + log.reader.waiting(file);
+    let waiting: usize = (0..files.len()).map(waiting).sum();
     Ok(if waiting > 0 { Ending::Interrupted(waiting) } else { Ending::Read })
 }
 
@@ -127,29 +136,13 @@ fn until_end(mut pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Resul
     Ok(())
 }
 
-/// Reads whole lines for ever. A file that is rotated or truncated is read again from its start.
+/// Reads whole lines for ever.
 fn tail(file: File, path: PathBuf, sender: &SyncSender<Numbered>) -> io::Result<()> {
-    let mut file = BufReader::new(file);
-    let mut line = Vec::new();
-    let mut number = 0;
-    let mut is_replaced = false;
+    let mut tail = Tail::new(file, path)?;
     loop {
-        read_line(&mut file, &mut line)?;
-        if line.ends_with(b"\n") {
-            number += 1;
-            send(sender, number, &std::mem::take(&mut line))?;
-        } else if std::mem::take(&mut is_replaced) {
-            // The old file was read once more after it was replaced.
-            file = BufReader::new(File::open(&path)?);
-            line.clear();
-            number = 0;
-        } else {
-            std::thread::sleep(PAUSE);
-            // During a rotation, there may be no file for a moment.
-            if let Ok(named) = path.metadata() {
-                let is_other = named.created().ok() != file.get_ref().metadata()?.created().ok();
-                is_replaced = is_other || named.len() < file.stream_position()?;
-            }
+        match tail.next_line()? {
+            Some((number, line)) => send(sender, number, &line)?,
+            None => std::thread::sleep(PAUSE),
         }
     }
 }

@@ -80,7 +80,10 @@ evc_tests::test_each! {
     log_lines,
     log_mappings,
     log_order,
+    log_parts,
     log_refusals,
+    log_times,
+    log_wrappers,
     #[ignore = "slow"]
     mixed_runs,
     #[ignore = "slow"]

@@ -12,8 +12,9 @@ use serde_json::Value as Json;
 use super::template::{Form, Template};
 use crate::json::{self, member, mismatch, scalar};
 use crate::model::{Model, TypeDefinition};
+use crate::object::Object;
 use crate::pattern::{Collection, Pattern, Tag};
-use crate::timestamp::Time;
+use crate::timestamp::{ClockForm, Time};
 
 /// The table `[words]` of a mapping. For the path of a member, it has the template that replaces
 /// each value; `*` matches any other value.
@@ -26,15 +27,19 @@ type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
 pub struct Usage(BTreeMap<Span, (String, bool)>);
 
 impl Usage {
+    /// Whether a path was looked up, and no line had it.
+    pub fn is_never_found(&self, path: &str) -> bool {
+        let lookups = || self.0.values().filter(|(other, _)| other == path);
+        lookups().next().is_some() && lookups().all(|(_, is_found)| !is_found)
+    }
+
     /// The warnings for members that no line had, each at its first placeholder.
     pub fn warnings(&self) -> Vec<Diagnostic> {
         let mut missing = BTreeMap::new();
         for (span, (path, _)) in &self.0 {
             missing.entry(path).or_insert(*span);
         }
-        missing.retain(|path, _| {
-            !self.0.values().any(|(other, is_found)| *is_found && other == *path)
-        });
+        missing.retain(|path, _| self.is_never_found(path));
         let warning = |(path, span)| {
             let message =
                 format!("the log lines that use this entry never have the member `{path}`");
@@ -45,12 +50,20 @@ impl Usage {
     }
 }
 
+/// The source of the values of placeholders.
+#[derive(Clone, Copy)]
+pub enum Source<'a> {
+    Line(&'a Object),
+    /// A value that is read completely.
+    Value(&'a Json),
+}
+
 /// The context in which templates are filled.
 pub struct Filler<'a> {
     pub model: &'a Model,
     pub substitutions: &'a Substitutions,
     /// The line, if there is one.
-    pub line: Option<&'a Json>,
+    pub line: Option<Source<'a>>,
     pub usage: &'a mut Usage,
 }
 
@@ -62,7 +75,7 @@ impl<'a> Filler<'a> {
         let span = template.span;
         Ok(match (&template.form, ty) {
             (Form::Wild, _) => Pattern::any(ty),
-            (Form::Placeholder { prefix, path }, _) => match self.member(path, span) {
+            (Form::Placeholder { prefix, path }, _) => match self.member(path, span)? {
                 Some(json) => self.placeholder(prefix, path, json, span, ty)?,
                 None => self.absent(path, ty)?,
             },
@@ -148,7 +161,7 @@ impl<'a> Filler<'a> {
         match &template.form {
             Form::Name(name) => Ok(Some(name.clone())),
             Form::Placeholder { prefix, path } => {
-                let Some(json) = self.member(path, template.span) else { return Ok(None) };
+                let Some(json) = self.member(path, template.span)? else { return Ok(None) };
                 if let Some(substitution) = self.substitution(path, json, template.span)? {
                     return self.within(Some(json), |inner| inner.text(substitution));
                 }
@@ -165,11 +178,11 @@ impl<'a> Filler<'a> {
     }
 
     /// The time that a placeholder gives; `None` if the line lacks the member.
-    pub fn time(&mut self, template: &Template) -> Filled<Option<Time>> {
+    pub fn time(&mut self, template: &Template, form: Option<ClockForm>) -> Filled<Option<Time>> {
         let span = template.span;
         match &template.form {
             Form::Placeholder { prefix, path } if prefix.is_empty() => {
-                let time = self.member(path, span).map(Time::of);
+                let time = self.member(path, span)?.map(|json| Time::of(json, form));
                 time.transpose().map_err(|error| member_error(path, span, error))
             }
             _ => {
@@ -180,11 +193,17 @@ impl<'a> Filler<'a> {
         }
     }
 
-    fn member(&mut self, path: &str, span: Span) -> Option<&'a Json> {
-        let found = member(self.line?, path);
+    fn member(&mut self, path: &str, span: Span) -> Filled<Option<&'a Json>> {
+        let found = match self.line {
+            Some(Source::Line(line)) => {
+                line.get(path).map_err(|error| member_error("", span, error))?
+            }
+            Some(Source::Value(value)) => member(value, path),
+            None => return Ok(None),
+        };
         let (_, is_found) = self.usage.0.entry(span).or_insert_with(|| (path.to_owned(), false));
         *is_found |= found.is_some();
-        found
+        Ok(found)
     }
 
     /// Runs `fill` for a substitution, in which `$` refers to `value` instead of the line.
@@ -192,7 +211,7 @@ impl<'a> Filler<'a> {
         fill(&mut Filler {
             model: self.model,
             substitutions: &Substitutions::new(),
-            line: value,
+            line: value.map(Source::Value),
             usage: self.usage,
         })
     }
@@ -261,7 +280,7 @@ impl<'a> Filler<'a> {
         };
         let any_value = || value.map_or(Pattern::Any, Pattern::any);
         if let [(Template { form: Form::Placeholder { prefix, path }, span }, None)] = elements {
-            let all = match self.member(path, *span) {
+            let all = match self.member(path, *span)? {
                 None => return self.absent(path, element).map(|_| Pattern::Any),
                 Some(Json::Array(all)) => &all[..],
                 Some(Json::Null) => &[],

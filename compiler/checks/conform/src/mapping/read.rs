@@ -9,16 +9,21 @@ use serde_json::Value as Json;
 
 use super::fill::{Filler, Usage, unknown};
 use super::template::{ParsedStatement, Parser, Template};
-use super::{Mapping, Rule, Verb};
+use super::{Mapping, Objects, Order, Rule, Uncompared, Verb};
 use crate::model::Model;
+use crate::records::TextPattern;
+use crate::timestamp::ClockForm;
 use crate::{native, timestamp};
 
-const KEYS: [&str; 15] = [
+const KEYS: [&str; 18] = [
     "event",
     "pattern",
+    "objects",
     "name",
     "node",
     "time",
+    "clock",
+    "order",
     "tolerance",
     "from",
     "to",
@@ -66,13 +71,24 @@ impl Reader<'_> {
 
     fn key(&mut self, field: Field<'_>) -> Read {
         match field.key {
-            "event" => {
-                self.mapping.format.payload_path =
-                    text(field)?.as_str().trim_start_matches('$').into();
+            "event" => self.mapping.format.payload_path = path(text(field)?.as_str()),
+            "objects" => {
+                let is_merged = field.one_of(["merged", "nested"])? == "merged";
+                self.mapping.objects =
+                    Some(if is_merged { Objects::Merged } else { Objects::Nested });
+            }
+            "clock" => {
+                let is_vector = field.one_of(["vector", "seconds"])? == "vector";
+                self.mapping.clock =
+                    Some(if is_vector { ClockForm::Vector } else { ClockForm::Seconds });
+            }
+            "order" => {
+                let is_time = field.one_of(["time", "file"])? == "time";
+                self.mapping.order = Some(if is_time { Order::Time } else { Order::File });
             }
             "pattern" => {
                 for pattern in field.one_or_more() {
-                    self.mapping.format.patterns.push(regex(pattern)?);
+                    self.mapping.format.patterns.push(TextPattern::new(regex(pattern)?));
                 }
             }
             "tolerance" => {
@@ -120,10 +136,10 @@ impl Reader<'_> {
     }
 
     fn words(&mut self, field: Field<'_>) -> Read {
-        let path = field.key.trim_start_matches('$');
+        let path = path(field.key);
         self.entries(field.table(&format!("words.{:?}", field.key))?, |this, word| {
             let template = template(word)?;
-            let words = this.mapping.substitutions.entry(path.to_owned()).or_default();
+            let words = this.mapping.substitutions.entry(path.clone()).or_default();
             words.insert(word.key.to_owned(), template);
             Ok(())
         });
@@ -139,8 +155,7 @@ impl Reader<'_> {
 
     fn missing(&mut self, field: Field<'_>) -> Read {
         let members = field.table(&format!("missing.{:?}", field.key))?.fields;
-        let member =
-            |it: Field<'_>| (line_name(field), it.key.trim_start_matches('$').into(), json(it));
+        let member = |it: Field<'_>| (line_name(field), path(it.key), json(it));
         self.mapping.missing.extend(members.into_iter().map(member));
         Ok(())
     }
@@ -153,6 +168,7 @@ impl Reader<'_> {
             let state = names.next().expect("a text has a first part");
             let unknown_state = |hint| unknown(codes::UNKNOWN_NAME, span, "state", state, hint);
             let (index, mut ty) = self.model.variable(state).map_err(unknown_state)?;
+            let fields = names.clone().map(str::to_owned).collect();
             let mut path = Vec::new();
             for name in names {
                 let fields = ty.fields().unwrap_or(&[]);
@@ -164,7 +180,12 @@ impl Reader<'_> {
                     ty.components().and_then(|all| all.get(at)).expect("the record has this field");
                 path.push(at);
             }
-            self.mapping.uncompared.push((line_name(field), index, path));
+            self.mapping.uncompared.push(Uncompared {
+                words: line_name(field),
+                index,
+                fields,
+                path,
+            });
         }
         Ok(())
     }
@@ -211,7 +232,7 @@ impl Reader<'_> {
         let mut report = |error: Option<Box<Diagnostic>>| found.0.extend(error.map(|error| *error));
         let names = [&mapping.node, &mapping.from, &mapping.to].into_iter().flatten();
         names.chain(&mapping.name).for_each(|name| report(filler.text(name).err()));
-        mapping.time.iter().for_each(|time| report(filler.time(time).err()));
+        mapping.time.iter().for_each(|time| report(filler.time(time, None).err()));
         for (_, ty, template) in &mapping.state {
             report(filler.pattern(template, ty).err());
         }
@@ -229,6 +250,11 @@ impl Reader<'_> {
             found.add(error(span, message).help("add a line such as `name = \"$msg\"` at the top"));
         }
     }
+}
+
+/// A path outside a template, where its `$` is optional.
+fn path(text: &str) -> String {
+    text.strip_prefix('$').unwrap_or(text).replace('"', "")
 }
 
 /// The prefix of line names that a key selects, as words. `*` selects all lines.

@@ -14,7 +14,8 @@ const DEPTH_MAX: usize = 100;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Logos)]
 #[logos(skip r"\s+")]
 enum Token {
-    #[regex(r"[A-Za-z0-9_\-]*\$[A-Za-z0-9_.@\-]*")]
+    // A key may begin with `$`, and a key in quotes may have any character.
+    #[regex(r#"[A-Za-z0-9_\-]*\$(\$|"[^"]*")?([A-Za-z0-9_@#:/\-]|\.(\$|"[^"]*")?)*"#)]
     Placeholder,
     #[regex(r"[A-Za-z][A-Za-z0-9_'\-]*")]
     Name,
@@ -57,6 +58,35 @@ pub enum Form {
     Record(Vec<(String, Span, Template)>),
     /// The elements of a list, bag or set, or the keys of a map with their values.
     Elements(Vec<(Template, Option<Template>)>),
+}
+
+impl Template {
+    /// The paths of its placeholders.
+    pub fn paths(&self) -> Vec<&str> {
+        match &self.form {
+            Form::Wild | Form::Int(_) | Form::Tok(_) | Form::Str(_) | Form::Name(_) => Vec::new(),
+            Form::Placeholder { path, .. } => vec![path],
+            Form::Not(inner) | Form::Applied(_, inner) => inner.paths(),
+            Form::Tuple(parts) => parts.iter().flat_map(Self::paths).collect(),
+            Form::Record(fields) => fields.iter().flat_map(|(.., part)| part.paths()).collect(),
+            Form::Elements(elements) => {
+                let parts = elements.iter().flat_map(|(key, value)| value.iter().chain([key]));
+                parts.flat_map(Self::paths).collect()
+            }
+        }
+    }
+
+    /// Replaces the part at a path of fields by `_`, if the template spells that part out.
+    pub fn ignore_at(&mut self, path: &[String]) {
+        match (&mut self.form, path) {
+            (whole, []) => *whole = Form::Wild,
+            (Form::Record(fields), [first, rest @ ..]) => {
+                let parts = fields.iter_mut().filter(|(name, ..)| name == first);
+                parts.for_each(|(.., part)| part.ignore_at(rest));
+            }
+            _ => {}
+        }
+    }
 }
 
 /// The syntax of a statement, such as `sends vote $term to n$peer`.
@@ -180,7 +210,7 @@ impl<'t> Parser<'t> {
         let form = match (token, text) {
             (Token::Placeholder, _) => {
                 let (prefix, path) = text.split_once('$').expect("a placeholder has a `$`");
-                Form::Placeholder { prefix: prefix.to_owned(), path: path.to_owned() }
+                Form::Placeholder { prefix: prefix.to_owned(), path: path.replace('"', "") }
             }
             (Token::Name, _) => Form::Name(text.to_owned()),
             (Token::Int, _) => Form::Int(text.replace('~', "-").parse().map_err(|_| {

@@ -136,6 +136,37 @@ fn a_growing_file_is_followed_up_to_a_line_that_does_not_fit() {
     .assert_eq(&String::from_utf8_lossy(&output.stdout));
 }
 
+/// The program writes a wrong line to its old file, after the new one was created.
+#[test]
+fn a_rotated_file_is_still_followed() {
+    let sketch = relay("rotated", "a receives add 3");
+    let mut command = sketch.command("conform log - --follow --patience 0");
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    // No pipe holds this much. So evc reads its input, and has opened the file before it.
+    child.stdin.take().unwrap().write_all(&[b' '; 2 << 20]).unwrap();
+    let path = sketch.folder.join("log");
+    let mut old = OpenOptions::new().append(true).open(&path).unwrap();
+    fs::rename(&path, sketch.folder.join("log.1")).unwrap();
+    fs::write(&path, "").unwrap();
+    old.write_all(lines("b receives pass 3; b sends sum 4").as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
+    let out = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.code() == Some(1) && out.starts_with("log:3: no run"), "{out}");
+}
+
+#[test]
+fn half_a_last_line_of_a_pipe_is_ignored() {
+    let log = lines("a receives add 3") + "{\"node\":\"b\",\"rece";
+    let sketch = relay("half", "a receives add 3");
+    let ended = end_of(&mut sketch.command("conform - --follow"), log.as_bytes());
+    assert_eq!(ended.status, Some(0));
+    expect![[r#"
+        note: -:2: this line ends within its JSON object; it is the last one, and is ignored
+        s: 1 line explained
+    "#]]
+    .assert_eq(&(ended.err + &ended.out));
+}
+
 /// There are more lines than the search remembers.
 #[test]
 fn a_pipe_is_followed_to_its_end() {
