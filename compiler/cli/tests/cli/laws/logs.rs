@@ -4,6 +4,9 @@
 //! The ordinary tests check a few protocols, and `.ci/campaign logs` checks others. Each difference
 //! is printed with the command that reproduces it; its files are kept.
 
+mod forms;
+mod writing;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;
