@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown
+      - run: rustup default 1.95
       # The cache holds the compiled dependencies, and none of our own packages.
       - uses: Swatinem/rust-cache@v2
         with:

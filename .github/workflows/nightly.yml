@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      - run: rustup default 1.95 && rustup target add x86_64-pc-windows-msvc aarch64-apple-darwin
+      - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown x86_64-pc-windows-msvc aarch64-apple-darwin
       - run: rustup toolchain install nightly --profile minimal
       - run: pipx install z3-solver==5.5.0.0
       # Each night has other seeds.

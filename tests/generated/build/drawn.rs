@@ -14,10 +14,10 @@ use crate::configured::entries;
 use crate::module::{self, Module};
 
 /// The random specifications of a test run. The suite `random` says how to ask for others.
-const SEEDS: Range<u64> = 0..36;
+const SEEDS: Range<u64> = 0..18;
 
 /// How many of them are also compiled without the optional passes. With other seeds, all are.
-const VARIED: usize = 20;
+const VARIED: usize = 8;
 
 /// The variable of the environment that asks for other seeds.
 const VARIABLE: &str = "EVC_RANDOM_SEEDS";

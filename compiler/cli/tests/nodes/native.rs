@@ -2,7 +2,7 @@
 //! interpreted ones, and `evc sim` can run it.
 //!
 //! Compiling is slow, so all packages share one target folder, which is kept between runs, and are
-//! built one at a time.
+//! built one at a time. These tests run nightly.
 
 mod service;
 #[cfg(unix)]
@@ -75,7 +75,7 @@ fn is_well_behaved(program: &Path) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
     let program = built();
     let ring = Ring::new("native nodes in one process");
@@ -115,7 +115,7 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_gateway_of_a_native_node_gives_values_their_types() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -198,7 +198,7 @@ fn projects_and_packages_of_released_versions_build() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
     let project = released("c02b75f", "modules").join("project");
     let generate = |spec: &str| {
@@ -232,7 +232,7 @@ fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_new_project_builds_and_follows_its_specification() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -293,7 +293,7 @@ fn simulate(config: &Path, options: &[&str]) -> String {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_simulated_world_runs_native_processes_as_interpreted_ones() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -462,7 +462,7 @@ fn verify(more: &[&str], cargo: Option<&Path>) -> crate::command::Ended {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn generated_rust_is_verified_compared_and_tested() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);

@@ -2,7 +2,7 @@
 
 use crate::cluster::{Node, wait_for};
 use crate::command::Ended;
-use crate::site::{ENGINES, Engine, Site, logs, output, stop};
+use crate::site::{Engine, Site, engines, logs, output, stop};
 use crate::versions::Version::{Back, Bodies, New, Old, Reduced, Tidied};
 
 /// The bodies of all outputs `noted` of a node, when the last one is `last`.
@@ -18,7 +18,7 @@ fn noted(node: &Node, last: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow"]
 fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let site = Site::new(&format!("mixed {before:?} {after:?}"));
         let a = site.start("a", before, Old, None);
         let b = site.start("b", after, New, None);
@@ -47,7 +47,7 @@ fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
 #[test]
 #[ignore = "slow"]
 fn the_order_of_declarations_does_not_matter() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let site = Site::new(&format!("order {before:?} {after:?}"));
         let a = site.start("a", before, Old, None);
         let b = site.start("b", after, Tidied, None);
@@ -60,7 +60,7 @@ fn the_order_of_declarations_does_not_matter() {
 #[test]
 #[ignore = "slow"]
 fn both_sides_refuse_and_name_a_message_with_two_bodies() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let site = Site::new(&format!("bodies {before:?} {after:?}"));
         let nodes = [site.start("a", before, Old, None), site.start("b", after, Bodies, None)];
         nodes.iter().for_each(|node| logs(node, "the message `bank wake` has the body"));
@@ -83,7 +83,7 @@ fn switch(site: &Site, timeout: &str) -> Ended {
 #[test]
 #[ignore = "slow"]
 fn a_switch_reaches_all_nodes_or_none_and_closes_the_way_back() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let site = Site::new(&format!("switch {before:?} {after:?}"));
         let a = site.start("a", after, New, Some(Old));
         let b = site.start("b", before, Old, None);

@@ -18,13 +18,15 @@ pub enum Engine {
     Native,
 }
 
-/// Each engine before an upgrade, with each engine after it.
-pub const ENGINES: [(Engine, Engine); 4] = [
-    (Engine::Interp, Engine::Interp),
-    (Engine::Interp, Engine::Native),
-    (Engine::Native, Engine::Interp),
-    (Engine::Native, Engine::Native),
-];
+/// The engines before and after an upgrade. Generated programs take minutes to compile, so they take
+/// part only if `EVC_NATIVE` is set, as in `.ci/run long`.
+pub fn engines() -> Vec<(Engine, Engine)> {
+    let mut all = vec![Engine::Interp];
+    if std::env::var_os("EVC_NATIVE").is_some() {
+        all.push(Engine::Native);
+    }
+    all.iter().flat_map(|before| all.iter().map(|after| (*before, *after))).collect()
+}
 
 /// The configuration, with the ports of `a`, `b` and `user`, and of the metrics of `a` and `b`.
 pub struct Site {

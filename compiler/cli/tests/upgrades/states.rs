@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use expect_test::expect;
 
 use crate::cluster::Node;
-use crate::site::{ENGINES, Engine, Site, logs, output, stop};
+use crate::site::{Engine, Site, engines, logs, output, stop};
 use crate::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
 
 /// Starts the old version, and lets it handle messages. They are on disk when this returns.
@@ -37,7 +37,7 @@ fn has_taken_over(site: &Site, node: &Node) {
 #[test]
 #[ignore = "slow"]
 fn a_stored_state_is_taken_over_by_the_names_of_its_parts() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let (site, node) = used(&format!("stored {before:?} {after:?}"), before, &[]);
         stop(node);
         site.configure("", "{a}");
@@ -62,7 +62,7 @@ fn a_stored_state_is_taken_over_by_the_names_of_its_parts() {
 #[test]
 #[ignore = "slow"]
 fn only_the_old_version_repeats_its_events() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let (site, mut node) = used(&format!("killed {before:?} {after:?}"), before, &[]);
         node.kill();
         let refusal = site.refusal(after, New, None);
@@ -87,7 +87,7 @@ fn only_the_old_version_repeats_its_events() {
 #[test]
 #[ignore = "slow"]
 fn comments_layout_order_and_claims_are_no_new_version() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let (site, mut node) = used(&format!("tidied {before:?} {after:?}"), before, &[]);
         node.kill();
         let node = site.start("a", after, Tidied, None);
@@ -100,7 +100,7 @@ fn comments_layout_order_and_claims_are_no_new_version() {
 #[ignore = "slow"]
 fn a_refusal_names_what_does_not_fit_and_the_old_version_goes_on() {
     let mut said = BTreeSet::new();
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let (site, node) = used(&format!("refused {before:?} {after:?}"), before, &["freeze"]);
         stop(node);
         let refusal = |version: Version| site.refusal(after, version, None);
@@ -157,7 +157,7 @@ fn the_log_says_beforehand_which_nodes_fit() {
 #[test]
 #[ignore = "slow"]
 fn a_killed_node_takes_over_by_itself_if_only_parameters_differ() {
-    for (before, after) in ENGINES {
+    for (before, after) in engines() {
         let (site, mut node) = used(&format!("parameters {before:?} {after:?}"), before, &[]);
         node.kill();
         site.configure("", "{a}");

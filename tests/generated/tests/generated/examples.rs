@@ -23,7 +23,7 @@ mod generated {
 }
 
 /// The fraction of the work of `evc build` that each comparison takes.
-const SHARES: u64 = 12;
+const SHARES: u64 = 24;
 
 /// The result of the runs of an engine.
 type Ran = Result<Exercised, Miscompilation>;
