@@ -33,7 +33,7 @@ pub enum Assumption {
     DistinctLocations,
     /// No parameter lists any other value twice.
     DistinctValues,
-    /// There is one process. Only refinements assume it.
+    /// There is one node, even if others would run no process. Only refinements assume it.
     OneProcess,
     /// The automaton does what the classes define.
     CompiledAsDefined,
@@ -49,7 +49,7 @@ impl fmt::Display for Assumption {
             Self::InternalToNodes => f.write_str("that internal messages go only to nodes"),
             Self::DistinctLocations => f.write_str("that no parameter lists a location twice"),
             Self::DistinctValues => f.write_str("that no parameter lists a value twice"),
-            Self::OneProcess => f.write_str("for `refines`, that there is one process"),
+            Self::OneProcess => f.write_str("for `refines`, that there is one node"),
             Self::CompiledAsDefined => f.write_str("that the classes are compiled as defined"),
         }
     }

@@ -50,10 +50,23 @@ pub(crate) struct Class {
     pub(crate) expr: Expr,
     /// Whether the claims use the value of a state before the event.
     pub(crate) before: bool,
-    /// Whether the class occurs positively in a claim, which then needs it to have a value.
-    pub(crate) is_needed: bool,
+    /// The greatest of its usages.
+    pub(crate) usage: Usage,
     /// Whether a claim reads its values at past events, and not only its messages or its state.
     pub(crate) has_history: bool,
+}
+
+/// The way in which a proof reads a class. A later variant depends on more than an earlier one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Usage {
+    /// It reads the current state, or the messages that were sent, and no values at events.
+    Current,
+    /// A value at an event is a premise, so the claim stays true if the class has fewer values.
+    Premise,
+    /// It reads the values at events in any other way.
+    Any,
+    /// Each value is an action of a refined specification.
+    Step,
 }
 
 impl Class {
@@ -235,7 +248,8 @@ impl NormalForm for Translation {
             ExprKind::Observes(class, value, event) => {
                 let event = self.event(event, scope)?;
                 let value = self.function(&resolved(value, scope))?;
-                let class = self.class(&resolved(class, scope), false, truth)?;
+                let usage = if truth { Usage::Any } else { Usage::Premise };
+                let class = self.class(&resolved(class, scope), false, usage)?;
                 self.classes[class].has_history = true;
                 Ok(Formula::Literal(
                     Atom::Observes { class, value, event, is_identical: false },
@@ -481,13 +495,13 @@ impl Translation {
         }
     }
 
-    /// The index of an observed class. `truth` says whether the claim needs it to have a value.
-    pub(crate) fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Translated<usize> {
+    /// The index of an observed class.
+    pub(crate) fn class(&mut self, expr: &Expr, before: bool, usage: Usage) -> Translated<usize> {
         if !expr.free_variables().is_empty() {
             return refuse(expr.span, "it observes a class whose arguments are variables");
         }
         self.check_types(expr)?;
-        let class = Class { expr: expr.clone(), before, is_needed: false, has_history: false };
+        let class = Class { expr: expr.clone(), before, usage, has_history: false };
         let is_name = matches!(&expr.kind, ExprKind::Global(_, types) if types.is_empty());
         let is_it = |known: &Class| {
             known.before == before
@@ -498,7 +512,7 @@ impl Translation {
             self.classes.push(class);
             self.classes.len() - 1
         });
-        self.classes[index].is_needed |= truth;
+        self.classes[index].usage = self.classes[index].usage.max(usage);
         Ok(index)
     }
 

@@ -1,237 +1,203 @@
-//! Compares the values of a class at a client with those at a process.
+//! The model of clients: the external locations, at which no process runs.
 //!
-//! The theory models each event as a receipt by a process. But when a client receives a message,
-//! only the classes that contain the message's base class have values. Most combinators are
-//! monotone, so they too have fewer values at a client, which matters only to the conclusion of a
-//! lemma. The exceptions are `?`, `??` and `O`, which may have a value because an operand has none,
-//! and stateful classes, which may reach another state.
+//! The theory lets a process handle each event. If the event may be at a client instead,
+//! [`Clients::adapt`] changes the effects of that process before any other code reads them. An
+//! uninterpreted relation says which locations are clients.
+//!
+//! Clients may receive outputs, and the inputs that a process passes on as a `Msg`. The theory
+//! leaves out their receipts of internal messages. If a claim can depend on these, the verdict
+//! lists the assumption that there are none.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::slice::from_ref;
 
-use evc_base::Span;
-use evc_hir::scope::{Scope, reduced, resolved};
-use evc_hir::{ClassForm, Component, DefId, Expr, ExprKind, Hir, MessageId};
+use evc_hir::{Direction, ExprKind, Hir};
+use evc_ir::{MessageId, System, Ty, TypeKind};
 
-use crate::base_classes::base_messages;
-use crate::claim::Class;
+use self::comparison::{Comparison, Difference, Messages};
+use crate::claim::{Class, Translation, Usage};
+use crate::context::Context;
+use crate::effects::{Send, Sends};
+use crate::term::Term;
 
-type Messages = BTreeSet<MessageId>;
+mod comparison;
 
-/// How the values of a class at a client may differ from those at a process.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Difference {
-    /// The class may lack some of its values.
-    Fewer,
-    /// The class may have other values. The span is that of the class in a claim.
-    Other(Span),
+/// The differences between clients and processes.
+#[derive(Default)]
+pub(crate) struct Clients {
+    /// For each message that a client may receive, the observations that differ there.
+    differences: BTreeMap<MessageId, BTreeMap<MessageId, Difference>>,
+    /// The number of declared messages. The observations of classes are numbered after them.
+    declared: usize,
+    /// Whether an assumption uses an intrinsic, and so may forbid that a message is sent.
+    assumes_state: bool,
+    /// Whether a proof holds only if internal messages go only to nodes.
+    pub(crate) needs_internal_to_nodes: bool,
 }
 
-/// The differences, by the index of the class and the message of the event.
-pub(crate) type Differences = BTreeMap<(usize, evc_ir::MessageId), Difference>;
-
-/// The result of the analysis for one class. Each field has the messages at whose events its fact
-/// holds.
-#[derive(Clone, Default)]
-struct Facts {
-    /// The class contains the base class of the message.
-    contained: Messages,
-    /// It has no value at a process.
-    empty: Messages,
-    /// It has the same values at a client as at a process.
-    equal: Messages,
-    /// Its values at a client are a subset of those at a process.
-    subset: Messages,
-}
-
-/// The analysis, for the messages `all` that may go to clients.
-pub(crate) struct Comparison<'h> {
-    hir: &'h Hir,
-    all: Messages,
-    /// The facts of the named classes so far.
-    named: BTreeMap<DefId, Facts>,
-}
-
-impl<'h> Comparison<'h> {
-    pub(crate) fn new(hir: &'h Hir, all: Messages) -> Self {
-        Self { hir, all, named: BTreeMap::new() }
-    }
-
-    /// The differences that can change the truth of a claim.
-    pub(crate) fn differences(&mut self, classes: &[Class]) -> Differences {
-        let mut differences = Differences::new();
+impl Clients {
+    /// The clients of a translated specification, which is lowered as `system`.
+    pub(crate) fn new(translation: &Translation, system: &System) -> Self {
+        let Translation { hir, classes, assumes_state, .. } = translation;
+        let declared = hir.messages.len();
+        let received = received(translation, system);
+        let mut comparison = Comparison::new(hir, received.clone());
+        let mut differences: BTreeMap<_, _> =
+            received.iter().map(|id| (MessageId(id.0), BTreeMap::new())).collect();
         for (index, class) in classes.iter().enumerate() {
-            let Facts { equal, subset, .. } = self.facts(&class.expr, &Scope::new());
-            for id in self.all.difference(&equal) {
-                let difference = match subset.contains(id) {
-                    false => Difference::Other(class.expr.span),
-                    true if class.is_needed => Difference::Fewer,
-                    true => continue,
-                };
-                differences.insert((index, evc_ir::MessageId(id.0)), difference);
+            if class.usage == Usage::Current {
+                continue;
+            }
+            let observation = MessageId((declared + index) as u32);
+            for (id, difference) in relevant(&mut comparison, class) {
+                differences.entry(MessageId(id.0)).or_default().insert(observation, difference);
             }
         }
-        differences
+        let needs_internal_to_nodes = depends_on_internal(translation, &received);
+        Self { differences, declared, assumes_state: *assumes_state, needs_internal_to_nodes }
     }
 
-    fn facts(&mut self, class: &Expr, scope: &Scope) -> Facts {
-        let name = if let ExprKind::Global(id, _) = class.kind { Some(id) } else { None };
-        if let Some(known) = name.and_then(|id| self.named.get(&id)) {
-            return known.clone();
-        }
-        let mut facts = self.of_form(class, scope);
-        facts.subset.extend(&self.all - &base_messages(self.hir, &resolved(class, scope)));
-        facts.equal.extend(&facts.subset & &facts.empty);
-        facts.subset.extend(&facts.equal);
-        self.named.extend(name.map(|id| (id, facts.clone())));
-        facts
+    /// Whether a client may receive a message.
+    pub(crate) fn may_receive(&self, message: MessageId) -> bool {
+        self.differences.contains_key(&message)
     }
 
-    /// The facts that follow from those of the parts of a class.
-    #[deny(clippy::wildcard_enum_match_arm)]
-    fn of_form(&mut self, class: &Expr, scope: &Scope) -> Facts {
-        match &class.kind {
-            ExprKind::Null => Facts { empty: self.all.clone(), ..Facts::default() },
-            ExprKind::Component(id, Component::Base | Component::Verify) => {
-                let contained = Messages::from([*id]);
-                let empty = &self.all - &contained;
-                Facts { contained, empty, equal: self.all.clone(), ..Facts::default() }
-            }
-            ExprKind::At(inner, _) => self.facts(inner, scope),
-            ExprKind::Form(ClassForm::OnLoc, function) => self.of_result(function, scope),
-            ExprKind::Parallel(one, other) => self.each([&**one, other], scope),
-            ExprKind::Compose(_, inputs, own) => {
-                let parts: Vec<Facts> = inputs.iter().map(|part| self.facts(part, scope)).collect();
-                let empty = parts.iter().flat_map(|part| part.empty.clone()).collect();
-                let mut whole = Facts { empty, ..self.joined(&parts) };
-                // A composition has no value unless each input has one.
-                for input in inputs {
-                    whole
-                        .subset
-                        .extend(&self.all - &base_messages(self.hir, &resolved(input, scope)));
-                }
-                match own {
-                    None if !inputs.is_empty() => whole,
-                    _ => self.stateful(whole),
-                }
-            }
-            ExprKind::ComposeBags(_, inputs) => non_monotone(self.each(inputs, scope)),
-            ExprKind::Default(inner, _) => non_monotone(self.facts(inner, scope)),
-            ExprKind::Otherwise(first, second) => {
-                let first = self.facts(first, scope);
-                let second = self.facts(second, scope);
-                Facts { subset: &first.equal & &second.subset, ..self.joined(&[first, second]) }
-            }
-            ExprKind::State(_, _, pairs) => {
-                let inputs = self.each(pairs.iter().map(|(_, input)| input), scope);
-                self.stateful(Facts { empty: Messages::new(), ..inputs })
-            }
-            ExprKind::Form(ClassForm::Prior, inner) => {
-                let inner = self.facts(inner, scope);
-                self.stateful(Facts { empty: Messages::new(), ..inner })
-            }
-            ExprKind::Form(ClassForm::Once | ClassForm::Skip, inner) => {
-                let inner = self.facts(inner, scope);
-                self.stateful(inner)
-            }
-            ExprKind::Until(inner, end) => {
-                let inner = self.facts(inner, scope);
-                let end = self.facts(end, scope);
-                let empty = inner.empty.clone();
-                self.stateful(Facts { empty, ..self.joined(&[inner, end]) })
-            }
-            ExprKind::Delegate(parent, function) => {
-                let parent = self.facts(parent, scope);
-                let child = self.of_result(function, scope);
-                let empty = child.empty.clone();
-                self.stateful(Facts { empty, ..self.joined(&[parent, child]) })
-            }
-            ExprKind::If(_, yes, no) => {
-                Facts { contained: Messages::new(), ..self.each([&**yes, no], scope) }
-            }
-            ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
-            | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
-            | ExprKind::Type(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::Record(_)
-            | ExprKind::Update(..)
-            | ExprKind::Access(..)
-            | ExprKind::Elements(_)
-            | ExprKind::Member(..)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
-            | ExprKind::Apply(..)
-            | ExprKind::Lambda(..)
-            | ExprKind::Let(..)
-            | ExprKind::LetRec(..)
-            | ExprKind::Case(..)
-            | ExprKind::Form(..)
-            | ExprKind::Simulated(..)
-            | ExprKind::ClassRec(..)
-            | ExprKind::Msg(..)
-            | ExprKind::Wait(..)
-            | ExprKind::Any(_)
-            | ExprKind::Holds(_)
-            | ExprKind::Logic(..)
-            | ExprKind::Quantified(..)
-            | ExprKind::Observes(..)
-            | ExprKind::Error => match reduced(self.hir, class, Vec::new(), scope) {
-                Some((body, scope)) => self.facts(&body, &scope),
-                None => Facts::default(),
-            },
-        }
-    }
-
-    /// The facts of the class that a function returns for any argument.
-    fn of_result(&mut self, function: &Expr, scope: &Scope) -> Facts {
-        let argument = Expr { kind: ExprKind::Error, ..*function };
-        match reduced(self.hir, function, vec![argument], scope) {
-            Some((body, scope)) => self.facts(&body, &scope),
-            None => Facts::default(),
-        }
-    }
-
-    fn each<'e>(&mut self, parts: impl IntoIterator<Item = &'e Expr>, scope: &Scope) -> Facts {
-        let parts: Vec<Facts> = parts.into_iter().map(|part| self.facts(part, scope)).collect();
-        self.joined(&parts)
-    }
-
-    /// The facts of a class that has the values of all its parts.
-    fn joined(&self, parts: &[Facts]) -> Facts {
-        let common = |fact: fn(&Facts) -> &Messages| {
-            parts.iter().fold(self.all.clone(), |common, part| &common & fact(part))
+    /// Changes the messages and observations of a process that receives `message` at `loc`, so that
+    /// they are also right if `loc` is a client.
+    pub(crate) fn adapt(
+        &self,
+        context: &mut Context<'_>,
+        message: MessageId,
+        loc: &Term,
+        sends: &mut Sends,
+    ) {
+        let Some(differences) = self.differences.get(&message) else { return };
+        let is_client = |context: &mut Context<'_>| {
+            Term::apply(context.operation("client", &[&Ty::Loc], &Ty::Bool), [loc])
         };
-        Facts {
-            contained: parts.iter().flat_map(|part| part.contained.clone()).collect(),
-            empty: common(|part| &part.empty),
-            equal: common(|part| &part.equal),
-            subset: common(|part| &part.subset),
+        let system = context.system;
+        // Further messages cannot make a false claim true. So the few that a process sends at an
+        // output stay, which keeps queries simple, unless an assumption may forbid them.
+        let may_send =
+            system[message].direction == evc_ir::Direction::Output && !self.assumes_state;
+        for send in &mut sends.known {
+            let stays = match differences.get(&send.message) {
+                None if may_send || send.message.index() >= self.declared => continue,
+                Some(Difference::Fewer) => {
+                    let name = format!("kept {}", send.message.index());
+                    let kept = context.operation(&name, &[&system[send.message].ty], &Ty::Bool);
+                    Term::apply(kept, [&send.body])
+                }
+                // A client sends no message, and gets its other values below.
+                None | Some(Difference::Other(_)) => Term::new(false),
+            };
+            send.guard = send.guard.and(&is_client(context).not().or(&stays));
         }
-    }
-
-    /// The facts of a class whose values depend on those of its parts at all earlier events.
-    fn stateful(&self, parts: Facts) -> Facts {
-        let equal =
-            if self.all.is_subset(&parts.equal) { &parts.contained } else { &Messages::new() };
-        Facts { equal: equal.clone(), subset: parts.empty.clone(), ..parts }
+        for (observation, difference) in differences {
+            let Difference::Other(span) = difference else { continue };
+            let value = context.variable("value", &system[*observation].ty);
+            let unknown = context.skolem("unknown", from_ref(&value), &Ty::Bool);
+            context.symbols.abstracted(&unknown, *span);
+            sends.known.push(Send {
+                guard: is_client(context).and(&Term::apply(unknown, [&value.name])),
+                message: *observation,
+                to: loc.clone(),
+                body: value.name.clone(),
+                variables: vec![value],
+                is_once: false,
+            });
+        }
     }
 }
 
-/// The facts of a class that may have values where its parts have none.
-fn non_monotone(parts: Facts) -> Facts {
-    Facts { equal: &parts.equal & &parts.contained, contained: parts.contained, ..Facts::default() }
+/// The differences of a class that can make a true claim false. Fewer values cannot, if all that a
+/// proof reads of them are premises.
+fn relevant(
+    comparison: &mut Comparison<'_>,
+    class: &Class,
+) -> BTreeMap<evc_hir::MessageId, Difference> {
+    let mut differences = comparison.differences(&class.expr);
+    if class.usage <= Usage::Premise {
+        differences.retain(|_, difference| *difference != Difference::Fewer);
+    }
+    differences
+}
+
+/// Whether a verdict may be false of a run in which a client receives an internal message, besides
+/// the messages `received`.
+fn depends_on_internal(translation: &Translation, received: &Messages) -> bool {
+    let Translation { hir, classes, assumes_state, .. } = translation;
+    let internal: Messages =
+        messages(hir).filter(|id| hir[*id].direction == Direction::Internal).collect();
+    // A process in the place of a client may send messages that such an assumption forbids.
+    if *assumes_state && !internal.is_empty() {
+        return true;
+    }
+    let mut without = Comparison::new(hir, received.clone());
+    let mut with = Comparison::new(hir, received | &internal);
+    classes.iter().any(|class| {
+        let differs = relevant(&mut with, class) != relevant(&mut without, class);
+        differs || class.usage == Usage::Step && !internal.is_subset(&with.empty(&class.expr))
+    })
+}
+
+fn messages(hir: &Hir) -> impl Iterator<Item = evc_hir::MessageId> + use<> {
+    (0..hir.messages.len() as u32).map(evc_hir::MessageId)
+}
+
+/// The messages that a process may send to a client, except internal ones.
+fn received(translation: &Translation, system: &System) -> Messages {
+    let hir = &translation.hir;
+    let built = built_messages(hir);
+    let gets_any = gets_any_message(translation, system);
+    let is_received = |id: &evc_hir::MessageId| match hir[*id].direction {
+        Direction::Output => true,
+        Direction::Input | Direction::Action => gets_any || built.contains(id),
+        Direction::Internal => false,
+    };
+    messages(hir).filter(is_received).collect()
+}
+
+/// The messages that the main class and the offers of actions build with `MSG`.
+fn built_messages(hir: &Hir) -> Messages {
+    let roots = || hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
+    let definitions = hir.definitions_in(roots()).into_iter().map(|id| &hir[id].body);
+    let mut built = Messages::new();
+    for expr in definitions.chain(roots()) {
+        expr.each(&mut |part| {
+            if let ExprKind::Msg(id, _) = part.kind {
+                built.insert(id);
+            }
+        });
+    }
+    built
+}
+
+/// Whether a process can get a `Msg` that no process has built: in an input, an action or a
+/// parameter.
+fn gets_any_message(translation: &Translation, system: &System) -> bool {
+    let declared = translation.hir.messages.iter().zip(&system.messages);
+    let from_outside = declared.filter(|(message, _)| {
+        matches!(message.direction, Direction::Input | Direction::Action)
+            || message.input_of.contains(&None)
+    });
+    let params = system.params.iter();
+    let params = params.filter(|param| !translation.intrinsics.contains_key(&param.name));
+    let mut left: Vec<&Ty> =
+        from_outside.map(|(_, message)| &message.ty).chain(params.map(|it| &it.ty)).collect();
+    let mut visited = BTreeSet::new();
+    while let Some(ty) = left.pop() {
+        if !visited.insert(ty) {
+            continue;
+        }
+        left.extend(ty.parts());
+        let Ty::Named(name) = ty else { continue };
+        let def = system.types.iter().find(|def| def.name == *name);
+        match &def.expect("a system declares its types").kind {
+            TypeKind::Parameter => {}
+            TypeKind::Data(constructors) => left.extend(constructors.iter().map(|(_, ty)| ty)),
+            TypeKind::Abstract(inner) => left.push(inner),
+        }
+    }
+    visited.contains(&Ty::Msg)
 }

@@ -16,7 +16,7 @@
 //! | lemma | a claim of the proof file, which continues a specification |
 //! | conjecture | a declared claim or lemma: its name, and its formula or why it has none |
 //! | intrinsic | a function that the prover interprets itself, such as `was-sent` |
-//! | step | the receipt of one kind of message by any process |
+//! | step | the receipt of one kind of message by any process or client |
 //! | instance | one spawned machine; quantifiers have *instantiations* |
 //! | group | a parameter that is a bag or list of locations |
 //! | global state | the state of all processes, with the messages and observations so far |
@@ -37,13 +37,14 @@
 //!
 //! Reading order:
 //!
-//! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`,
-//!    `visibility` and `clients`.
+//! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`
+//!    and `visibility`.
 //! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms. `tree`,
 //!    `triggers`, `stable` and `postcondition` give formulas the form that a solver needs.
 //! 3. `evaluation` and `execution` run the IR on symbolic values, which gives `effects`.
 //! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
-//!    and `refinement` for ghost state. `encoding` turns a claim into a term about a state.
+//!    `clients` for external locations, and `refinement` for ghost state. `encoding` turns a claim
+//!    into a term about a state.
 //! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
 //! 6. `induction` keeps an inductive subset, in `stages`, with `attempts`, `query` and `reply`.
 //! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and

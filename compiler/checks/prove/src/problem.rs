@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
-use evc_hir::{Direction, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
+use evc_hir::{Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
 
@@ -12,14 +12,14 @@ use crate::assumption::Assumption;
 use crate::claim::{
     Claim, EnsuresClause, Formula, Hosts, Intrinsic, Refusal, Translated, Translation, refuse,
 };
-use crate::clients::{Comparison, Differences};
+use crate::clients::Clients;
 use crate::counting::Sets;
 use crate::encoding::LoweredClaims;
 use crate::refinement::Refined;
 use crate::state::Transitions;
 use crate::term::Term;
 use crate::theory::Theory;
-use crate::visibility::{ProofFiles, Visibility};
+use crate::visibility::{Place, ProofFiles, Visibility, places};
 
 /// The keyword of a refinement.
 pub(crate) const REFINES: &str = "refines";
@@ -59,9 +59,14 @@ impl Conjecture {
         self.kind == REFINES
     }
 
-    /// The spans of its own assumptions, which identify them.
-    pub(crate) fn assumed(&self) -> BTreeSet<Span> {
-        self.claim.iter().flat_map(|claim| &claim.assumed).map(|expr| expr.span).collect()
+    /// Its own assumptions that can be stated, by their first indices among all assumptions. Spans
+    /// would not identify them: a text that is included twice has the same spans in both copies.
+    pub(crate) fn assumed(&self, hir: &Hir) -> BTreeSet<usize> {
+        let index = |expr: &Expr| {
+            let index = hir.assumptions.iter().position(|known| known.kind == expr.kind);
+            index.expect("an assumption of a claim is one of the specification")
+        };
+        self.claim.iter().flat_map(|claim| &claim.assumed).map(index).collect()
     }
 }
 
@@ -149,8 +154,9 @@ impl Problem {
         // The assumptions of the proof hold for all claims.
         let is_own = |expr: &&Expr| !is_in_proof(expr.span);
         let mut conjectures = Vec::new();
-        for property in &hir.properties {
-            let Some(visibility) = proof_files.of(property.span) else { continue };
+        let spans = hir.properties.iter().map(|property| property.span);
+        for (property, place) in hir.properties.iter().zip(places(spans)) {
+            let Some(visibility) = proof_files.of(place) else { continue };
             translation.is_lemma = is_in_proof(property.span);
             let own: Vec<Expr> = property.assumptions.iter().filter(is_own).cloned().collect();
             let conjecture = Conjecture {
@@ -164,11 +170,13 @@ impl Problem {
                     translation.property(property, own)
                 }),
             };
-            conjectures.push((property.span, conjecture));
+            conjectures.push((place, conjecture));
         }
         let mut contracts = Vec::new();
-        for Guarantee { proposition: expr, assumptions } in &hir.guarantees {
-            let Some(visibility) = proof_files.of_guarantee(expr) else { continue };
+        let spans = hir.guarantees.iter().map(|guarantee| guarantee.proposition.span);
+        for (guarantee, place) in hir.guarantees.iter().zip(places(spans)) {
+            let Guarantee { proposition: expr, assumptions } = guarantee;
+            let Some(visibility) = proof_files.of_guarantee(expr, place) else { continue };
             translation.is_lemma = is_in_proof(expr.span);
             if translation.is_contract(expr) {
                 let ensures = try_translate(&mut translation, lowering, |it| it.ensures(expr));
@@ -192,7 +200,7 @@ impl Problem {
                     translation.guarantee(expr, own)
                 }),
             };
-            conjectures.push((expr.span, conjecture));
+            conjectures.push((place, conjecture));
         }
         let mut refined = None;
         for refinement in &hir.refinements {
@@ -215,7 +223,7 @@ impl Problem {
             };
             let name = refinement.name.to_string();
             conjectures.push((
-                refinement.span,
+                Place::first(refinement.span),
                 Conjecture {
                     kind: REFINES,
                     name,
@@ -227,11 +235,11 @@ impl Problem {
                 },
             ));
         }
-        conjectures.sort_by_key(|(span, conjecture)| {
+        conjectures.sort_by_key(|(place, conjecture)| {
             (
                 !conjecture.is_lemma,
                 !conjecture.visibility.is_included(),
-                conjecture.is_lemma.then_some(*span),
+                conjecture.is_lemma.then_some(*place),
             )
         });
         let conjectures = conjectures.into_iter().map(|(_, conjecture)| conjecture).collect();
@@ -266,7 +274,7 @@ impl Problem {
         let messages = (0..).map(MessageId).zip(&hir.messages);
         let inputs = messages.filter(|(_, message)| message.input_of.contains(&None));
         theory.inputs.extend(inputs.map(|(id, _)| id));
-        theory.differences = self.differences(&[Direction::Output]);
+        theory.clients = Clients::new(&self.translation, &self.system);
         let classes = self.translation.classes.iter().enumerate();
         theory
             .without_history
@@ -307,26 +315,12 @@ impl Problem {
                 assumed.push(Assumption::Internal(message.name.to_string()));
             }
         }
-        let differences = self.differences(&[Direction::Output, Direction::Internal]);
-        if differences != theory.differences {
+        if theory.clients.needs_internal_to_nodes {
             assumed.push(Assumption::InternalToNodes);
         }
         assumed.extend(theory.context.has_refinement().then_some(Assumption::DistinctValues));
         assumed.extend(theory.context.has_counted.then_some(Assumption::DistinctLocations));
         assumed
-    }
-
-    /// The differences between clients and processes. Clients may receive the messages of these
-    /// `directions`, and the inputs that the program builds with `MSG`.
-    fn differences(&self, directions: &[Direction]) -> Differences {
-        let Translation { hir, classes, .. } = &self.translation;
-        let messages = (0..hir.messages.len() as u32).map(evc_hir::MessageId);
-        let built = built_messages(hir);
-        let messages = messages.filter(|id| {
-            let direction = hir[*id].direction;
-            directions.contains(&direction) || direction == Direction::Input && built.contains(id)
-        });
-        Comparison::new(hir, messages.collect()).differences(classes)
     }
 
     pub(crate) fn lowered(&self) -> LoweredClaims<'_> {
@@ -453,20 +447,6 @@ fn try_translate<T>(
     }
     *translation = next;
     Ok(built)
-}
-
-/// The messages that the main class builds with `MSG`.
-fn built_messages(hir: &Hir) -> BTreeSet<evc_hir::MessageId> {
-    let definitions = hir.definitions_in(&hir.main).into_iter().map(|id| &hir[id].body);
-    let mut built = BTreeSet::new();
-    for expr in definitions.chain(&hir.main) {
-        expr.each(&mut |part| {
-            if let ExprKind::Msg(id, _) = part.kind {
-                built.insert(id);
-            }
-        });
-    }
-    built
 }
 
 fn lower(

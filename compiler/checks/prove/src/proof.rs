@@ -136,6 +136,7 @@ pub fn prove(
 ) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let conjectures = &problem.conjectures;
+    let hir = &problem.translation.hir;
     let contracts = problem.contracts.iter().map(|contract| contract.name.clone());
     let known: Vec<String> =
         conjectures.iter().map(|conjecture| conjecture.name.clone()).chain(contracts).collect();
@@ -168,7 +169,7 @@ pub fn prove(
         let has_fewer = |other: &Conjecture| {
             is_selected(other)
                 && other.claim.is_ok()
-                && !conjecture.assumed().is_subset(&other.assumed())
+                && !conjecture.assumed(hir).is_subset(&other.assumed(hir))
         };
         if conjecture.is_lemma && conjectures.iter().any(has_fewer) {
             generator.unconditional(index, claim);
@@ -299,13 +300,14 @@ fn with_vacuity_checked(
     problem: &Problem,
     mut judgements: BTreeMap<usize, Judgement>,
 ) -> Result<Findings, ProveError> {
-    let Problem { conjectures, translation, .. } = problem;
+    let conjectures = &problem.conjectures;
+    let hir = &problem.translation.hir;
     let is_proved = |index: &usize| matches!(judgements[index].verdict, Verdict::Proved);
     let proved: BTreeSet<usize> = judgements.keys().copied().filter(is_proved).collect();
     let mut groups = BTreeMap::from([(BTreeSet::new(), Vec::new())]);
     proved
         .iter()
-        .for_each(|index| groups.entry(conjectures[*index].assumed()).or_default().push(*index));
+        .for_each(|index| groups.entry(conjectures[*index].assumed(hir)).or_default().push(*index));
 
     let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
     let common = problem.assumed.iter().filter_map(|assumption| match assumption {
@@ -313,15 +315,14 @@ fn with_vacuity_checked(
         _ => None,
     });
     let handled = &handled(induction, problem);
-    let mut own = BTreeMap::new();
     // The group without assumptions of its own is the first.
-    for (spans, members) in &groups {
+    for (own, members) in &groups {
         let claim = members.first().and_then(|index| conjectures[*index].claim.as_ref().ok());
         let negated_assumptions =
             claim.map_or(Formula::Any(Vec::new()), |claim| claim.negated_assumptions.clone());
         let has = |candidate: &Candidate| match candidate.origin {
             Origin::Claim(conjecture) | Origin::View(conjecture) => {
-                proved.contains(&conjecture) && conjectures[conjecture].assumed().is_subset(spans)
+                proved.contains(&conjecture) && conjectures[conjecture].assumed(hir).is_subset(own)
             }
             Origin::Stronger(_) => true,
             _ => false,
@@ -342,20 +343,18 @@ fn with_vacuity_checked(
             monotonicity: induction.monotonicity.clone(),
             ..*induction
         };
-        let has_assumptions = !spans.is_empty() || !problem.assumed.is_empty();
+        let has_assumptions = !own.is_empty() || !problem.assumed.is_empty();
         let (verdict, mut impossible) =
             match restricted.vacuity(&ClaimGroup { has_assumptions, handled, has: &has })? {
                 Vacuity::Contradictory => (Verdict::Vacuous, Vec::new()),
                 Vacuity::NoStep(impossible) => (Verdict::NoStep, impossible),
                 Vacuity::NotFound(impossible) => (Verdict::Proved, impossible),
             };
-        if spans.is_empty() {
+        if own.is_empty() {
             findings.impossible.clone_from(&impossible);
         }
         impossible.retain(|name| !findings.impossible.contains(name));
-        let assumed = claim.map_or(&[][..], |claim| &claim.assumed);
-        own.extend(assumed.iter().map(|expr| (expr.span, declared(&translation.hir, expr))));
-        let names = assumed.iter().map(|expr| name(&translation.hir, expr));
+        let names = own.iter().map(|index| name(hir, &hir.assumptions[*index]));
         let names: Vec<String> = names.chain(common.clone()).collect();
         for index in members {
             let judgement = judgements.get_mut(index).expect("a member has a judgement");
@@ -364,7 +363,9 @@ fn with_vacuity_checked(
             judgement.impossible.clone_from(&impossible);
         }
     }
-    findings.assumed.extend(own.into_values().chain(problem.implicit(induction.theory)));
+    let own: BTreeSet<usize> = groups.into_keys().flatten().collect();
+    findings.assumed.extend(own.iter().map(|index| declared(hir, &hir.assumptions[*index])));
+    findings.assumed.extend(problem.implicit(induction.theory));
     let is_refined = |index: &usize| conjectures[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
     judgements.retain(|index, own| {

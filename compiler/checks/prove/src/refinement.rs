@@ -1,17 +1,18 @@
-//! Refinements of a specification with one process.
+//! Refinements of a specification with one node.
 //!
 //! The variables of the refined specification become ghost state of each process. For each value of
 //! a class after `with`, in the order written, the refined specification has to enable the action,
 //! which then updates the ghost state. So the user writes no refinement mapping: lemmas relate the
-//! real state to the ghost state. With one process, this simulation is what `refines` claims.
+//! real state to the ghost state. With one node, and no action at a client, this simulation is
+//! what `refines` claims.
 
 use std::slice::from_ref;
 
 use evc_base::Span;
 use evc_hir::Refinement;
-use evc_ir::{Direction, Expr, ExprKind, MessageId, System, Trigger, Ty, visit};
+use evc_ir::{Expr, ExprKind, MessageId, System, Trigger, Ty, visit};
 
-use crate::claim::{Translated, Translation, refuse};
+use crate::claim::{Translated, Translation, Usage, refuse};
 use crate::context::Context;
 use crate::effects::{Effects, Send};
 use crate::evaluation::{Evaluation, Process};
@@ -47,7 +48,7 @@ impl Refined {
             Err(found) => return refuse(refinement.span, &found[0].message),
         };
         let step = |step: &evc_hir::Step| {
-            Ok((MessageId(step.action.0), translation.class(&step.class, false, false)?))
+            Ok((MessageId(step.action.0), translation.class(&step.class, false, Usage::Step)?))
         };
         Ok(Self { system, steps: refinement.steps.iter().map(step).collect::<Translated<_>>()? })
     }
@@ -92,7 +93,6 @@ impl Refined {
     ) -> Vec<Vec<Term>> {
         let observations: Vec<MessageId> =
             self.steps.iter().map(|(_, class)| theory.observation(*class)).collect();
-        let own = theory.context.system;
         let context = &mut theory.context;
         context.exchange_systems();
         let machine = &self.system[self.system.root];
@@ -120,7 +120,8 @@ impl Refined {
         }
 
         let mut conditions = vec![Vec::new(); self.steps.len()];
-        for Step { loc: here, message, observations: sends, after, .. } in &mut transitions.steps {
+        for step in &mut transitions.steps {
+            let Step { loc: here, may_be_at_client, observations: sends, after, .. } = step;
             let old: Vec<Term> = transitions
                 .before
                 .refined
@@ -138,14 +139,14 @@ impl Refined {
                 let sends: Vec<&Send> =
                     sends.iter().filter(|send| send.message == *observation).collect();
                 // Actions are not simulated if their order is unknown, as in loops, or if the event
-                // is the receipt of an output, which no process handles. The goal is then that
-                // there are none.
+                // may be at a client, which does not share the ghost state of the node. The goal is
+                // then that there are none.
                 let is_ordered =
                     sends.len() == 1 || sends.iter().all(|send| send.variables.is_empty());
-                let is_output = message.is_some_and(|id| own[id].direction == Direction::Output);
                 for send in sends {
-                    let is_simulated =
-                        is_ordered && !is_output && (send.is_once || send.variables.is_empty());
+                    let is_simulated = is_ordered
+                        && !*may_be_at_client
+                        && (send.is_once || send.variables.is_empty());
                     let none = Term::exists(&send.variables, &send.guard).not();
                     parts.push(if is_simulated { process.take(*action, send) } else { none });
                 }

@@ -75,10 +75,12 @@ impl GlobalState {
     }
 }
 
-/// The receipt of one kind of message by any process.
+/// The receipt of one kind of message by any process or client.
 pub(crate) struct Step {
     /// The message; `None` for the boot message.
     pub(crate) message: Option<MessageId>,
+    /// Whether the receiver may be a client.
+    pub(crate) may_be_at_client: bool,
     pub(crate) loc: Term,
     pub(crate) body: Option<Term>,
     /// The condition under which it can happen.

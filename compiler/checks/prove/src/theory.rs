@@ -13,7 +13,7 @@ use evc_ir::{
     Action, Direction, Machine, MachineId, MessageId, StmtKind, System, Trigger, Ty, visit,
 };
 
-use crate::clients::{Difference, Differences};
+use crate::clients::Clients;
 use crate::context::{Context, Interpretations};
 use crate::counting::proper_subsets;
 use crate::effects::{Effects, Send, Yields};
@@ -33,8 +33,8 @@ pub(crate) struct Theory<'a> {
     declared: usize,
     /// The messages that may come from outside.
     pub(crate) inputs: BTreeSet<MessageId>,
-    /// The events at which an observed class may differ from one at a process.
-    pub(crate) differences: Differences,
+    /// The differences between clients and processes.
+    pub(crate) clients: Clients,
     /// The observed classes whose values at past events no claim reads.
     pub(crate) without_history: BTreeSet<usize>,
     /// The interpretations of the intrinsics in each state so far. `None` has those that need no
@@ -52,7 +52,7 @@ impl<'a> Theory<'a> {
             machine: &system[system.root],
             declared,
             inputs: messages.filter(|id| system[*id].direction == Direction::Input).collect(),
-            differences: Differences::new(),
+            clients: Clients::default(),
             without_history: BTreeSet::new(),
             interpretations: BTreeMap::new(),
             predicates: BTreeMap::new(),
@@ -303,7 +303,10 @@ impl<'a> Theory<'a> {
         let reactions = Reactions::new(&mut self.context, &event, &before.instances);
         let yields = instances::are_modelled(system).then_some(&reactions.yields);
         let (effects, next) = self.handle(before, &event, yields);
-        let (sends, instances) = reactions.finish(&mut self.context, effects);
+        let (mut sends, instances) = reactions.finish(&mut self.context, effects);
+        if let Some(id) = message {
+            self.clients.adapt(&mut self.context, id, &own, &mut sends);
+        }
         let body = event.body.map(|body| self.scope(&[]).term(&body));
         let guard = match message.zip(body.as_ref()) {
             Some((id, body)) => self.guard(id, before, &own, body),
@@ -350,19 +353,7 @@ impl<'a> Theory<'a> {
                 continue;
             }
             let value = self.context.variable("value", ty);
-            let mut produces = sends.has(self.observation(class), &own, &value.name);
-            match message.and_then(|id| self.differences.get(&(class, id))) {
-                None => {}
-                Some(Difference::Fewer) => {
-                    let symbol = self.context.skolem("kept", from_ref(&value), &Ty::Bool);
-                    produces = produces.and(&Term::apply(symbol, [&value.name]));
-                }
-                Some(Difference::Other(span)) => {
-                    let symbol = self.context.skolem("unknown", from_ref(&value), &Ty::Bool);
-                    self.context.symbols.abstracted(&symbol, *span);
-                    produces = Term::apply(symbol, [&value.name]);
-                }
-            }
+            let produces = sends.has(self.observation(class), &own, &value.name);
             let observes = self.observes(class, &before.events, &value.name);
             event.push(Term::triggered(
                 from_ref(&value),
@@ -385,6 +376,7 @@ impl<'a> Theory<'a> {
         let event = Term::all(event);
         Step {
             message,
+            may_be_at_client: message.is_some_and(|id| self.clients.may_receive(id)),
             loc: own,
             body,
             guard,

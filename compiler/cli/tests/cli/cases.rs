@@ -99,7 +99,11 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     proofs_at_clients,
     #[ignore = "slow"]
+    proofs_included_twice,
+    #[ignore = "slow"]
     proofs_of_inputs,
+    #[ignore = "slow"]
+    proofs_of_refinements,
     #[ignore = "slow"]
     proofs_tried,
     #[ignore = "slow"]

@@ -8,7 +8,7 @@ use evc_hir::ty::{Con, View};
 use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, TypeDefKind};
 use smol_str::{SmolStr, format_smolstr};
 
-use super::{Translated, Translation, refuse};
+use super::{Translated, Translation, Usage, refuse};
 use evc_base::Span;
 
 /// An intrinsic. One that takes a class or a name is already applied to it.
@@ -163,7 +163,7 @@ impl Translation {
             "was-observed" => self.of_class(Relation::Observed, subject),
             "value-at" => self.of_class(Relation::Value, subject),
             "first-observed" => {
-                let class = self.class(subject, false, false)?;
+                let class = self.class(subject, false, Usage::Any)?;
                 self.classes[class].has_history = true;
                 Ok(Intrinsic::First { class })
             }
@@ -176,7 +176,8 @@ impl Translation {
 
     fn of_class(&mut self, relation: Relation, class: &Expr) -> Translated<Intrinsic> {
         let span = class.span;
-        let class = self.class(class, false, false)?;
+        let usage = if relation == Relation::Observed { Usage::Any } else { Usage::Current };
+        let class = self.class(class, false, usage)?;
         self.classes[class].has_history |= relation == Relation::Observed;
         if relation == Relation::Sent && self.classes[class].base().is_none() {
             return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");

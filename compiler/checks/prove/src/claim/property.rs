@@ -11,7 +11,7 @@ use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind};
 use evc_hir::{Expr, ExprKind, LocalId, Property};
 
-use super::{Atom, Claim, Formula, Translated, Translation, locally_before, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, Usage, locally_before, refuse};
 
 /// The clause of a property, under construction.
 #[derive(Default)]
@@ -89,7 +89,7 @@ impl Translation {
         let Observation { class, pattern, event, is_before, .. } = *observation;
         let ty = self.hir.value_type(class);
         let span = class.span;
-        let class = self.class(class, is_before, false)?;
+        let class = self.class(class, is_before, Usage::Premise)?;
         self.classes[class].has_history = true;
         let variable = self.new_value(ty, span, &mut clause.variables)?;
         if let Some(pattern) = pattern {

@@ -49,7 +49,12 @@ pub(super) fn mappings(
     let mut mappings = vec![Mapping::new()];
     for (id, node) in graph.nodes.iter().enumerate() {
         let Some(memory) = node.memory else { continue };
-        let candidates = candidates(node, element(memory, lowered, functions), machine);
+        let mut candidates = candidates(node, element(memory, lowered, functions), machine);
+        // The copies of a class have one span, as in a text that is included twice. Their variables
+        // are usually in the same order.
+        let is_copy = |other: &&Node| other.memory.is_some() && other.span == node.span;
+        let copy = graph.nodes[..id].iter().filter(is_copy).count() % candidates.len();
+        candidates.rotate_left(copy);
         let extended = mappings.iter().flat_map(|mapping| {
             candidates.iter().map(|candidate| {
                 let mut mapping = mapping.clone();
