@@ -82,7 +82,7 @@ impl<'m, 'a> Model<'m, 'a> {
         Some(elements)
     }
 
-    /// A map: a constant array with some entries stored in it.
+    /// A map or a set: a constant array with some entries stored in it.
     fn map(&mut self, mut array: &SExpr, key: &Ty, value: &Ty) -> Option<String> {
         let found = &self.context.declared(&entry(value)).first()?.symbol;
         let mut entries = BTreeMap::new();
@@ -98,8 +98,16 @@ impl<'m, 'a> Model<'m, 'a> {
         }
         let [SExpr::List(_), others] = array.parts() else { return None };
         entries.entry(UNPRINTABLE.to_owned()).or_insert(text(self, others));
-        let shown =
-            entries.into_iter().filter_map(|(key, entry)| Some(format!("{key} -> {}", entry?)));
+        let entries = entries.into_iter().filter_map(|(key, entry)| Some((key, entry?)));
+        if *value == Ty::Unit {
+            let keys = entries.map(|(key, _)| key).collect::<Vec<_>>().join("; ");
+            return Some(if keys.is_empty() {
+                "{| |}".to_owned()
+            } else {
+                format!("{{| {keys} |}}")
+            });
+        }
+        let shown = entries.map(|(key, entry)| format!("{key} -> {entry}"));
         let shown = shown.collect::<Vec<_>>().join("; ");
         Some(if shown.is_empty() { "{->}".to_owned() } else { format!("{{{shown}}}") })
     }
