@@ -1,4 +1,4 @@
-//! Finds the assumption of a proof that a run breaks.
+//! Finds the assumptions of a proof that a run or a configuration breaks.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,28 +11,30 @@ use evc_prove::Assumption;
 use evc_reference::judge::Supposition;
 use evc_reference::{Claim, Run, Vacuity, Verdict};
 use evc_runtime::Value;
-use evc_verify::Found;
+use evc_runtime::trace::Trace;
 
 use crate::deployment::read;
 
-/// How a run that violates a proved claim relates to the assumptions of the proof.
+/// How a run relates to the assumptions of the proof.
 pub enum Breach {
     /// It breaks these assumptions, so the proof is not about it.
     Certain(Vec<Assumption>),
     /// It meets all assumptions but these, which cannot be evaluated on a run.
     Possible(Vec<Assumption>),
-    /// It meets all assumptions, so evc is wrong.
+    /// It meets all assumptions.
     Absent,
 }
 
 /// Checks each assumption on a run of a deployment. The propositions belong to `with_proof`.
+/// Without a trace, the run has no events, so only the configuration can break an assumption.
 pub fn breach(
     assumed: &[Assumption],
     with_proof: &Analysis,
     files: &dyn Files,
     deployment: &Deployment,
-    found: &Found,
+    trace: Option<&Trace>,
 ) -> Breach {
+    let run = trace.map_or_else(Run::default, |it| Run::of(it).expect("evc has made the trace"));
     let config = Path::new(&deployment.config.file);
     let mut broken = Vec::new();
     let mut unknown = Vec::new();
@@ -40,15 +42,17 @@ pub fn breach(
         let is_met = match assumption {
             Assumption::Constraint { proposition, .. }
             | Assumption::Declared { proposition, .. } => {
-                truth(proposition, with_proof, files, config, found)
+                truth(proposition, with_proof, files, config, &run)
             }
             // A configuration has no other decider than equality.
             Assumption::Decider(_) => Some(true),
-            Assumption::InternalToNodes => Some(!sends_internal_outside(deployment, found)),
+            Assumption::InternalToNodes => {
+                Some(!trace.is_some_and(|trace| sends_internal_outside(deployment, trace)))
+            }
             Assumption::DistinctLocations => Some(!deployment.values.iter().any(repeats_location)),
-            // The search leaves such messages out, and the definition has confirmed the run.
             Assumption::DistinctValues => Some(!deployment.values.iter().any(repeats_value)),
             Assumption::OneProcess => Some(deployment.config.internal().count() == 1),
+            // The search leaves such messages out, and the definition has confirmed the run.
             Assumption::Internal(_) | Assumption::CompiledAsDefined => Some(true),
         };
         match is_met {
@@ -71,7 +75,7 @@ fn truth(
     with_proof: &Analysis,
     files: &dyn Files,
     config: &Path,
-    found: &Found,
+    run: &Run,
 ) -> Option<bool> {
     let mut analysis = with_proof.clone();
     let claim = Claim::Definition(DefId(u32::try_from(analysis.hir.defs.len()).ok()?));
@@ -85,8 +89,7 @@ fn truth(
         span: proposition.span,
     });
     let reference = read(files, analysis, config).ok()?.deployment.ok()?.reference().ok()?;
-    let run = Run::of(&found.trace).expect("evc has made the trace");
-    match reference.judge(&run, &[claim]).pop()? {
+    match reference.judge(run, &[claim]).pop()? {
         Verdict::Held(samples) | Verdict::Vacuous(Vacuity::Nothing(samples)) => {
             samples.is_empty().then_some(true)
         }
@@ -95,17 +98,17 @@ fn truth(
         Verdict::Vacuous(Vacuity::Supposition(Supposition::Constraint(name), _)) => {
             let parameter =
                 with_proof.hir.params.iter().find(|parameter| parameter.name == name)?;
-            (parameter.constraint.as_ref()?.span == proposition.span).then_some(false)
+            (parameter.constraint.as_ref()? == proposition).then_some(false)
         }
         Verdict::Vacuous(Vacuity::Supposition(..)) | Verdict::NotEvaluated(_) => None,
     }
 }
 
-fn sends_internal_outside(deployment: &Deployment, found: &Found) -> bool {
+fn sends_internal_outside(deployment: &Deployment, trace: &Trace) -> bool {
     let messages = deployment.analysis.hir.messages.iter().zip(deployment.headers());
     let internal = messages.filter(|(message, _)| message.direction == Direction::Internal);
     let headers: BTreeSet<_> = internal.map(|(_, header)| header).collect();
-    let mut sends = found.trace.records().iter().flat_map(|record| &record.sends);
+    let mut sends = trace.records().iter().flat_map(|record| &record.sends);
     sends.any(|send| send.external && headers.contains(&send.header))
 }
 

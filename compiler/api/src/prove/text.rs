@@ -224,7 +224,7 @@ pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
         Trial::Skipped(reason) => return format!("none, because {reason}"),
         Trial::Searched(searched) => searched,
     };
-    let Searched { config, excluded, statuses, refutation, .. } = &**searched;
+    let Searched { config, excluded, broken, statuses, refutation, .. } = &**searched;
     let result = match refutation {
         None => "no violation of a proved claim",
         Some(Refutation::Run { .. }) => "a violation",
@@ -242,8 +242,16 @@ pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
             text += &format!("; {words}: {}", listed(&names));
         }
     };
+    if refutation.is_none() {
+        add("cut off there", |status| matches!(status, Status::Covered));
+    }
     add("not evaluated there", |status| matches!(status, Status::NotEvaluated(_)));
     add("vacuous there", |status| matches!(status, Status::Vacuous(_) | Status::Unsupposed(_)));
+    // The verdict on a violated claim already names the broken assumptions.
+    if refutation.is_none() && !broken.is_empty() {
+        text +=
+            &format!("; that configuration breaks what the proof assumes: {}", described(broken));
+    }
     text
 }
 

@@ -11,7 +11,7 @@ use evc_deployment::{Deployment, Reading};
 use evc_driver::config::Configuration;
 use evc_driver::{Analysis, Files};
 use evc_hir::Direction;
-use evc_prove::{Findings, Judgement, Verdict};
+use evc_prove::{Assumption, Findings, Judgement, Verdict};
 use evc_reference::{Claim, Reference};
 use evc_verify::{Settings, Status};
 
@@ -39,6 +39,8 @@ pub struct Searched {
     pub config: PathBuf,
     /// Descriptions of what the configuration allows, but the proof excludes.
     pub excluded: Vec<String>,
+    /// The assumptions that the configuration breaks before any event.
+    pub broken: Vec<Assumption>,
     /// The search.
     pub brief: Case,
     /// Its verdicts, by the indices of the claims among the judgements of the prover.
@@ -100,8 +102,8 @@ impl Trial {
         searched.refutation.as_ref().map(|_| &searched.brief)
     }
 
-    /// Searches with the configuration that is named, or else with one beside the specification.
-    /// Only a named configuration has to be usable.
+    /// Searches with the configuration that is named, or else with one beside the specification:
+    /// `SPEC-trial.toml` if that exists. Only a named configuration has to be usable.
     pub fn of(
         subject: Subject<'_>,
         file: &Path,
@@ -111,9 +113,7 @@ impl Trial {
         if subject.proved().next().is_none() {
             return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
         }
-        let Some(config) =
-            named.map(Path::to_owned).or_else(|| discovery::first(subject.files, file))
-        else {
+        let Some(config) = named.map(Path::to_owned).or_else(|| beside(subject.files, file)) else {
             return Ok(Self::Skipped("no configuration is beside the specification".to_owned()));
         };
         match search(subject, &config, named.is_some(), host) {
@@ -123,6 +123,14 @@ impl Trial {
             trial => trial,
         }
     }
+}
+
+/// The configuration for the trial of a specification, if the user names none.
+fn beside(files: &dyn Files, file: &Path) -> Option<PathBuf> {
+    let mut name = file.file_stem()?.to_owned();
+    name.push("-trial.toml");
+    let own = file.with_file_name(name);
+    if files.is_file(&own) { Some(own) } else { discovery::first(files, file) }
 }
 
 fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) -> Result<Trial> {
@@ -173,19 +181,25 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     let index = |claim| subject.index(analysis, &brief.reference, claim).expect("it was selected");
     let claims = brief.findings.claims.iter();
     let statuses = claims.map(|it| (index(it.claim), it.status.clone())).collect();
+    let text = subject.proof.unwrap_or(subject.analysis);
+    let breach = |assumed: &[Assumption], trace| {
+        breach(assumed, text, subject.files, &brief.scope.deployment, trace)
+    };
+    let broken = match breach(&subject.findings.assumed, None) {
+        Breach::Certain(broken) => broken,
+        Breach::Possible(_) | Breach::Absent => Vec::new(),
+    };
     let refutation = match &brief.findings.found {
         _ if matches!(brief.findings.confirmation, Some(Err(_))) => Some(Refutation::Miscompiled),
         Some(found) if let Some((claim, _)) = &found.claim => {
             let claim = index(*claim);
-            let assumed = subject.findings.assumed_by(claim);
-            let text = subject.proof.unwrap_or(subject.analysis);
-            let breach = breach(&assumed, text, subject.files, &brief.scope.deployment, found);
+            let breach = breach(&subject.findings.assumed_by(claim), Some(&found.trace));
             Some(Refutation::Run { claim, breach })
         }
         Some(_) | None => None,
     };
     let config = config.to_owned();
-    Ok(Trial::Searched(Searched { config, excluded, brief, statuses, refutation }.into()))
+    Ok(Trial::Searched(Searched { config, excluded, broken, brief, statuses, refutation }.into()))
 }
 
 /// Whether `evc verify` lets a node of a deployment restart without its state.

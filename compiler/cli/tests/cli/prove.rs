@@ -13,6 +13,7 @@ mod includes;
 mod mistakes;
 #[cfg(unix)]
 mod solvers;
+mod trials;
 mod unaided;
 
 /// A copy of a specification of the repository, with its configuration and its proof.
@@ -90,7 +91,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
-        search: a short search with `p.toml` finds no violation of a proved claim
+        search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `election_safety`
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
@@ -106,7 +107,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
-        search: a short search with `p.toml` finds no violation of a proved claim
+        search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `asked`, `leaders_lead`
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 0));
