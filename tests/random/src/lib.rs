@@ -9,6 +9,7 @@ mod claims;
 mod formulas;
 mod lemmas;
 mod prelude;
+mod proofs;
 mod protocols;
 mod signatures;
 mod specifications;
@@ -20,6 +21,7 @@ pub mod variants;
 
 pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
+pub use proofs::{Proof, proof};
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, near_copies, specification, specification_of, substitutions};

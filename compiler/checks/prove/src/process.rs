@@ -67,6 +67,8 @@ pub struct Solver {
     deadline: Option<Instant>,
     /// The seed of its random choices. A proof should not depend on it.
     pub(crate) seed: u32,
+    /// The limit of the work for any query, besides the query's own limit.
+    pub(crate) work_max: u64,
 }
 
 impl Solver {
@@ -90,12 +92,19 @@ impl Solver {
         let output = child.stdout.take().expect("standard output is a pipe");
         let (commands, to_write) = mpsc::channel();
         let (read, replies) = mpsc::channel();
-        let mut solver = Self { program, child, commands, replies, deadline, seed: 0 };
+        let mut solver =
+            Self { program, child, commands, replies, deadline, seed: 0, work_max: u64::MAX };
         // Each pipe has its thread: the solver may print while it reads, or stop doing either.
         thread::Builder::new().spawn(move || write_commands(&to_write, input))?;
         thread::Builder::new().spawn(move || read_replies(output, &read))?;
         solver.exchange("")?.nothing()?;
         Ok(solver)
+    }
+
+    /// Limits the work for each verification condition, in the units of z3's `rlimit`. With a low
+    /// limit, [`prove`](crate::prove) gives up sooner on false claims, and on some true ones.
+    pub fn limit_work(&mut self, work: u64) {
+        self.work_max = work.max(1);
     }
 
     /// Starts the first of the [programs](Program::ALL) that is on the PATH, with a deadline as in

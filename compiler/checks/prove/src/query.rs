@@ -131,6 +131,7 @@ impl Query {
         symbols: &Symbols,
         effort: Effort,
     ) -> io::Result<Answer> {
+        let effort = Effort { work: effort.work.min(solver.work_max), ..effort };
         match self.answer(solver, symbols, effort) {
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
                 solver.restart().map(|()| Answer::Unknown)

@@ -4,4 +4,5 @@
 mod arguments;
 pub mod campaign;
 mod logs;
+mod proofs;
 mod verdicts;
