@@ -9,6 +9,7 @@ mod claims;
 mod formulas;
 mod lemmas;
 mod prelude;
+mod proofs;
 mod protocols;
 mod signatures;
 mod specifications;
@@ -20,6 +21,7 @@ pub mod variants;
 
 pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
+pub use proofs::{Proof, proof};
 pub use protocols::additions::{add_keyed_calls, add_local};
 pub use protocols::keyed::keyed;
 pub use protocols::leases::add_leases;

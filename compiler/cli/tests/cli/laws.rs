@@ -5,4 +5,5 @@ mod arguments;
 pub mod campaign;
 mod histories;
 mod logs;
+mod proofs;
 mod verdicts;
