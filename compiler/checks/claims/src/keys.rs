@@ -21,8 +21,18 @@ use crate::step::Observed;
 /// The primitives of the library that only compare their first argument.
 const LOOKUPS: [&str; 2] = ["map-find", "map-remove"];
 
-/// The primitives of the library that only take a value apart.
-const SELECTORS: [&str; 4] = ["content", "signer", "map-find", "nth"];
+/// The primitives of the library that only take values apart or combine them.
+const STRUCTURAL: [&str; 9] = [
+    "bag-elements",
+    "content",
+    "map-empty",
+    "map-entries",
+    "map-find",
+    "map-put",
+    "map-remove",
+    "nth",
+    "signer",
+];
 
 /// The flow of a key through the text.
 struct Flow<'h> {
@@ -124,6 +134,7 @@ impl<'h> Flow<'h> {
                 self.only_compares(function) && self.only_compares(body)
             }
             ExprKind::Case(value, arms) => {
+                self.feed_all(value);
                 arms.iter().all(|(pat, arm)| self.binds(pat, value) && self.only_compares(arm))
             }
             ExprKind::Apply(..) => self.application(expr),
@@ -134,7 +145,8 @@ impl<'h> Flow<'h> {
         }
     }
 
-    /// Marks the computed arguments of the functions that a form of class applies.
+    /// Marks the computed arguments of the functions that a form of class applies. A function in a
+    /// tuple, a record or a collection may get any arguments.
     fn feed_functions(&mut self, class: &'h Expr) {
         // The first argument is the location.
         let mut computed = vec![false];
@@ -167,6 +179,11 @@ impl<'h> Flow<'h> {
             ExprKind::Simulated(..) | ExprKind::Form(ClassForm::Skip, _) => {
                 self.has_late_classes = true;
             }
+            ExprKind::Tuple(_)
+            | ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::List(_)
+            | ExprKind::Bag(_) => children(class).into_iter().for_each(|part| self.feed_all(part)),
             _ => {}
         }
     }
@@ -224,8 +241,9 @@ impl<'h> Flow<'h> {
         std::iter::successors(result(&expr.ty), result).count()
     }
 
-    /// Marks the parameters of the functions among some arguments, if the head may apply them to
-    /// computed values: to another argument, to their own results as in a fold, or to its own.
+    /// Marks the parameters of a head that get computed arguments. Also marks those of the functions
+    /// among the arguments, if the head may store them, or apply them to computed values: to another
+    /// argument, to their own results as in a fold, or to its own.
     fn feed_arguments(&mut self, head: &'h Expr, args: &[&'h Expr]) {
         let is_library = match head.kind {
             ExprKind::Global(id, _) => (id.0 as usize) < self.hir.library,
@@ -233,10 +251,21 @@ impl<'h> Flow<'h> {
             _ => false,
         };
         let computed: Vec<bool> = args.iter().map(|arg| self.computes(arg)).collect();
+        // A definition that does not get the key compares nothing with it.
+        if !matches!(head.kind, ExprKind::Global(..)) || args.iter().any(|arg| self.carries(arg)) {
+            self.feed(head, &computed);
+        }
+        let may_store = matches!(
+            head.kind,
+            ExprKind::Data(..)
+                | ExprKind::Builtin(_)
+                | ExprKind::Abstract(..)
+                | ExprKind::Local(..)
+        ) || self.primitive(head) == Some("map-put");
         for (at, arg) in args.iter().enumerate() {
             let arity = self.arity(arg);
             let mut sources = computed.iter().enumerate().filter(|(_, computes)| **computes);
-            let is_fed = sources.any(|(other, _)| other != at || arity > 1);
+            let is_fed = may_store || sources.any(|(other, _)| other != at || arity > 1);
             if arity > 0 && (is_fed || !is_library && self.computes(head)) {
                 self.feed_all(arg);
             }
@@ -259,7 +288,8 @@ impl<'h> Flow<'h> {
             }
             (_, &[a, b]) if self.primitive(head) == Some("identical") => self.equation(a, b),
             (_, &[key, map]) if self.primitive(head).is_some_and(|it| LOOKUPS.contains(&it)) => {
-                self.only_carries(key) && self.only_compares(map)
+                let is_hidden = self.carries(key) && self.computes(map);
+                !is_hidden && self.only_carries(key) && self.only_compares(map)
             }
             _ => self.call(head, &args),
         }
@@ -311,6 +341,7 @@ impl<'h> Flow<'h> {
         if let (PatKind::Tuple(pats), ExprKind::Tuple(parts)) = (&pat.kind, &value.kind)
             && pats.len() == parts.len()
         {
+            self.feed_functions(value);
             return pats.iter().zip(parts).all(|(pat, part)| self.binds(pat, part));
         }
         if self.computes(value) {
@@ -334,7 +365,10 @@ impl<'h> Flow<'h> {
     /// Whether an expression carries the key or compares it, and does nothing else with it.
     fn only_carries(&mut self, expr: &'h Expr) -> bool {
         match components(expr) {
-            Some(parts) => parts.into_iter().all(|part| self.only_carries(part)),
+            Some(parts) => {
+                parts.iter().for_each(|part| self.feed_all(part));
+                parts.into_iter().all(|part| self.only_carries(part))
+            }
             None => matches!(expr.kind, ExprKind::Local(..)) || self.only_compares(expr),
         }
     }
@@ -354,7 +388,7 @@ impl<'h> Flow<'h> {
                     | Builtin::Append
             ),
             ExprKind::Constant(..) => {
-                self.primitive(expr).is_some_and(|it| SELECTORS.contains(&it))
+                self.primitive(expr).is_some_and(|it| STRUCTURAL.contains(&it))
             }
             ExprKind::Global(id, _) => {
                 !visited.insert(*id) || self.is_data(&self.hir[*id].body, visited)

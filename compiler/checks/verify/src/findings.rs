@@ -7,6 +7,7 @@ use evc_interp::Message;
 use evc_liars::{Gap, Lying};
 use evc_reference::Claim;
 use evc_runtime::Fault;
+use evc_runtime::trace::Trace;
 use evc_search::{Coverage, Lies, Limit};
 
 use crate::confirmation::Confirmed;
@@ -342,6 +343,24 @@ impl Findings {
         self.claims
             .iter_mut()
             .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));
+    }
+
+    /// Takes back the counterexample or the stall, if there is a reason to distrust its trace.
+    pub(crate) fn retract(&mut self, reason: impl Fn(Claim, &Trace) -> Option<String>) {
+        let distrusted = |found: &Found| {
+            let (claim, _) = found.claim.as_ref()?;
+            Some((*claim, reason(*claim, &found.trace)?))
+        };
+        self.stall.take_if(|stall| distrusted(&stall.found).is_some());
+        let Some((claim, reason)) = self.found.as_ref().and_then(distrusted) else { return };
+        self.found = None;
+        // Other violations have lost their runs, and the searches have ended early.
+        for judgement in &mut self.claims {
+            if !matches!(judgement.status, Status::NotEvaluated(_)) {
+                judgement.status = Status::Covered;
+            }
+        }
+        *self.status(claim) = Status::NotEvaluated(reason);
     }
 
     /// Takes back the verdicts that say of some claims that no run violates them.

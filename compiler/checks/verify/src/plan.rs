@@ -5,7 +5,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use evc_claims::{Linearizable, Refused};
+use evc_claims::{Automaton, Linearizable, Observed, Refused};
+use evc_hir::ExprKind;
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 use evc_search::{Coverage, Delays, Faults, Limit, Strategy};
@@ -99,12 +100,18 @@ pub fn verify(
 
 /// Takes back the verdicts that rest on wrong or missing observations of an upgrade.
 fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
-    let mut shown = findings.found.iter().chain(findings.stall.iter().map(|stall| &stall.found));
-    let is_partly_seen =
-        |found: &Found| upgrade.blindness(reference, found.claim.as_ref()?.0, Some(&found.trace));
-    if let Some(reason) = upgrade.doubted().or_else(|| shown.find_map(is_partly_seen)) {
+    if let Some(reason) = upgrade.doubted() {
         findings.withdraw(&reason);
     }
+    findings.retract(|claim, trace| {
+        // Further events cannot undo the violation by one receipt.
+        let is_base = |it: &Observed| matches!(it.class.kind, ExprKind::Component(..));
+        let is_final = |it: Automaton| it.form.is_single && it.observed.iter().all(is_base);
+        if Automaton::of_violation(reference, claim).is_ok_and(is_final) {
+            return None;
+        }
+        upgrade.blindness(reference, claim, Some(trace))
+    });
     findings.doubt(|judgement| upgrade.blindness(reference, judgement.claim, None));
 }
 

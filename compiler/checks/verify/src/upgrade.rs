@@ -54,7 +54,7 @@ impl Upgrade {
         claims::obstacle(reference, &self.novelties, claim)
     }
 
-    /// The reason, if a claim observes a message of which old nodes send values that its type
+    /// The reason, if a claim observes a message of which old nodes have values that its type
     /// cannot express. Such a value travels as a twin, which no class of the claim sees. With a
     /// trace, only its messages count; otherwise those of all steps so far.
     pub(crate) fn blindness(
@@ -66,7 +66,8 @@ impl Upgrade {
         let sent: BTreeSet<Header> = match trace {
             Some(trace) => {
                 let sends = trace.records().iter().flat_map(|record| &record.sends);
-                sends.map(|send| send.header.clone()).collect()
+                let handled = trace.records().iter().map(|record| &record.header);
+                sends.map(|send| &send.header).chain(handled).cloned().collect()
             }
             None => self.sent_twins.lock().unwrap_or_else(PoisonError::into_inner).clone(),
         };
@@ -74,7 +75,7 @@ impl Upgrade {
         let mut hidden = sent.iter().filter_map(|twin| self.twins.get(twin));
         let header = hidden.find(|header| observed.contains(header))?;
         Some(format!(
-            "old nodes send values of `{header}` that its type here cannot express: keep their \
+            "old nodes have values of `{header}` that its type here cannot express: keep their \
              fields and constructors for one more version"
         ))
     }

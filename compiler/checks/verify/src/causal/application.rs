@@ -33,13 +33,14 @@ struct BranchPoint {
 }
 
 /// Looks for a run to which one of the instances of a claim applies. Returns nothing if there is
-/// one. Otherwise returns each instance, with the reason if some runs were not searched.
+/// one. Otherwise returns each instance, with the reason if some runs were not searched
+/// within `states_max` states.
 pub(crate) fn without_application(
     task: &Task<'_>,
     instances: &[Application],
+    states_max: u64,
     meter: &mut dyn Meter,
 ) -> Outcome<Vec<(Claim, Option<Refused>)>> {
-    let states_max = task.bounds.unreduced_states_max;
     let first = (instances.len() > 1).then_some(FIRST_STATES.min(states_max));
     let mut obstacles = BTreeMap::new();
     for states_max in first.into_iter().chain([states_max]) {

@@ -12,7 +12,7 @@ use evc_reference::Claim;
 use evc_search::Limit;
 
 use super::{Plan, is_refinement};
-use crate::error::Outcome;
+use crate::error::{Outcome, VerifyError};
 use crate::findings::Conclusion;
 use crate::refinement::Refinement;
 use crate::round::Reason;
@@ -103,8 +103,13 @@ impl Plan<'_> {
         self.portfolio = None;
         let earlier = std::mem::take(&mut self.findings);
         self.begin(Reason::OtherPlaces)?;
-        self.take_rounds(meter)?;
-        if matches!(self.findings.conclusion(), Cut(..) | MoreLies(_) | Undecided) {
+        let is_open = match self.take_rounds(meter) {
+            Ok(()) => matches!(self.findings.conclusion(), Cut(..) | MoreLies(_) | Undecided),
+            // Nor need it be defined for the answers to them.
+            Err(VerifyError::DeploymentError(_)) => true,
+            Err(error) => return Err(error),
+        };
+        if is_open {
             self.findings = earlier;
             // With more time, the search might have found a violation.
             if self.whole.supervisor.is_over() {

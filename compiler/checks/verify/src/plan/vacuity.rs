@@ -1,12 +1,14 @@
 //! The decision whether a claim that has held is vacuous.
 //!
-//! A random search without reductions usually finds a run to which the claim applies. If it gives
-//! up, a plan of its own checks the claim without its conclusion, with all reductions: that claim
-//! is violated by exactly these runs.
+//! A random search without reductions usually finds a run to which the claim applies. If it has not
+//! after a multiple of the states that the reduced searches have needed, a plan of its own checks the
+//! claim without its conclusion, with all reductions: exactly these runs violate that claim. If that
+//! plan has no result either, the random search gets its full limit.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use evc_claims::Refused;
 use evc_reference::Claim;
 use evc_search::Faults;
 
@@ -17,6 +19,11 @@ use crate::findings::{Environment, Status};
 use crate::monitor::Application;
 use crate::supervisor::Meter;
 use crate::task::Task;
+
+/// The limit of the first random search, as a multiple of the states of the reduced searches, and
+/// its least value.
+const PATIENCE: u64 = 10;
+const FIRST_STATES_MIN: u64 = 5_000;
 
 impl Plan<'_> {
     /// Takes back the verdict `held` from the claims that apply to no run. For a claim with
@@ -32,19 +39,10 @@ impl Plan<'_> {
                 _ => {}
             }
         }
+        let states = self.findings.coverage.states;
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         for (_, instances) in open.iter().filter(|(origin, _)| !witnessed.contains(*origin)) {
-            let mut without = causal::without_application(task, instances, meter)?;
-            let undecided = without.iter().filter(|(_, obstacle)| obstacle.is_some());
-            let undecided: Vec<Claim> = undecided.map(|(claim, _)| *claim).collect();
-            if !undecided.is_empty() {
-                match any_applies(task, &undecided, meter)? {
-                    Some(true) => continue,
-                    Some(false) => without.iter_mut().for_each(|(_, obstacle)| *obstacle = None),
-                    None => {}
-                }
-            }
-            for (claim, obstacle) in without {
+            for (claim, obstacle) in without_application(task, instances, states, meter)? {
                 let status = self.findings.status(claim);
                 *status = match obstacle {
                     Some(reason) => Status::NotEvaluated(reason.to_string()),
@@ -56,14 +54,47 @@ impl Plan<'_> {
     }
 }
 
-/// Whether one of some claims applies to a run, if reduced searches can tell.
-fn any_applies(task: &Task<'_>, claims: &[Claim], meter: &mut dyn Meter) -> Outcome<Option<bool>> {
+/// Nothing if one of the instances of a claim applies to a run. Otherwise each instance, with the
+/// reason if some runs were not searched. The reduced searches have visited so many `states`.
+fn without_application(
+    task: &Task<'_>,
+    instances: &[Application],
+    states: u64,
+    meter: &mut dyn Meter,
+) -> Outcome<Vec<(Claim, Option<Refused>)>> {
+    let most = task.bounds.unreduced_states_max;
+    let first = (PATIENCE * states).max(FIRST_STATES_MIN).min(most);
+    let without = causal::without_application(task, instances, first, meter)?;
+    let undecided = without.iter().filter(|(_, obstacle)| obstacle.is_some());
+    let undecided: Vec<Claim> = undecided.map(|(claim, _)| *claim).collect();
+    if undecided.is_empty() {
+        return Ok(without);
+    }
+    let states_max = if first == most { most.max(2 * states) } else { first };
+    Ok(match any_applies(task, &undecided, states_max, meter)? {
+        Some(true) => Vec::new(),
+        Some(false) => without.into_iter().map(|(claim, _)| (claim, None)).collect(),
+        None if first == most => without,
+        None => causal::without_application(task, instances, most, meter)?,
+    })
+}
+
+/// Whether one of some claims applies to a run, if reduced searches can tell within a limit.
+fn any_applies(
+    task: &Task<'_>,
+    claims: &[Claim],
+    states_max: u64,
+    meter: &mut dyn Meter,
+) -> Outcome<Option<bool>> {
     let mut deployment = task.deployment.clone();
     let hir = &mut deployment.analysis.hir;
     let goals: Vec<Claim> = claims.iter().map(|it| evc_claims::never_applying(hir, *it)).collect();
     let mut task = task.with_instances(deployment)?;
     task.bounds.faults = Faults::Allowed;
     task.bounds.runs = 0;
+    task.bounds.states_max =
+        Some(task.bounds.states_max.map_or(states_max, |it| it.min(states_max)));
+    task.bounds.unreduced_states_max = task.bounds.unreduced_states_max.min(states_max);
     task.recordings = Arc::default();
     task.suspicion = None;
     let mut plan = Plan::new(task, None, &goals)?;

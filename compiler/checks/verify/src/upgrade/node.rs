@@ -132,6 +132,11 @@ impl UpgradingNode {
         fx: &mut Effects<Message>,
     ) -> Result<(), Fault> {
         self.stage = self.stage.max(Stage::Old);
+        // An action is not sent, but may be a twin, too.
+        let upgrade = &self.shared.upgrade;
+        if upgrade.new.numbering.received(&msg).is_none() {
+            upgrade.note_unreadable(&msg);
+        }
         if let Some(machine) = self.machine.as_mut().filter(|machine| !machine.halted()) {
             let mut sent = Effects::new();
             machine.step(received, &mut sent)?;
@@ -177,8 +182,8 @@ impl UpgradingNode {
         let Shared { upgrade, shadow, .. } = &*self.shared;
         if let Some(header) = &self.unreadable {
             return Err(refusal(format_args!(
-                "`{header}` waits at the node, as a timer or a message to itself, and this version \
-                 cannot read it. Keep the message, with all its values, for one more version"
+                "this version cannot read the `{header}` that waits at the node; keep that message \
+                 whole for one more version"
             )));
         }
         let installed = upgrade.new.program.at(self.loc)?;

@@ -35,7 +35,7 @@ pub struct Upgrade {
     doubt: Mutex<Option<String>>,
     /// The header of each twin, with that of the message that it stands for.
     pub(super) twins: BTreeMap<Header, Header>,
-    /// The twins that some computed step sends.
+    /// The twins that some computed step sends or handles.
     pub(super) sent_twins: Mutex<BTreeSet<Header>>,
 }
 
@@ -162,7 +162,7 @@ impl Upgrade {
         self.upgraded.clone()
     }
 
-    /// Notes a message that an old node sends and new ones cannot read. Returns the header that
+    /// Notes a message of an old node that new ones cannot read. Returns the header that
     /// the old version gives it.
     pub(super) fn note_unreadable(&self, msg: &Message) -> Header {
         let header = self.schema().header(msg).clone();

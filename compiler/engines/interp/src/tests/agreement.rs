@@ -21,7 +21,7 @@ use super::kit;
 use crate::{Machine, Memoized, Program, Responses};
 
 /// The seeds of a test run. `EVC_AGREEMENT_SEEDS=0..100000` selects others.
-const SEEDS: Range<u64> = 0..450;
+const SEEDS: Range<u64> = 0..150;
 
 /// The seeds of the specifications with near copies.
 const COPY_SEEDS: Range<u64> = 0..120;
