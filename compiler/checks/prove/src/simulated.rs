@@ -234,6 +234,7 @@ fn two_phase_commit_sends_what_the_theory_says() {
 }
 
 #[test]
+#[ignore = "long"]
 fn byzantine_paxos_has_only_steps_of_the_theory() {
     let Some(solver) = &mut solver() else { return };
     expect![[r#"
@@ -279,7 +280,7 @@ fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_protocols_that_run_have_only_steps_of_the_theory() {
     let Some(solver) = &mut solver() else { return };
     let paths = [

@@ -5,8 +5,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use evc_claims::{Automaton, Linearizable, Observed, Refused};
-use evc_hir::ExprKind;
+use evc_claims::{Linearizable, Refused};
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 use evc_search::{Coverage, Delays, Faults, Limit, Strategy};
@@ -103,15 +102,7 @@ fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
     if let Some(reason) = upgrade.doubted() {
         findings.withdraw(&reason);
     }
-    findings.retract(|claim, trace| {
-        // Further events cannot undo the violation by one receipt.
-        let is_base = |it: &Observed| matches!(it.class.kind, ExprKind::Component(..));
-        let is_final = |it: Automaton| it.form.is_single && it.observed.iter().all(is_base);
-        if Automaton::of_violation(reference, claim).is_ok_and(is_final) {
-            return None;
-        }
-        upgrade.blindness(reference, claim, Some(trace))
-    });
+    findings.retract(|claim, trace| upgrade.blindness(reference, claim, Some(trace)));
     findings.doubt(|judgement| upgrade.blindness(reference, judgement.claim, None));
 }
 

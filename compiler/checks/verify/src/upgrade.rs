@@ -55,8 +55,8 @@ impl Upgrade {
     }
 
     /// The reason, if a claim observes a message of which old nodes have values that its type
-    /// cannot express. Such a value travels as a twin, which no class of the claim sees. With a
-    /// trace, only its messages count; otherwise those of all steps so far.
+    /// cannot express. Such a value travels as a twin, which no class of the claim sees. For a
+    /// counterexample, the messages of its trace count; otherwise those of all steps so far.
     pub(crate) fn blindness(
         &self,
         reference: &Reference,
@@ -64,6 +64,7 @@ impl Upgrade {
         trace: Option<&Trace>,
     ) -> Option<String> {
         let sent: BTreeSet<Header> = match trace {
+            Some(_) if claims::is_about_one_receipt(reference, claim) => return None,
             Some(trace) => {
                 let sends = trace.records().iter().flat_map(|record| &record.sends);
                 let handled = trace.records().iter().map(|record| &record.header);

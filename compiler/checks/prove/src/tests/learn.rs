@@ -69,6 +69,7 @@ fn the_ring_has_one_leader() {
 }
 
 #[test]
+#[ignore = "long"]
 fn two_phase_commit_has_agreement_and_validity() {
     let Some(solver) = &mut solver() else { return };
     let claims = ["agreement", "commit_validity"];

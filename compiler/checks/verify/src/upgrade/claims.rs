@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use evc_claims::Refused;
+use evc_claims::{Automaton, Refused};
 use evc_hir::ty::{Con, View};
 use evc_hir::{
     Builtin, Connective, DefId, DefKind, Expr, ExprKind, Hir, LocalId, Property, PropertyKind,
@@ -60,6 +60,22 @@ pub(super) fn obstacle(
     Some(Refused::new(format!(
         "{need}, which {difference}: state it about messages, which both versions have"
     )))
+}
+
+/// Whether one receipt of a message violates a claim, whatever other events there are.
+pub(super) fn is_about_one_receipt(reference: &Reference, claim: Claim) -> bool {
+    let Ok(violation) = Automaton::of_violation(reference, claim) else { return false };
+    let hir = reference.hir();
+    let analysis = SilenceAnalysis { hir, novelties: &BTreeMap::new(), silent: &[] };
+    let implicit = match claim {
+        Claim::Property(id) if hir[id].kind == PropertyKind::Invariant => 1,
+        Claim::Property(_) | Claim::Refinement(_) => SEVERAL,
+        Claim::Guarantee(_) | Claim::Definition(_) => 0,
+    };
+    let written = expressions(reference, claim).into_iter().map(|expr| analysis.events_in(expr));
+    implicit + written.sum::<usize>() == 1
+        && !violation.form.may_stay_open
+        && violation.observed.iter().all(|it| matches!(it.class.kind, ExprKind::Component(..)))
 }
 
 /// The expressions of a claim.

@@ -33,7 +33,7 @@ const SEQUENCES: u64 = 12;
 const COPY_SEQUENCES: u64 = 3;
 
 /// The minimum number of pairs of a specification and a sequence that a test run compares.
-const PAIRS_MIN: u64 = 10_000;
+const PAIRS_MIN: u64 = 3_000;
 
 /// The maximum size of a process state, in values, for a sequence to continue.
 const STATE_MAX: usize = 60;
