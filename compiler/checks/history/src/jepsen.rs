@@ -10,6 +10,7 @@ mod keys;
 mod log;
 mod maps;
 mod meaning;
+mod unread;
 
 use std::borrow::Cow;
 use std::sync::LazyLock;

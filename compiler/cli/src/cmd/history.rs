@@ -22,7 +22,7 @@ pub struct Arguments {
     /// Whether values have the form `[KEY VALUE]` [default: what the calls show]
     #[arg(long)]
     keys: Option<Keys>,
-    /// The first value of each register or string, in EDN [default: nil]
+    /// The first value of each register or string, in EDN [default: nil, or "" for kv]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,
     /// Draw the calls of the first violation to a .svg file

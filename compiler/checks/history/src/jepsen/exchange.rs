@@ -34,9 +34,23 @@ impl Exchange {
         self.invocation.value.as_ref().filter(|value| **value != Value::Nil)
     }
 
-    /// The value of the `:ok`.
+    /// The value of the `:ok`, with `nil` for an [acknowledgement](Self::acknowledges).
     pub fn result(&self) -> Option<&Value> {
-        self.completed(Kind::Ok)?.1.value.as_ref()
+        let result = self.completed(Kind::Ok)?.1.value.as_ref()?;
+        Some(if self.acknowledges(self.argument(), result) { &Value::Nil } else { result })
+    }
+
+    /// Whether a result only says that an update has succeeded. Without an argument, `true` and
+    /// `"ok"` are the value of the update.
+    pub fn acknowledges(&self, argument: Option<&Value>, result: &Value) -> bool {
+        let has_argument = argument.is_some_and(|argument| *argument != Value::Nil);
+        let is_success = match result {
+            Value::Keyword(name) => name == "ok",
+            Value::String(text) => has_argument && text.eq_ignore_ascii_case("ok"),
+            Value::Atom(text) => has_argument && text == "true",
+            _ => false,
+        };
+        is_success && !self.is_query() && argument != Some(result)
     }
 }
 

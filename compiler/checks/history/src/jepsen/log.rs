@@ -8,8 +8,9 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use super::entry::{Entries, Entry, Kind, NEMESIS};
+use super::unread::{OpenCalls, bare, check_unread, functions};
 use super::{Mistake, maps};
-use crate::call::{Object, Process};
+use crate::call::Process;
 use crate::edn::{self, Notation, Unreadable, Value, quoted};
 
 /// A process, a type, and perhaps a function.
@@ -17,23 +18,6 @@ static HEAD: LazyLock<Regex> = LazyLock::new(|| {
     let head = r#"("[^"]*"|[^ \t]+)[ \t]+:(invoke|ok|fail|info)(?:[ \t]+:([^ \t]+)|[ \t]|$)"#;
     Regex::new(head).expect("the pattern is valid")
 });
-
-/// The remains of a call: a type, or a number and a word, before the function of an object.
-static TRACE: LazyLock<Regex> = LazyLock::new(|| {
-    let functions = Vec::from_iter(functions()).join("|");
-    let typed = r":(?:invoke|ok|fail|info)[\s,]*";
-    let numbered = r"(?:^|\s)\d+\s+(?::\w\w+|invoke|ok|fail)\s+";
-    let call = format!(r#"(?:{typed}|{numbered})[:"]?(?:{functions})(?:$|[\s,"])"#);
-    Regex::new(&format!("(?i-u){call}")).expect("the pattern is valid")
-});
-
-/// The functions of all objects.
-fn functions() -> impl Iterator<Item = &'static str> {
-    [Object::Register, Object::Store, Object::Queue]
-        .into_iter()
-        .flat_map(Object::functions)
-        .copied()
-}
 
 /// The parts of a line that has an entry.
 struct Head<'t> {
@@ -46,6 +30,7 @@ struct Head<'t> {
 pub fn entries(log: &str) -> Result<Entries, Mistake> {
     let mut entries = Entries::default();
     let mut clients = BTreeSet::new();
+    let mut open = OpenCalls::default();
     let mut rest = log;
     // Jepsen's analysis quotes entries as maps. They are indented, and follow its other lines.
     let mut follows_prose = false;
@@ -64,24 +49,30 @@ pub fn entries(log: &str) -> Result<Entries, Mistake> {
         follows_prose = head.is_none();
         let Some(head) = head else {
             check_unread(text, line)?;
+            open.skip(text, line);
             entries.skipped += 1;
             continue;
         };
-        if head.process.trim_matches([':', '"']) == NEMESIS {
+        if bare(head.process) == NEMESIS {
             loose_value(head.rest, line)?;
             entries.skipped += 1;
             continue;
         }
         if head.kind == "invoke" {
             clients.insert(head.process);
+            open.invoke(head.process);
+        } else {
+            open.complete(head.process);
         }
         entries.all.push(entry(&head, line)?);
     }
+    open.end()?;
     Ok(entries)
 }
 
 /// The first process and type of a line that begin an entry. `clients` have invoked a call.
 fn head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
+    let mut nesting = Nesting::default();
     HEAD.captures_iter(text).find_map(|found| {
         let process = found.get(1)?;
         let head = Head {
@@ -96,14 +87,30 @@ fn head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
             functions().any(|known| known == function)
                 || ["invoke", "info"].contains(&head.kind) && !is_member
         });
-        ((is_client || is_call) && !ends_inside_value(&text[..process.end()])).then_some(head)
+        ((is_client || is_call) && !nesting.is_open_after(&text[..process.end()])).then_some(head)
     })
 }
 
-/// Whether a bracket or a string is open at the end of a text.
-fn ends_inside_value(text: &str) -> bool {
-    text.matches(['[', '(', '{']).count() > text.matches([']', ')', '}']).count()
-        || text.matches('"').count() % 2 == 1
+/// The numbers of brackets and quotes in the first `length` bytes of a line.
+#[derive(Default)]
+struct Nesting {
+    length: usize,
+    opened: usize,
+    closed: usize,
+    quotes: usize,
+}
+
+impl Nesting {
+    /// Whether a bracket or a string is open after a prefix of the line. No prefix is shorter than
+    /// the one before it, so each byte is counted once.
+    fn is_open_after(&mut self, prefix: &str) -> bool {
+        let new = &prefix[self.length..];
+        self.length = prefix.len();
+        self.opened += new.matches(['[', '(', '{']).count();
+        self.closed += new.matches([']', ')', '}']).count();
+        self.quotes += new.matches('"').count();
+        self.opened > self.closed || self.quotes % 2 == 1
+    }
 }
 
 fn entry(head: &Head<'_>, line: usize) -> Result<Entry, Mistake> {
@@ -150,14 +157,4 @@ fn loose_value(text: &str, line: usize) -> Result<Option<Value>, Mistake> {
         Ok((value, rest)) => check_unread(rest, line).map(|()| Some(value)),
         Err(_) => check_unread(text, line).map(|()| None),
     }
-}
-
-/// Fails if a text that is not read seems to have a call.
-fn check_unread(text: &str, line: usize) -> Result<(), Mistake> {
-    if text.is_empty() || !TRACE.is_match(text) {
-        return Ok(());
-    }
-    let found = quoted(text.trim());
-    Err(Mistake::new(line, format!("{found} looks like a call, but is no line of Jepsen's log"))
-        .help("write each call on a line of its own, as in `0 :ok :read 1`, or remove this text"))
 }

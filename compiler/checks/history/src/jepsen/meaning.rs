@@ -117,7 +117,8 @@ impl<'e> Parts<'e> {
             }
             if let Some([key, value]) = result.and_then(Value::pair) {
                 keys.push(key);
-                result = Some(value);
+                result =
+                    Some(if exchange.acknowledges(argument, value) { &Value::Nil } else { value });
             }
         }
         keys.extend(exchange.completion.iter().flat_map(|(_, entry)| &entry.key));
@@ -128,8 +129,13 @@ impl<'e> Parts<'e> {
             let reason = format!("expected the key {expected} of line {first}, found {found}");
             return Err(Mistake::new(line, reason));
         }
-        // A store has `""` for `nil`.
-        if object == Object::Store && matches!(result, Some(Value::String(it)) if it.is_empty()) {
+        // A store has `""` for `nil`. After another argument, it is a second value of an update.
+        let is_empty =
+            |value: Option<&Value>| matches!(value, Some(Value::String(it)) if it.is_empty());
+        if object == Object::Store
+            && is_empty(result)
+            && (exchange.is_query() || is_nil(argument) || is_empty(argument))
+        {
             result = Some(&Value::Nil);
         }
         Ok(Self { exchange, key, argument, result })

@@ -192,6 +192,74 @@ fn a_log_skips_only_lines_without_a_call() {
 }
 
 #[test]
+fn a_skipped_line_does_not_hide_a_completion() {
+    let start = calls(&[update("write", "1")]) + "1 :invoke :read nil\n";
+    let ends = [
+        "1 | :ok | :read | 2",
+        "1\u{a0}:ok\u{a0}:read\u{a0}2",
+        "1,ok,read,2",
+        "[1] [ok] [read] [2]",
+        "INFO x - {:process 1, :type :ok, :f :read, :value 2}",
+        r#"INFO x - {"type":"ok","f":"read","value":2,"process":1}"#,
+        "INFO x - {:type :ok, :f :read, :value 2,\n :process 1}",
+    ];
+    for end in ends {
+        let report = register(&format!("{start}{end}\n"));
+        assert!(report.starts_with("error: ") && report.contains("looks like a call"), "{report}");
+    }
+}
+
+#[test]
+fn prose_and_quotations_are_no_calls() {
+    let start = calls(&[update("write", "1")]) + "1 :invoke :read nil\n";
+    let ends = [
+        "INFO x - client 3 failed :fail read timed out",
+        "WARN retry 2 fail write",
+        "INFO 3 ok read responses",
+        "INFO x - {:process 1, :type :invoke, :f :read, :value nil}",
+        "INFO x - {:process 1, :type :ok, :f :read, :value 1}\n1 :ok :read 1",
+    ];
+    for end in ends {
+        let report = register(&format!("{start}{end}\n"));
+        assert!(report.starts_with("-: linearizable"), "{report}");
+    }
+}
+
+#[test]
+fn an_acknowledgement_is_no_value() {
+    let updates = calls(&[["write", "1", ":ok"], ["cas", "[1 2]", "true"]]);
+    let all = [
+        register(&(updates.clone() + &calls(&[["read", "nil", "2"]]))),
+        register(&(updates + &calls(&[["read", "nil", "true"]]))),
+        register(&calls(&[["write", "[7 1]", "[7 :ok]"], ["read", "[7 nil]", "[7 1]"]])),
+        register(&calls(&[["write", "nil", "true"], ["read", "nil", "true"]])),
+        register(&calls(&[["cas", "[nil 2]", "false"]])),
+        said(&["kv"], &calls(&[["put", "\"a\"", "\"\""]])),
+    ];
+    expect![[r#"
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        -:6: not linearizable: no order explains these 2 calls
+          process 0  cas 1 to 2   lines 3-4  ├─┤
+          process 0  read → true  lines 5-6      ├─┤
+          No value before them helps.
+        [Some(1)]
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; first value nil
+          Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
+        [Some(0)]
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        [Some(0)]
+        error: -:2: expected the value `[nil 2]` of line 1, found `false`
+          help: write the value that took effect in both entries
+        [Some(1)]
+        error: -:2: expected the value `"a"` of line 1, found `""`
+          help: write the value that took effect in both entries
+        [Some(1)]
+    "#]]
+    .assert_eq(&all.concat());
+}
+
+#[test]
 fn values_are_compared_as_in_edn() {
     let found =
         |written, read| register(&calls(&[update("write", written), ["read", "nil", read]]));

@@ -61,8 +61,10 @@ const OTHER_LOG: &[&str] = &[
     ":watcher :info :note nil",
     "INFO  jepsen.core - {:count 3, :fail-count 1 :ok-count 2, :by-node {0 :ok, 1 :ok :n2 :up}}",
     " :fail-count 1 :ok-count 2",
-    "INFO  jepsen.core - {:valid? false, :op\n {:process 3, :type :ok, :f :read, :value 99}}",
+    "INFO  jepsen.core - {:valid? false, :op\n {:process 9999, :type :ok, :f :read, :value 99}}",
     "WARN [2025-03-01 12:00:00,000] jepsen worker 0 - Process 0 crashed",
+    "INFO  jepsen.db - client 0 failed :fail read timed out",
+    "WARN  retry 9999 fail write to n1",
     "",
 ];
 
@@ -285,6 +287,12 @@ impl Writer<'_> {
         if has_reason && one_in(2, self.rng) {
             value = self.keyword("timed-out");
         }
+        let is_update = !matches!(call.operation, Operation::Query(_));
+        let has_argument = !self.has_late_values && !self.has_versions;
+        let is_json = self.notation == Notation::Json;
+        if kind == "ok" && is_update && has_argument && !is_json && one_in(6, self.rng) {
+            value = self.keyword("ok");
+        }
         let mut parts = [process, self.keyword(kind), self.keyword(function), value];
         if self.has_colours && one_in(3, self.rng) {
             let part = &mut parts[self.rng.below(4) as usize];
@@ -300,7 +308,10 @@ impl Writer<'_> {
     fn log(&mut self, parts: &[String; 4], is_invocation: bool) -> String {
         let start = self.any(["", "  ", "INFO [2025-03-01 12:00:00,000] worker 3 - jepsen.util "]);
         let end = self.any(["", "", "\t[:error \"slow\"]", "   retried"]);
-        start + &parts.join(&self.any([" ", "\t", "   "])) + if is_invocation { "" } else { &end }
+        let is_odd = one_in(60, self.rng);
+        self.may_be_refused |= is_odd;
+        let gap = if is_odd { self.any([" | ", "\u{a0}"]) } else { self.any([" ", "\t", "   "]) };
+        start + &parts.join(&gap) + if is_invocation { "" } else { &end }
     }
 
     fn map(&mut self, parts: &[String; 4], key: &str) -> String {
