@@ -3,6 +3,8 @@
 //! Either the pairs and groups name the line, and its objects give further keys. Or each object is
 //! an event, and the text around it is a prefix that a logger has added.
 
+use serde_json::Value as Json;
+
 use crate::guess::Reading;
 use crate::mapping::{Mapping, Naming, Objects};
 use crate::model::Model;
@@ -29,21 +31,27 @@ impl<'a> Grouping<'a> {
         let Parts { mut around, objects, flaw, is_described, .. } = parts;
         let naming = if around.is_empty() { Naming::Nameless } else { self.naming(&around) };
         match (flaw, &naming) {
-            (None, _) | (_, Naming::Listed(_)) => {}
+            (None, _) | (_, Naming::Listed { .. }) => {}
             (_, Naming::Unlisted) if is_described => {}
             (Some(flaw), _) => return Err(flaw),
         }
+        if objects.len() > 1 {
+            self.shorten(&mut around, &naming);
+        }
         let objects = self.without_values(objects, &around, &naming);
-        if let Naming::Listed(paths) = &naming
+        if let Naming::Listed { paths, state } = &naming
             && self.mapping.objects != Some(Objects::Nested)
         {
             let is_given = |path: &str| objects.iter().any(|inner| inner.object.has(path));
-            paths.iter().filter(|path| !is_given(path)).for_each(|path| around.suspect(path));
+            let missing = paths.iter().chain(state).filter(|path| !is_given(path));
+            missing.for_each(|path| around.suspect(path));
         }
         if objects.is_empty() {
             return Ok(Vec::from_iter((is_described || !around.is_empty()).then_some((0, around))));
         }
-        let Naming::Listed(paths) = naming else { return Ok(self.prefixed(&around, objects)) };
+        let Naming::Listed { paths, .. } = naming else {
+            return Ok(self.prefixed(&around, objects));
+        };
         let joined = |around: Object, inner: InnerObject| {
             around.merged(inner.object, |key| self.winner(key))
         };
@@ -67,14 +75,33 @@ impl<'a> Grouping<'a> {
         Ok(events)
     }
 
+    /// Removes from the text around several objects what grows with their number, since each event
+    /// gets a copy: the unread text, and an array of events that the mapping does not read.
+    fn shorten(&self, around: &mut Object, naming: &Naming<'_>) {
+        let paths = self.mapping.paths();
+        around.shorten_unread(&paths);
+        if matches!(naming, Naming::Listed { .. }) || self.mapping.skips(around) {
+            return;
+        }
+        let is_read = |key: &str| paths.iter().any(|path| is_within(path, key));
+        let keys = around.outline().as_object().into_iter().flatten();
+        let arrays = keys.filter(|(key, value)| value.is_array() && !is_read(key));
+        for key in Vec::from_iter(arrays.map(|(key, _)| key.clone())) {
+            around.set(&key, Json::Array(Vec::new()));
+        }
+    }
+
     /// The events of objects that name themselves.
     fn prefixed(&self, around: &Object, objects: Vec<InnerObject>) -> Vec<(usize, Object)> {
         // Loggers put a context beside the object of an event. Its keys do not go to the event.
-        let mut context = String::new();
+        let mut context = Object::default();
         for inner in objects.iter().filter(|inner| objects.len() > 1 && !inner.is_item) {
             if matches!(self.naming(&inner.object), Naming::Nameless) {
-                context += &inner.object.outline().to_string();
+                context.leave_unread(&inner.object.outline().to_string());
             }
+        }
+        if !context.unread().is_empty() {
+            context.shorten_unread(&self.mapping.paths());
         }
         let winner = |key: &str| {
             let is_heading = self.mapping.heading().iter().any(|path| is_within(path, key));
@@ -82,7 +109,7 @@ impl<'a> Grouping<'a> {
         };
         let event = |inner: InnerObject| {
             let mut event = around.clone().merged(inner.object, winner);
-            event.leave_unread(&context);
+            event.leave_unread(context.unread());
             (inner.breaks, event)
         };
         objects.into_iter().map(event).collect()
@@ -100,7 +127,7 @@ impl<'a> Grouping<'a> {
     }
 
     /// Removes the objects that are only the values of their pairs. Unless the mapping decides,
-    /// these are all that do not give the name of the line or a missing key of its statements.
+    /// these are all that do not give the name of the line or a missing key that it compares.
     fn without_values(
         &mut self,
         mut objects: Vec<InnerObject>,
@@ -121,7 +148,7 @@ impl<'a> Grouping<'a> {
         let gives_name = |inner: &InnerObject| {
             let both = around.clone().merged(inner.object.clone(), |_| Winner::Second);
             match self.naming(&both) {
-                Naming::Listed(_) => true,
+                Naming::Listed { .. } => true,
                 Naming::Unlisted => matches!(naming, Naming::Nameless),
                 Naming::Nameless => false,
             }
@@ -135,10 +162,10 @@ impl<'a> Grouping<'a> {
         let is_kept = |(at, inner): (usize, &InnerObject)| {
             let Some(key) = &inner.key else { return true };
             let is_merged = match naming {
-                Naming::Listed(_) if is_read(key) => false,
-                Naming::Listed(paths) => {
-                    paths.iter().any(|path| inner.object.has(path) && !is_given(path, at))
-                }
+                Naming::Listed { .. } if is_read(key) => false,
+                Naming::Listed { paths, state } => paths.iter().chain(state).any(|path| {
+                    inner.object.has(path) && !is_given(path, at) && !around.hides(path, key)
+                }),
                 Naming::Unlisted | Naming::Nameless => !is_named && gives_name(inner),
             };
             let paths = read.iter().filter(|path| inner.object.has(path));
@@ -163,7 +190,7 @@ impl<'a> Grouping<'a> {
         }
         let mut keys = object.outline().as_object().into_iter().flatten();
         if keys.any(|(key, _)| is_within(self.path, key)) {
-            Naming::Listed(self.mapping.heading())
+            Naming::Listed { paths: self.mapping.heading(), state: Vec::new() }
         } else {
             Naming::Nameless
         }

@@ -223,7 +223,7 @@ impl Mapping {
     /// line that is cut may have lost its name, so it is foreign only if it has no known key.
     fn is_foreign(&self, model: &Model, line: &Object) -> bool {
         match self.naming(model, line) {
-            Naming::Listed(_) => false,
+            Naming::Listed { .. } => false,
             Naming::Unlisted => true,
             Naming::Nameless => !line.is_cut() || !self.paths().iter().any(|path| line.has(path)),
         }
@@ -280,13 +280,8 @@ impl Mapping {
         }
         let mut state = Vec::new();
         for (index, ty, template) in &self.state {
-            let uncompared = self.uncompared.iter();
-            let uncompared =
-                uncompared.filter(|it| it.index == *index && name.starts_with(&it.words));
-            let mut template = Cow::Borrowed(template);
-            uncompared.clone().for_each(|it| template.to_mut().ignore_at(&it.fields));
-            let mut pattern = filler.pattern(&template, ty)?;
-            uncompared.for_each(|it| pattern.ignore_at(&it.path));
+            let mut pattern = filler.pattern(&self.compared(*index, template, name), ty)?;
+            self.uncompared(*index, name).for_each(|it| pattern.ignore_at(&it.path));
             state.push((*index, pattern));
         }
         state.retain(|(_, pattern)| pattern.is_restrictive());
@@ -298,6 +293,23 @@ impl Mapping {
             is_known: rules.is_some(),
             ..MappedLine::default()
         })
+    }
+
+    /// The parts of the variable with an index that the lines with a name do not give.
+    fn uncompared(&self, index: usize, name: &[String]) -> impl Iterator<Item = &Uncompared> {
+        self.uncompared.iter().filter(move |it| it.index == index && name.starts_with(&it.words))
+    }
+
+    /// The template of a variable, without its [uncompared](Self::uncompared) parts.
+    fn compared<'t>(
+        &self,
+        index: usize,
+        whole: &'t Template,
+        name: &[String],
+    ) -> Cow<'t, Template> {
+        let mut template = Cow::Borrowed(whole);
+        self.uncompared(index, name).for_each(|it| template.to_mut().ignore_at(&it.fields));
+        template
     }
 
     fn statement(

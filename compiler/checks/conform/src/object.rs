@@ -4,6 +4,7 @@
 //! like one that is missing. [`Object::get`] is the only source of the values that are compared,
 //! and it has three results: a value, no value, or the reason why evc cannot tell.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
@@ -151,18 +152,32 @@ impl Object {
         self.doubts.push((key.to_owned(), doubt));
     }
 
-    /// Makes a missing key unknown if a value has it in braces, as `ack=Ack { seq: 2 }` has `seq`.
+    /// Makes a missing key unknown if a value has it in brackets, as `a=Ack { seq: 2 }` has `seq`.
     pub fn suspect(&mut self, key: &str) {
-        let values = self.json.as_object().into_iter().flat_map(Map::values);
-        let mut braced = values.filter_map(|value| Some(value.as_str()?.split_once('{')?.1));
-        if !self.has(key) && braced.any(|text| text::has_key(text, key)) {
+        let mut values = self.json.as_object().into_iter().flat_map(Map::values);
+        if !self.has(key) && values.any(|value| has_in_brackets(value, key)) {
             self.doubt(key, Doubt::Inside);
         }
+    }
+
+    /// Whether a key is in unread text, or in brackets in another value than that of `except`.
+    pub fn hides(&self, key: &str, except: &str) -> bool {
+        let mut pairs = self.json.as_object().into_iter().flatten();
+        text::has_key(&self.unread, key)
+            || pairs.any(|(name, value)| name != except && has_in_brackets(value, key))
     }
 
     /// Adds text that has become no key and no value.
     pub fn leave_unread(&mut self, text: &str) {
         self.unread.push_str(text);
+    }
+
+    /// Reduces the unread text to the keys of some paths that it has. Each event of a line gets a
+    /// copy of that text, so its length must not grow with their number.
+    pub fn shorten_unread(&mut self, paths: &[&str]) {
+        let keys: BTreeSet<&str> = paths.iter().map(|path| last_key(path)).collect();
+        let keys = keys.into_iter().filter(|key| text::has_key(&self.unread, key));
+        self.unread = keys.flat_map(|key| [" ", key, "=_ "]).collect();
     }
 
     /// Records that the line ends within a string or within braces.
@@ -217,8 +232,7 @@ impl Object {
 
     /// Fails if a path that has no value may be in text that was not read.
     fn check_missing(&self, path: &str) -> Result<(), String> {
-        let is_index = |key: &str| key.parse::<usize>().is_ok();
-        let key = path.rsplit('.').find(|key| !is_index(key)).unwrap_or(path);
+        let key = last_key(path);
         let mut splits = path.rmatch_indices('.').map(|(at, _)| (&path[..at], &path[at + 1..]));
         let outer = splits.find_map(|(outer, rest)| Some((member(&self.json, outer)?, rest)));
         let is_unread = match outer {
@@ -248,6 +262,21 @@ impl Object {
 pub fn is_within(path: &str, outer: &str) -> bool {
     let is_rest = |rest: &str| rest.is_empty() || rest.starts_with('.');
     outer.is_empty() || path.strip_prefix(outer).is_some_and(is_rest)
+}
+
+/// Whether a value is a string that has a key after a bracket.
+fn has_in_brackets(value: &Json, key: &str) -> bool {
+    let split = value.as_str().and_then(|text| text.split_once(['{', '[', '(']));
+    split.is_some_and(|(_, inner)| text::has_key(inner, key))
+}
+
+fn is_index(key: &str) -> bool {
+    key.parse::<usize>().is_ok()
+}
+
+/// The last key of a path that is no index.
+fn last_key(path: &str) -> &str {
+    path.rsplit('.').find(|key| !is_index(key)).unwrap_or(path)
 }
 
 /// Whether two values are equal. Text has only strings, so `"5"` equals `5`.

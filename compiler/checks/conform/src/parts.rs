@@ -13,9 +13,12 @@ use serde_json::{Deserializer, Value as Json};
 use crate::object::{Doubt, Object};
 use crate::text::{self, Unreadable, regex};
 
-/// The greatest depth of values in which pairs are read, and of brackets that count as closed.
+/// The greatest depth of values in which pairs are read.
 const VALUES_DEPTH_MAX: usize = 4;
-const BRACKETS_DEPTH_MAX: usize = 256;
+/// The greatest depth of braces that count as closed, and of other brackets. The pass goes on after
+/// an open bracket, so it may read each character this number of times.
+const BRACES_DEPTH_MAX: usize = 256;
+const BRACKETS_DEPTH_MAX: usize = 16;
 
 /// The parts of a line.
 #[derive(Default)]
@@ -94,6 +97,12 @@ impl<'t> Scanner<'t> {
         self.done = range.end;
     }
 
+    /// Leaves a part of a value unread, apart from the text after it.
+    fn leave_unread(&mut self, text: &str) {
+        self.parts.around.leave_unread(text);
+        self.parts.around.leave_unread(" ");
+    }
+
     fn breaks_before(&self, at: usize) -> usize {
         self.breaks + self.text[self.done..at].matches('\n').count()
     }
@@ -166,27 +175,37 @@ impl<'t> Scanner<'t> {
             text = text.trim_end_matches([',', ';']);
         }
         if text.starts_with('"') && !is_quoted_object(text) {
+            // In `dir="C:\" sum=9 who="x"`, the last quote of the string begins another value.
+            let is_apart = self.text[range.end..].chars().next().is_none_or(is_blank);
+            if text.contains("\\\" ") && (!is_apart || text.ends_with("=\"")) {
+                self.leave_unread(text);
+            }
             let unquoted =
                 serde_json::from_str(text).unwrap_or_else(|_| text.trim_matches('"').to_owned());
             return self.parts.around.add(key, Json::String(unquoted).into());
         }
         let open = if self.depth < VALUES_DEPTH_MAX { text.find(['{', '[', '(']) } else { None };
         let Some(open) = open else {
-            // Logfmt separates pairs by blanks, so `a=1,b=2` is one pair.
-            if text.contains('=') && text.contains([',', ';']) {
-                self.parts.around.leave_unread(text);
+            // Logfmt separates pairs by blanks, so `a=1,b=2` is one pair. A single quote may be an
+            // apostrophe, which does not join pairs.
+            if text.contains('=') && (text.contains([',', ';']) || text.starts_with('\'')) {
+                self.leave_unread(text);
             }
             return self.parts.around.add(key, Json::from(text).into());
         };
         let from = &text[open..];
+        let is_json = has_quoted_key(from);
         let inside = match closed_length(from) {
-            _ if has_quoted_key(from) => open..text.len(),
+            _ if is_json => open..text.len(),
             Some(length) => open + 1..open + length - 1,
             None => open + 1..text.len(),
         };
+        let behind = &text[inside.end..];
         let inside = range.start + inside.start..range.start + inside.end;
         let Parts { around, mut objects, flaw, has_json, .. } =
             Scanner::new(self.text, inside, self.breaks, self.depth + 1).parts();
+        self.leave_unread(&text[..open]);
+        self.leave_unread(if is_json { around.unread() } else { behind });
         objects.retain(|inner| inner.key.is_none());
         if !around.is_empty() {
             let object = around.as_complete();
@@ -200,7 +219,7 @@ impl<'t> Scanner<'t> {
             objects.iter().for_each(|inner| self.parts.around.add_inside(key, &inner.object));
         }
         if flaw.is_some() {
-            self.parts.around.leave_unread(text);
+            self.leave_unread(text);
         }
         self.parts.flaw = self.parts.flaw.take().or(flaw);
         self.parts.has_json |= has_json;
@@ -285,9 +304,10 @@ fn string_length(text: &str) -> Option<usize> {
 /// braces, only braces have to be balanced.
 fn closed_length(text: &str) -> Option<usize> {
     let signs = if text.starts_with('{') { "\"{}" } else { "\"{}[]()" };
+    let depth_max = if text.starts_with('{') { BRACES_DEPTH_MAX } else { BRACKETS_DEPTH_MAX };
     let mut expected = Vec::new();
     let mut at = 0;
-    while expected.len() < BRACKETS_DEPTH_MAX {
+    while expected.len() < depth_max {
         at += text[at..].find(|c| signs.contains(c))?;
         match text[at..].chars().next()? {
             '"' => at += string_length(&text[at..])? - 1,

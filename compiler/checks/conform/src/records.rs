@@ -2,6 +2,7 @@
 //!
 //! A record has several lines if its JSON object has, or if a regular expression spans them.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::LazyLock;
 
@@ -10,7 +11,7 @@ use serde_json::Value as Json;
 
 use crate::container::ContainerLine;
 use crate::parts::{self, Parts};
-use crate::syslog::Repeat;
+use crate::syslog::{Previous, Repeat};
 use crate::text::{self, Unread, Unreadable};
 
 /// The greatest length of a line, and of an object over several lines.
@@ -101,8 +102,7 @@ pub struct Assembler {
     /// The lines that a regular expression may join with later ones.
     waiting: VecDeque<ProgramLine>,
     open: Option<PartialRecord>,
-    /// The text of the latest record, which the next line may repeat.
-    previous: String,
+    previous: Previous,
 }
 
 impl Assembler {
@@ -210,36 +210,33 @@ impl Assembler {
     fn expand_repeat(&self, line: &mut ProgramLine) -> Result<(), Unreadable> {
         let Some(repeat) = Repeat::of(&text::plain(&line.text))? else { return Ok(()) };
         line.count = repeat.count;
-        line.text = repeat.line.unwrap_or_else(|| self.previous.clone());
-        if line.text.is_empty() {
-            return Err("this line repeats a line that is not in its file".to_owned().into());
-        }
+        let text = repeat.line.or_else(|| self.previous.repeated_by(&line.text).cloned());
+        line.text =
+            text.ok_or_else(|| "this line repeats a line that is not in its file".to_owned())?;
         Ok(())
     }
 
     /// Finds the first regular expression that matches from a line on, with as many of the waiting
-    /// lines as possible.
+    /// lines as possible. The later lines are tried without their indentation, and then with it.
     fn matching(&self, format: &Format, first: &ProgramLine, is_last: bool) -> Matching {
         for TextPattern { regex, lines } in &format.patterns {
             if *lines > self.waiting.len() + 1 && !is_last {
                 return Matching::Open;
             }
             let all = [first].into_iter().chain(&self.waiting).take(*lines);
-            let mut all: Vec<_> = all.map(|line| text::plain(&line.text)).collect();
-            while let (Some(head), Some(last)) = (all.first(), all.last()) {
-                let text = all.join("\n");
-                let spans_all = |found: regex::Match<'_>| {
-                    found.start() <= head.len() && found.end() > text.len() - last.len()
-                };
-                if let Some(found) = regex.captures(&text)
-                    && (all.len() == 1 || found.get(0).is_some_and(spans_all))
-                {
-                    let group =
-                        |name: &str| Some((name.to_owned(), found.name(name)?.as_str().into()));
-                    let groups = regex.capture_names().flatten().filter_map(group);
-                    return Matching::Found(all.len(), groups.collect());
+            let all: Vec<&ProgramLine> = all.collect();
+            for count in (1..=all.len()).rev() {
+                let lines = || all.iter().take(count);
+                let trimmed = Vec::from_iter(lines().map(|line| text::plain(&line.text)));
+                let mut found = groups(regex, &trimmed);
+                if found.is_none() && count > 1 {
+                    let later = lines().skip(1).map(|line| Cow::Owned(line.indented()));
+                    let indented = [text::plain(&first.text)].into_iter().chain(later);
+                    found = groups(regex, &Vec::from_iter(indented));
                 }
-                all.pop();
+                if let Some(groups) = found {
+                    return Matching::Found(count, groups);
+                }
             }
         }
         Matching::None
@@ -294,7 +291,7 @@ impl Assembler {
 
     fn record(&mut self, line: ProgramLine, mut parts: Parts) -> Record {
         let ProgramLine { number, text, time, count, is_ended } = line;
-        self.previous.clone_from(&text);
+        self.previous.set(&text);
         let is_guessed = !parts.has_json && !parts.is_described;
         let has_keys = !is_guessed || !parts.around.is_empty();
         if let Some(time) = time
@@ -307,6 +304,26 @@ impl Assembler {
         let may_be_torn = !is_ended && parts.around.is_cut() && !is_malformed;
         Record { number, text, parts, count, is_guessed, may_be_torn }
     }
+}
+
+impl ProgramLine {
+    /// Its [plain](text::plain) text, after its indentation.
+    fn indented(&self) -> String {
+        let blanks = self.text.chars().take_while(|c| [' ', '\t'].contains(c));
+        blanks.chain(text::plain(&self.text).chars()).collect()
+    }
+}
+
+/// The named groups of a match that reaches from the first line to the last.
+fn groups(regex: &Regex, lines: &[Cow<'_, str>]) -> Option<Vec<(String, Json)>> {
+    let text = lines.join("\n");
+    let found = regex.captures(&text)?;
+    let whole = found.get(0)?;
+    let spans_all =
+        whole.start() <= lines.first()?.len() && whole.end() > text.len() - lines.last()?.len();
+    let group = |name: &str| Some((name.to_owned(), found.name(name)?.as_str().into()));
+    (lines.len() == 1 || spans_all)
+        .then(|| regex.capture_names().flatten().filter_map(group).collect())
 }
 
 impl PartialRecord {

@@ -12,8 +12,13 @@ const DETAILS: [&str; 4] = ["node", "value", "from", "to"];
 
 /// The relation of a line's name to the mapping.
 pub(crate) enum Naming<'m> {
-    /// The mapping has an entry for it. Its name, node, time and statements have these paths.
-    Listed(Vec<&'m str>),
+    /// The mapping has an entry for it.
+    Listed {
+        /// The paths of its name, node, time and statements.
+        paths: Vec<&'m str>,
+        /// The further paths of the states that are compared in it.
+        state: Vec<&'m str>,
+    },
     Unlisted,
     Nameless,
 }
@@ -58,7 +63,8 @@ impl Mapping {
             let marks = if self.is_native() { VERBS.to_vec() } else { self.state_paths() };
             all.extend(if self.is_native() { DETAILS.to_vec() } else { marks.clone() });
             let is_marked = marks.iter().any(|path| line.has(path));
-            return if is_marked { Naming::Listed(all) } else { Naming::Nameless };
+            let listed = Naming::Listed { paths: all, state: Vec::new() };
+            return if is_marked { listed } else { Naming::Nameless };
         }
         let mut filler = Filler {
             model,
@@ -71,7 +77,7 @@ impl Mapping {
         match self.rules(&name) {
             Some(rules) => {
                 all.extend(rules.iter().flat_map(|rule| self.rule_paths(rule)));
-                Naming::Listed(all)
+                Naming::Listed { paths: all, state: self.compared_paths(&name) }
             }
             None if name.is_empty() => Naming::Nameless,
             None => Naming::Unlisted,
@@ -80,6 +86,17 @@ impl Mapping {
 
     fn state_paths(&self) -> Vec<&str> {
         paths(self.state.iter().map(|(.., template)| template))
+    }
+
+    /// The paths of the states, without the parts that `[uncompared]` lists for a name.
+    fn compared_paths(&self, name: &[String]) -> Vec<&str> {
+        let mut all = Vec::new();
+        for (index, _, template) in &self.state {
+            let compared = self.compared(*index, template, name);
+            let kept = compared.paths();
+            all.extend(paths([template]).into_iter().filter(|path| kept.contains(path)));
+        }
+        all
     }
 
     fn rule_paths<'m>(&'m self, rule: &'m Rule) -> Vec<&'m str> {

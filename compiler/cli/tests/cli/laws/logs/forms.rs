@@ -89,7 +89,7 @@ fn check_log(counter: &Deployment, folder: &Path, seed: u64, is_right: bool) -> 
 /// Checks a right and a wrong log for each seed, and returns the forms that were drawn.
 fn check(seeds: impl Iterator<Item = u64>, name: &str) -> BTreeSet<String> {
     let example = root().join("examples/counter");
-    let specification = Specification::load(Disk, &*example.join("counter.evml").to_string_lossy());
+    let specification = Specification::load(Disk, &example.join("counter.evml").to_string_lossy());
     let specification = specification.expect("the example has no errors");
     let counter = specification.configure(example.join("counter.toml")).expect("it has no errors");
     let folder = std::env::temp_dir().join(format!("evc-{name}-{}", std::process::id()));

@@ -70,8 +70,19 @@ const EXTRAS: [&str; 11] = [
     "list",
 ];
 const OBJECTS: [&str; 4] = ["guessed", "guessed", "merged", "nested"];
-const LOSSES: [&str; 5] = ["shortened", "twice", "beside an object", "prose", "commas"];
-const OTHERS: [&str; 12] = [
+const LOSSES: [&str; 10] = [
+    "shortened",
+    "twice",
+    "beside an object",
+    "prose",
+    "commas",
+    "struct",
+    "parentheses",
+    "apostrophes",
+    "behind a bracket",
+    "backslash",
+];
+const OTHERS: [&str; 13] = [
     "given clock",
     "null",
     "clock goes back",
@@ -81,6 +92,7 @@ const OTHERS: [&str; 12] = [
     "bytes",
     "repeat",
     "last repeat",
+    "other host",
     "parts",
     "torn",
     "odd key",
@@ -210,6 +222,20 @@ fn pairs(keys: &[(&str, Json)]) -> String {
     keys.iter().map(pair).collect::<Vec<_>>().join(" ")
 }
 
+/// A text that has a key with its value, but no pair for them.
+fn hidden(form: &str, key: &str, value: &str) -> String {
+    match form {
+        "prose" => format!(" with State {{ {key}: {value} }}"),
+        "commas" => format!(" ok=true,{key}={value}"),
+        "struct" => format!(" state=State {{ {key}: {value} }}"),
+        "parentheses" => format!(" state=({key}: {value})"),
+        "apostrophes" => format!(" note='tis {key}={value} who=dogs'"),
+        "behind a bracket" => format!(" peers=[p,b],{key}={value}"),
+        "backslash" => format!(r#" dir="C:\" {key}={value} who="x""#),
+        _ => panic!("`{form}` hides no key"),
+    }
+}
+
 impl Writer<'_> {
     fn draw(&mut self, forms: &[&'static str]) -> &'static str {
         let form = pick(forms, self.rng);
@@ -259,16 +285,12 @@ impl Writer<'_> {
                 data.insert(self.rng.below(3).min(data.len() as u64) as usize, (key, json!(other)))
             }
             "beside an object" => tail = format!(" expected {{\"{key}\":{other}}}"),
-            "prose" | "commas" => {
+            "" | "shortened" => {}
+            _ => {
                 data.pop();
                 let value = value.as_str().map_or(value.to_string(), str::to_owned);
-                tail = if loss == "prose" {
-                    format!(" with State {{ {key}: {value} }}")
-                } else {
-                    format!(" ok=true,{key}={value}")
-                };
+                tail = hidden(loss, key, &value);
             }
-            _ => {}
         }
         data.splice(0..0, stamp.map(|stamp| ("t", stamp)));
         let heading = [("host", json!(event.host)), ("msg", json!(event.name))];
@@ -314,7 +336,7 @@ impl Writer<'_> {
             "debug map" => " votes={1: Yes, 2: No}".to_owned(),
             "expected object" => format!(" expected={{\"{key}\":{other}}}"),
             "old pairs" => format!(" old=State{{ seq={other} {key}={other} }}"),
-            "old struct" => format!(" old=State {{ {key}: {other}, sum: 77 }}"),
+            "old struct" => format!(" old=State {{ {key}: {other}, term: 77 }}"),
             "two objects" => r#" a={"x":1} b={"y":2}"#.to_owned(),
             "quoted pairs" => format!(" note=\"was {key}={other} sum=77\""),
             "interval" => " range=[0,5) next=(5,9]".to_owned(),
@@ -369,6 +391,9 @@ impl Writer<'_> {
         if self.draw(&["repeat", "last repeat"]) == "repeat" {
             self.wrap(&format!("message repeated {count} times: [ {text}]"));
         } else {
+            if self.sometimes("other host", 2) {
+                self.written.log += "Mar  1 12:00:02 other cron[2]: hello\n";
+            }
             self.written.log += &format!("Mar  1 12:00:02 h last message repeated {count} times\n");
         }
     }
