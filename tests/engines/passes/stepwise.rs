@@ -129,7 +129,7 @@ fn check_all(subjects: impl Iterator<Item = Subject>) -> Tally {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn each_pass_keeps_the_meaning_of_the_examples() {
     let tally = check_all(Subject::files("examples"));
     assert!(tally.specifications > 20 && tally.sends > 500, "{tally:?}");

@@ -130,7 +130,7 @@ fn a_missing_lemma_shows_the_step() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_guessed_lemma_completes_the_proof() {
     if !has_solver() {
         return;

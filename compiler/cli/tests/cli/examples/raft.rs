@@ -62,7 +62,7 @@ fn the_claims_hold_while_the_members_change() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_claims_hold_while_proposals_are_repeated() {
     holds("proposals", 8, &expect!["raft: 10274 states"]);
 }

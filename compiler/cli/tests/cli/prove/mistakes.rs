@@ -82,7 +82,7 @@ fn no_mistake_in_commit_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_leader_ring_is_proved() {
     let mistakes = [
         ("leaders_vote", ":= false},", ":= true},"),
@@ -112,7 +112,7 @@ fn no_mistake_in_paxos_synod_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_ping_pong_is_proved() {
     let mistakes = [
         ("full", " if set-size", " if true or set-size"),

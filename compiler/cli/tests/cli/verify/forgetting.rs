@@ -105,7 +105,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_property_that_stays_possible_is_verified_under_the_assumption() {
     let sketch = retries("forgetting-possible", "r = round");
     expect![[r#"

@@ -296,7 +296,7 @@ main ((\\slf. \\(wheel, n). {turn'send slf (wheel, next n)}) o Turns) @ {node}
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_search_keeps_within_ulimit() {
     let folder = folder("limits-ulimit");
     let path = written(&folder, WHEELS, &[1, 2, 3, 4, 5, 6, 7, 8]);
