@@ -5,9 +5,9 @@
 //! the values that occur react to something, and one more instance stands for all others. An
 //! argument with which the text computes, or which it stores, can make a difference for any value.
 //!
-//! Data are the parts of messages and parameters, because searches see these. A class that computes,
-//! such as a counter, has other values. If a key is compared with them, searches have to observe that
-//! class, too.
+//! Data are the parts of messages and parameters, because searches see these. A class that
+//! computes, such as a counter, has other values. If a key is compared with them, searches have to
+//! observe that class, too.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
@@ -56,8 +56,9 @@ struct Flow<'h> {
     has_late_classes: bool,
 }
 
-/// If some expressions use a variable only as a key, returns the computing classes with whose values
-/// they may compare it. They are in the scope of a quantifier for the `quantified` variables.
+/// If some expressions use a variable only as a key, returns the computing classes with whose
+/// values they may compare it. They are in the scope of a quantifier for the `quantified`
+/// variables.
 pub(crate) fn as_key<'h>(
     hir: &'h Hir,
     variable: LocalId,
@@ -241,9 +242,9 @@ impl<'h> Flow<'h> {
         std::iter::successors(result(&expr.ty), result).count()
     }
 
-    /// Marks the parameters of a head that get computed arguments. Also marks those of the functions
-    /// among the arguments, if the head may store them, or apply them to computed values: to another
-    /// argument, to their own results as in a fold, or to its own.
+    /// Marks the parameters of a head that get computed arguments. Also marks those of the
+    /// functions among the arguments, if the head may store them, or apply them to computed values:
+    /// to another argument, to their own results as in a fold, or to its own.
     fn feed_arguments(&mut self, head: &'h Expr, args: &[&'h Expr]) {
         let is_library = match head.kind {
             ExprKind::Global(id, _) => (id.0 as usize) < self.hir.library,

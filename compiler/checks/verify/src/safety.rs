@@ -244,7 +244,8 @@ impl Safety {
         self.pending = Some(report);
     }
 
-    /// The index of the claim that a violation is about, unless it is a fault, and how its run ends.
+    /// The index of the claim that a violation is about, unless it is a fault, and how its run
+    /// ends.
     fn violated(&self, violation: &Violation) -> (Option<usize>, End) {
         match violation {
             Violation::BadTransition(bad_transition) => {

@@ -18,8 +18,8 @@ pub enum Engine {
     Native,
 }
 
-/// The engines before and after an upgrade. Generated programs take minutes to compile, so they take
-/// part only if `EVC_NATIVE` is set, as in `.ci/run long`.
+/// The engines before and after an upgrade. Generated programs take minutes to compile, so they
+/// take part only if `EVC_NATIVE` is set, as in `.ci/run long`.
 pub fn engines() -> Vec<(Engine, Engine)> {
     let mut all = vec![Engine::Interp];
     if std::env::var_os("EVC_NATIVE").is_some() {

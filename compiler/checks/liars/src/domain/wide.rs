@@ -16,8 +16,8 @@ impl Common<'_> {
 }
 
 impl Domain {
-    /// Gives this place, which has the type `ty`, and all places inside it the values of their types
-    /// that occur anywhere. `around` are the types that contain it.
+    /// Gives this place, which has the type `ty`, and all places inside it the values of their
+    /// types that occur anywhere. `around` are the types that contain it.
     pub(crate) fn widen(&mut self, ty: &Ty, common: &Common<'_>, around: &[&Ty]) {
         // A recursive type would unfold for ever.
         if !around.contains(&ty) {

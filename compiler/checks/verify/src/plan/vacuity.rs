@@ -1,9 +1,9 @@
 //! The decision whether a claim that has held is vacuous.
 //!
 //! A random search without reductions usually finds a run to which the claim applies. If it has not
-//! after a multiple of the states that the reduced searches have needed, a plan of its own checks the
-//! claim without its conclusion, with all reductions: exactly these runs violate that claim. If that
-//! plan has no result either, the random search gets its full limit.
+//! after a multiple of the states that the reduced searches have needed, a plan of its own checks
+//! the claim without its conclusion, with all reductions: exactly these runs violate that claim. If
+//! that plan has no result either, the random search gets its full limit.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -358,7 +358,16 @@ fn reserved_words_in_handlers() {
             "process P = \\slf. 0 on add slf op n = n ;;",
             "process P = \\slf. 0 on add slf m n if m then n else 0 ;;",
         ],
-        expect![[r#""#]],
+        expect![[r#"
+            process P = \slf. 0 on add slf op n = n ;;
+                EV0010 1:32 `op`: unexpected `op`
+                  expected a pattern or `=`
+                     found `op`
+                  help: `op` is a reserved word: choose another name
+            process P = \slf. 0 on add slf m n if m then n else 0 ;;
+                EV0010 1:36 `if`: a handler is a function of the location, the message and the state
+                  help: write `on message slf m s = …`
+        "#]],
     );
 }
 
