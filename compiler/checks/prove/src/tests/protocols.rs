@@ -1,5 +1,7 @@
 //! The proofs of the protocols that run, and mistakes that must not be proved.
 
+use std::ops::Range;
+
 use super::kit::solver;
 use super::texts::Texts;
 use crate::Verdict;
@@ -11,11 +13,11 @@ const VOTING: &str = "examples/byzantine-paxos/voting";
 const PCON: &str = "examples/byzantine-paxos/pcon";
 const BYZANTINE: &str = "examples/byzantine-paxos/byzantine";
 
-/// Checks that all claims of some specifications are proved with five seeds of the solver, and that
+/// Checks that all claims of some specifications are proved with some seeds of the solver, and that
 /// each step is possible.
-fn check_proofs(paths: &[&str]) {
+fn check_proofs(paths: &[&str], seeds: Range<u32>) {
     let Some(solver) = &mut solver() else { return };
-    for (path, seed) in paths.iter().flat_map(|path| (0..5).map(move |seed| (*path, seed))) {
+    for (path, seed) in paths.iter().flat_map(|path| seeds.clone().map(move |seed| (*path, seed))) {
         solver.seed = seed;
         let findings = Texts::read(path).prove("", solver);
         let mut open = findings.judgements.iter();
@@ -30,19 +32,25 @@ fn check_proofs(paths: &[&str]) {
 #[test]
 #[ignore = "slow"]
 fn both_consensus_protocols_are_proved() {
-    check_proofs(&[TWO_THIRDS, PAXOS]);
+    check_proofs(&[TWO_THIRDS, PAXOS], 0..1);
 }
 
 #[test]
 #[ignore = "long"]
 fn aneris_is_proved() {
-    check_proofs(&[ANERIS]);
+    check_proofs(&[ANERIS], 0..5);
 }
 
 #[test]
 #[ignore = "slow"]
 fn the_refinements_are_proved() {
-    check_proofs(&[VOTING, PCON, BYZANTINE]);
+    check_proofs(&[VOTING, PCON, BYZANTINE], 0..1);
+}
+
+#[test]
+#[ignore = "long"]
+fn no_proof_depends_on_the_seed_of_the_solver() {
+    check_proofs(&[TWO_THIRDS, PAXOS, VOTING, PCON, BYZANTINE], 1..5);
 }
 
 #[test]
