@@ -11,6 +11,7 @@ mod report;
 mod steps;
 mod text;
 mod trial;
+mod verdicts;
 
 pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
 pub use report::{Learned, Report, Section};

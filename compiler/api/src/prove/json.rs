@@ -2,8 +2,9 @@
 
 use serde::Serialize;
 
-use super::report::{Report, Section, Verdicts};
+use super::report::{Report, Section};
 use super::text;
+use super::verdicts::Verdicts;
 use crate::json::{self, Verdict};
 use crate::style::Style;
 use crate::verify::SearchJson;
@@ -59,7 +60,6 @@ impl Report {
         let conclusion = self.section(Section::Conclusion, &Style::PLAIN);
         let last = compiled.as_ref().filter(|_| conclusion.is_empty()).unwrap_or(&conclusion);
         let assumed = self.findings().into_iter().flat_map(|findings| &findings.assumed);
-        let trial = |it: &Verdicts| text::search(&it.trial, &it.findings.judgements);
         let details = Proof {
             file: &self.path,
             verdict: Verdict::of(last),
@@ -69,7 +69,7 @@ impl Report {
             claims: self.verdicts.iter().flat_map(claims).collect(),
             assumptions: assumed.map(ToString::to_string).collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),
-            trial: self.verdicts.as_ref().map(trial),
+            trial: self.verdicts.as_ref().map(text::search),
             search: self.search().map(|search| search.json()),
         };
         json::line("prove", self.answer(), &details)
@@ -77,11 +77,10 @@ impl Report {
 }
 
 fn claims(verdicts: &Verdicts) -> impl Iterator<Item = Claim<'_>> {
-    let Verdicts { findings, trial, sources, proof } = verdicts;
-    findings.judgements.iter().enumerate().map(|(index, judgement)| Claim {
+    verdicts.findings.judgements.iter().enumerate().map(|(index, judgement)| Claim {
         claim: &judgement.name,
         kind: text::kind(judgement),
-        words: Words::of(&text::claim(&findings.judgements, index, trial, sources, proof).1),
+        words: Words::of(&text::claim(verdicts, index).1),
         assumptions: &judgement.assumed,
     })
 }

@@ -8,7 +8,7 @@ use evc_prove::{Findings, Sameness};
 use evc_runtime::trace::Trace;
 
 use super::text;
-use super::trial::Trial;
+use super::verdicts::Verdicts;
 use crate::answer::Answer;
 use crate::style::Style;
 use crate::verify::Case;
@@ -39,16 +39,6 @@ pub struct Learned {
     pub path: String,
     /// Their text.
     pub text: String,
-}
-
-/// The verdicts of the prover, and their trial.
-pub(super) struct Verdicts {
-    pub findings: Findings,
-    pub trial: Trial,
-    /// The texts of the specification and its proof.
-    pub sources: SourceMap,
-    /// The path of the file for lemmas.
-    pub proof: String,
 }
 
 /// A part of the text of a report, in the order in which the parts become known.
@@ -124,10 +114,9 @@ impl Report {
                 .learned
                 .as_ref()
                 .map(|learned| format!("learned lemmas: written to `{}`\n", learned.path)),
-            Section::Verdicts => self.verdicts.as_ref().map(|verdicts| {
-                let Verdicts { findings, trial, sources, proof } = verdicts;
-                text::verdicts(findings, trial, sources, proof, palette)
-            }),
+            Section::Verdicts => {
+                self.verdicts.as_ref().map(|verdicts| text::verdicts(verdicts, palette))
+            }
             Section::Guessed => self.guessed.as_ref().map(|Learned { path, text }| {
                 format!(
                     "help: with these lines at the end of `{path}`, evc proves more:\n\n{text}\n"

@@ -4,14 +4,16 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use evc_config::{Byzantine, Limits};
+use evc_deduce::Deduction;
 use evc_driver::{Analysis, Memory};
 use evc_prove::{Assumption, Findings, ProveError, Sameness, Solver, Task, Verdict};
 use evc_reference::Reference;
 use evc_runtime::stack;
 
-use super::report::{Learned, Report, Section, Verdicts};
+use super::report::{Learned, Report, Section};
 use super::text;
 use super::trial::{Subject, Trial};
+use super::verdicts::Verdicts;
 use crate::discovery;
 use crate::error::{Diagnostics, Error, Result, suggestion};
 use crate::host::Host;
@@ -105,6 +107,15 @@ impl Prover<'_> {
         let Self { specification, settings, host } = *self;
         let analysis = &specification.analysis;
         let system = lower(analysis)?;
+        // The errors in the proof come before all that takes time.
+        let path = Path::new(specification.path()).with_extension("proof").display().to_string();
+        let written = match specification.files.load(&path) {
+            _ if settings.only_same => None,
+            Ok(text) => Some(text),
+            Err(error) if error.is_not_found() => None,
+            Err(error) => return Err(error.into()),
+        };
+        let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
         let mut solver = self.start()?;
         let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver)
             .map_err(|error| stop(error, analysis))?;
@@ -116,14 +127,11 @@ impl Prover<'_> {
             return Ok(());
         }
 
-        let path = Path::new(specification.path()).with_extension("proof").display().to_string();
-        let written = match specification.files.load(&path) {
-            Ok(text) => Some(text),
-            Err(error) if error.is_not_found() => None,
-            Err(error) => return Err(error.into()),
+        let deduction = self.deduction(proof.as_ref(), &mut solver)?;
+        let mut findings = match &deduction {
+            Some(deduction) => deduction.findings.clone(),
+            None => self.induction(proof.as_ref(), &mut solver)?,
         };
-        let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
-        let mut findings = self.induction(proof.as_ref(), &mut solver)?;
         if proof.is_none()
             && let Some(text) = self.learn(&path, &findings, &mut solver)?
         {
@@ -142,7 +150,9 @@ impl Prover<'_> {
         let trial = Trial::of(subject, file, settings.configuration.as_deref(), host)?;
         let unproved = unproved(&findings);
         let sources = proof.as_ref().unwrap_or(analysis).sources.clone();
-        let verdicts = Verdicts { findings: findings.clone(), trial, sources, proof: path.clone() };
+        let is_deduced = deduction.is_some();
+        let verdicts =
+            Verdicts { findings: findings.clone(), deduction, trial, sources, proof: path.clone() };
         report.verdicts = Some(verdicts);
         show(report, Section::Verdicts)?;
         if report.search().is_none() && !unproved.is_empty() {
@@ -151,6 +161,7 @@ impl Prover<'_> {
         // The search takes seconds, which a user who works on one claim would not want to wait.
         if report.search().is_none()
             && settings.check.is_empty()
+            && !is_deduced
             && let Some((written, proof)) = written.zip(proof)
         {
             let text = self.complete(&path, &written, &proof, &findings, &mut solver)?;
@@ -175,23 +186,46 @@ impl Prover<'_> {
             evc_driver::analyse_with_proof(files, self.specification.path(), path, text)?;
         let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
         Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
+        if evc_deduce::applies(&analysis.hir, &analysis.sources) {
+            let checked = evc_deduce::check(&analysis.hir, &analysis.sources);
+            checked.map_err(|error| Diagnostics::new(&analysis.sources, vec![*error]))?;
+        }
         Ok(analysis)
     }
 
-    /// Tries to prove the claims of the specification, which may have been analysed again with a
-    /// proof.
+    /// The task for the specification, which may have been analysed again with a proof.
+    fn task<'t>(&'t self, with_proof: Option<&'t Analysis>) -> Task<'t> {
+        let Analysis { hir, sources, file, .. } =
+            with_proof.unwrap_or(&self.specification.analysis);
+        let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
+        Task { hir, sources, file: *file, proof, selected: &self.settings.check }
+    }
+
+    /// Tries to prove the claims by symbolic execution, if the proof has the words for that.
+    fn deduction(
+        &self,
+        proof: Option<&Analysis>,
+        solver: &mut Solver,
+    ) -> Result<Option<Deduction>, Stop> {
+        let Some(proof) = proof.filter(|it| evc_deduce::applies(&it.hir, &it.sources)) else {
+            return Ok(None);
+        };
+        let progress = |work: &str| self.host.proving(Some(work));
+        let deduction = evc_deduce::prove(&self.task(Some(proof)), solver, 0, &progress);
+        self.host.proving(None);
+        deduction.map(Some).map_err(|error| stop(error, proof))
+    }
+
+    /// Tries to prove the claims by an induction over whole steps.
     fn induction(
         &self,
         with_proof: Option<&Analysis>,
         solver: &mut Solver,
     ) -> Result<Findings, Stop> {
-        let analysis = with_proof.unwrap_or(&self.specification.analysis);
-        let Analysis { hir, sources, file, .. } = analysis;
-        let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
-        let task = Task { hir, sources, file: *file, proof, selected: &self.settings.check };
-        let findings = evc_prove::prove(&task, solver, &|work| self.host.proving(Some(work)));
+        let progress = |work: &str| self.host.proving(Some(work));
+        let findings = evc_prove::prove(&self.task(with_proof), solver, &progress);
         self.host.proving(None);
-        findings.map_err(|error| stop(error, analysis))
+        findings.map_err(|error| stop(error, with_proof.unwrap_or(&self.specification.analysis)))
     }
 
     /// Searches for the text of a proof for some of the claims that are not proved.

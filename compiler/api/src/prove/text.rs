@@ -2,22 +2,31 @@
 
 use evc_base::{SourceMap, Span, counted, listed};
 use evc_chart::Palette;
+use evc_deduce::Failure;
 use evc_prove::{Assumption, Counterexample, Findings, Judgement, Refusal, Sameness, Verdict};
 use evc_verify::Status;
 
 use super::breach::Breach;
 use super::chart::chart;
 use super::trial::{Refutation, Searched, Trial};
+use super::verdicts::Verdicts;
 use crate::answer::Answer;
 
 /// The maximum number of unknown values whose places are listed.
 const UNKNOWN_MAX: usize = 3;
 
-/// The runs that every proof is about.
-const ENVIRONMENT: &str = "\
+/// The links and the nodes of a proof without liars.
+const HONEST: &str = "\
     links: all may delay, reorder, lose and duplicate messages; only inputs come from outside\n\
-    nodes: each may stop; none lies, or restarts without its state\n\
-    faults: not excluded; a step that faults, as by an overflow, has no effect\n";
+    nodes: each may stop; none lies, or restarts without its state\n";
+
+/// The links and the nodes of a proof with liars.
+const LYING: &str = "\
+    links: all may delay, reorder, lose and duplicate messages\n\
+    nodes: each may stop; those for which `lies` holds may send anything, but forge no signature; \
+    no other restarts without its state\n";
+
+const FAULTS: &str = "faults: not excluded; a step that faults, as by an overflow, has no effect\n";
 
 /// Whether the automaton does what the classes define, as an answer and in words.
 pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
@@ -38,18 +47,12 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
     }
 }
 
-/// The verdicts, and the conditions under which they hold. `proof` is the file for invariants.
-pub fn verdicts(
-    findings: &Findings,
-    trial: &Trial,
-    sources: &SourceMap,
-    proof: &str,
-    palette: &Palette,
-) -> String {
-    let Findings { judgements, assumed, impossible } = findings;
+/// The verdicts, and the conditions under which they hold.
+pub fn verdicts(verdicts: &Verdicts, palette: &Palette) -> String {
+    let Findings { judgements, assumed, impossible } = &verdicts.findings;
     let mut text = String::new();
     for (index, judgement) in judgements.iter().enumerate() {
-        let (answer, words) = claim(judgements, index, trial, sources, proof);
+        let (answer, words) = claim(verdicts, index);
         let words = styled(answer, &words, palette);
         text += &format!("{} {}: {words}\n", kind(judgement), judgement.name);
     }
@@ -59,7 +62,8 @@ pub fn verdicts(
     if !judgements.iter().any(is_inductive) {
         return text;
     }
-    text += ENVIRONMENT;
+    text += if verdicts.has_liars() { LYING } else { HONEST };
+    text += FAULTS;
     if !assumed.is_empty() {
         text += &format!("assumed: {}\n", described(assumed));
     }
@@ -74,22 +78,17 @@ pub fn verdicts(
         }
     }
     if judgements.iter().any(|judgement| answer(&judgement.verdict) == Answer::Yes) {
-        text += &format!("search: {}\n", search(trial, judgements));
+        text += &format!("search: {}\n", search(verdicts));
     }
     text
 }
 
 /// The verdict on the claim with an index after the trial, as an answer and in words.
-pub fn claim(
-    judgements: &[Judgement],
-    index: usize,
-    trial: &Trial,
-    sources: &SourceMap,
-    proof: &str,
-) -> (Answer, String) {
+pub fn claim(verdicts: &Verdicts, index: usize) -> (Answer, String) {
+    let judgements = &verdicts.findings.judgements;
     let judgement = judgements.get(index).expect("the index is that of a judgement");
-    withdrawn(judgements, index, trial)
-        .unwrap_or_else(|| (answer(&judgement.verdict), verdict(judgement, sources, proof)))
+    withdrawn(judgements, index, &verdicts.trial)
+        .unwrap_or_else(|| (answer(&judgement.verdict), verdict(judgement, verdicts)))
 }
 
 /// The keyword of a claim.
@@ -137,7 +136,9 @@ pub fn styled(answer: Answer, text: &str, palette: &Palette) -> String {
     Palette::led(answer.style(palette), text)
 }
 
-fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
+fn verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
+    let Verdicts { deduction, sources, proof, .. } = verdicts;
+    let mut failures = deduction.iter().flat_map(|deduction| &deduction.failures);
     let assuming = assuming(judgement);
     match &judgement.verdict {
         Verdict::Proved => format!("proved{assuming}"),
@@ -151,6 +152,9 @@ fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
             )
         }
         Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
+        Verdict::Dependent(_) if deduction.as_ref().is_some_and(|it| it.is_partial) => {
+            "not proved: it holds if the other lemmas do".to_owned()
+        }
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
         Verdict::NotEnsured(None) => {
             "not proved: the solver cannot show it by induction on the list".to_owned()
@@ -160,6 +164,9 @@ fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
              note: it also has to hold of the first argument of the result's type, or else of \
              an empty value"
         ),
+        Verdict::NotProved(_) if let Some(goal) = failures.find(|it| it.name == judgement.name) => {
+            format!("not proved: {}", open_goal(goal, judgement, verdicts))
+        }
         Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
         Verdict::NotEvaluated(refusal) => refused(refusal, sources),
     }
@@ -219,8 +226,9 @@ fn explanation(breach: &Breach) -> String {
 }
 
 /// The sentence on the search of a trial.
-pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
-    let searched = match trial {
+pub fn search(verdicts: &Verdicts) -> String {
+    let judgements = &verdicts.findings.judgements;
+    let searched = match &verdicts.trial {
         Trial::Skipped(reason) => return format!("none, because {reason}"),
         Trial::Searched(searched) => searched,
     };
@@ -232,7 +240,8 @@ pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
     };
     let mut text = format!("a short search with `{}` finds {result}", config.display());
     if !excluded.is_empty() {
-        text += &format!("; like the proof, it leaves out {}", excluded.join(", "));
+        let likeness = if verdicts.has_liars() { "" } else { "like the proof, " };
+        text += &format!("; {likeness}it leaves out {}", excluded.join(", "));
     }
     let mut add = |words: &str, is_wanted: fn(&Status) -> bool| {
         let wanted = statuses.iter().filter(|(_, status)| is_wanted(status));
@@ -273,6 +282,24 @@ fn failure(counterexample: &Counterexample, sources: &SourceMap, proof: &str) ->
     for span in unknown.iter().take(UNKNOWN_MAX) {
         text +=
             &format!("\n  note: the solver does not know the value at {}", place(*span, sources));
+    }
+    text
+}
+
+/// The place at which a symbolic execution fails, and what to try.
+fn open_goal(failure: &Failure, judgement: &Judgement, verdicts: &Verdicts) -> String {
+    let goal = failure.conjunct.map_or_else(|| "it".to_owned(), |at| format!("its conjunct {at}"));
+    let mut text = format!("the solver cannot show {goal} {}", failure.place);
+    for (span, value) in &failure.decisions {
+        let outcome = if *value { "holds" } else { "fails" };
+        text += &format!("\n  note: the test at {} {outcome}", place(*span, &verdicts.sources));
+    }
+    let proof = &verdicts.proof;
+    text += &format!(
+        "\n  help: if it is true, claim the missing fact in `{proof}`, or add a hint with `have`"
+    );
+    if judgement.is_lemma {
+        text += &format!("; `--check {}` tries this lemma alone", judgement.name);
     }
     text
 }

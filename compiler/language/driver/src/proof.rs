@@ -10,7 +10,7 @@ use evc_syntax::parts::Part;
 use crate::include::Included;
 use crate::loader::Loader;
 
-/// The declarations that each proof may use, whose meaning comes from `evc_prove`.
+/// The declarations that each proof may use, whose meaning comes from `evc_prove` and `evc_deduce`.
 const VOCABULARY: &str = include_str!("proof.evml");
 
 /// The words of the vocabulary that a declaration of the same name overrides. Texts that are older
@@ -29,6 +29,18 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
     ("is-subset", &[]),
     ("subset-has", &[]),
     ("subset-size", &[]),
+    ("ghost", &[]),
+    ("unset", &[]),
+    ("writes", &[]),
+    ("invariants", &[]),
+    ("loop", &[]),
+    ("follows", &[]),
+    ("definition", &[]),
+    ("induction", &[]),
+    ("have", &[]),
+    ("using", &[]),
+    ("lies", &[]),
+    ("was-signed", &[]),
 ];
 
 const SUBSET_WORDS: [&str; 3] = ["is-subset", "subset-has", "subset-size"];

@@ -1,0 +1,67 @@
+//! Proves safety properties by symbolic execution, with ghost state, contracts and loop invariants.
+//!
+//! `evc-prove` states a whole step as one formula, and searches for its premises. That suits small
+//! handlers. This prover is for large ones, such as those of Raft and PBFT. It runs the typed tree
+//! on symbolic values, one path at a time, and asks the solver many small questions. It guesses
+//! nothing: the proof file has all invariants, and its lemmas choose their own triggers.
+//!
+//! The theory over-approximates the runs of a specification. Any message that was sent can arrive at
+//! any time, and with liars any message that has no forged signature. So a proof may fail for a true
+//! claim, but never succeeds for a false one.
+//!
+//! | term | is |
+//! |---|---|
+//! | ghost | a relation that only grows, or a function, which only the proof reads and writes |
+//! | version | the value of a ghost at one moment |
+//! | history | a version of each ghost |
+//! | hook | a `writes`: the change of the history by a call or a message |
+//! | machine | a `State`, a `Memory` or a `process` |
+//! | node | a location with the state of each machine |
+//! | invariant | a lemma about the history, or about the history and one node, proved by induction |
+//! | theorem | a lemma that follows from earlier lemmas |
+//! | hidden function | a function that is an atom, unless its `definition` is a premise |
+//! | cut | a place inside a step at which all invariants hold |
+//! | base | the history and the node at the last cut, or at the beginning of the step |
+//! | footprint | the ghosts that some code may change |
+//! | clause | generators, a guard and an element: a part of a comprehension |
+//! | unit | a part of the proof that is explored by itself, such as the step for one message |
+//! | obligation | the goals at one place of one path, with the facts there |
+//!
+//! Reading order:
+//!
+//! 1. `words` and `outline` read the forms of the proof file.
+//! 2. `sort`, `types` and `term` have the language of the solver, and `value` the other values.
+//! 3. `evaluation` states the lemmas of the `theory`, and finds each `obligation` of a unit.
+//! 4. `sequent` takes a goal apart. `script` writes it, with `axioms`, `triggers` and `venn`, and
+//!    `discharge` asks the solver.
+//! 5. `plan` chooses units and premises, and `proof` makes the verdicts.
+
+#![expect(
+    clippy::indexing_slicing,
+    reason = "a wrong number has to end the proof: to leave out what it stands for would look like \
+              a proof"
+)]
+
+mod axioms;
+#[cfg(test)]
+mod dev;
+mod discharge;
+mod evaluation;
+mod obligation;
+mod outline;
+mod plan;
+mod proof;
+mod script;
+mod sequent;
+mod sort;
+mod term;
+#[cfg(test)]
+mod tests;
+mod theory;
+mod triggers;
+mod types;
+mod value;
+mod venn;
+mod words;
+
+pub use proof::{Deduction, Failure, applies, check, prove};

@@ -1,0 +1,369 @@
+//! Takes a proof to its verdicts. It ends at the first lemma that fails, because all later verdicts
+//! would rest on that one.
+
+use std::collections::BTreeSet;
+use std::io;
+
+use evc_base::{Diagnostic, SourceMap, Span, codes};
+use evc_hir::ty::{Con, View};
+use evc_hir::{Direction, Expr, Hir, MessageId};
+use evc_prove::{
+    Assumption, Counterexample, Findings, Judgement, ProveError, Refusal, Solver, Task, Verdict,
+};
+
+use crate::discharge::Discharger;
+use crate::evaluation::{Evaluator, Unit};
+use crate::outline::{Form, Outline, definitions, is_in_proof, named, refusal};
+use crate::plan::Plan;
+use crate::theory::Part;
+use crate::words::Words;
+
+/// The results of a proof.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Deduction {
+    /// The verdicts. They list the lemmas only if all of them are proved, or one has failed.
+    pub findings: Findings,
+    /// The place of each verdict that is [`Verdict::NotProved`].
+    pub failures: Vec<Failure>,
+    /// Whether only lemmas were selected. Each was then tried alone, with all others taken for
+    /// granted, and is at best [`Verdict::Dependent`].
+    pub is_partial: bool,
+    /// Whether the proof covers nodes that lie.
+    pub has_liars: bool,
+}
+
+/// A goal that the solver has not shown.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Failure {
+    /// The name of the lemma or the claim.
+    pub name: String,
+    /// The number of the conjunct from 1, if the lemma has several there.
+    pub conjunct: Option<usize>,
+    /// The part of the proof, in words such as ``on `vote`, before the call of `accept` ``.
+    pub place: String,
+    /// The conditions of the text that the path has decided, with their values.
+    pub decisions: Vec<(Span, bool)>,
+    /// The last query, in SMT-LIB.
+    pub query: String,
+}
+
+/// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
+pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
+    let words = Words::new(hir, sources);
+    let mut found = false;
+    for (_, body) in definitions(hir, sources) {
+        body.each(&mut |part| found |= words.of(part).is_some_and(|word| !word.is_shared()));
+    }
+    found
+}
+
+/// Checks that the lemmas and assumptions of a proof have their forms, without a solver.
+///
+/// # Errors
+/// The first part that has not.
+pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
+    let outline = Outline::read(hir, sources).map_err(unusable)?;
+    stated(&outline, sources).map(drop).map_err(unusable)
+}
+
+/// Tries to prove the lemmas of a proof, and the selected claims. `seed` is that of the solver's
+/// random choices, and `progress` receives what the prover is working on.
+///
+/// # Errors
+/// If a lemma has no valid form, there is no such claim, or the solver fails.
+pub fn prove(
+    task: &Task<'_>,
+    solver: &mut Solver,
+    seed: u32,
+    progress: &dyn Fn(&str),
+) -> Result<Deduction, ProveError> {
+    let error = |refusal| ProveError::NotLowered(vec![*unusable(refusal)]);
+    let outline = Outline::read(task.hir, task.sources).map_err(error)?;
+    let (mut evaluator, assumed) = stated(&outline, task.sources).map_err(error)?;
+    let mut claims = claims(task, &mut evaluator);
+    let lemmas = outline.lemmas.iter().map(|lemma| lemma.name.clone());
+    let known: Vec<String> = lemmas.chain(claims.iter().map(|claim| claim.name.clone())).collect();
+    if let Some(name) = task.selected.iter().find(|name| !known.contains(name)) {
+        return Err(ProveError::UnknownClaim { name: name.clone(), known });
+    }
+    claims.retain(|claim| task.selected.is_empty() || task.selected.contains(&claim.name));
+    let is_partial = !task.selected.is_empty() && claims.is_empty();
+    let is_tried = |at: &usize| !is_partial || task.selected.contains(&outline.lemmas[*at].name);
+    let mut prover = Prover {
+        outline: &outline,
+        plan: Plan::new(&outline),
+        tried: (0..outline.lemmas.len()).filter(is_tried).collect(),
+        evaluator,
+        discharger: Discharger::new(solver, seed),
+        progress,
+        deduction: Deduction {
+            findings: Findings { assumed, ..Findings::default() },
+            failures: Vec::new(),
+            is_partial,
+            has_liars: outline.has_liars,
+        },
+    };
+    prover.judge(&claims)?;
+    Ok(prover.deduction)
+}
+
+fn unusable(Refusal { span, reason }: Refusal) -> Box<Diagnostic> {
+    Diagnostic::error(codes::NOT_YET, span, format!("a proof cannot use this: {reason}")).into()
+}
+
+fn name(hir: &Hir, proposition: &Expr) -> String {
+    let Some(id) = named(proposition) else { return "proposition".to_owned() };
+    let def = &hir[id];
+    def.include.map_or_else(|| def.name.to_string(), |it| format!("{}_{}", hir[it].name, def.name))
+}
+
+/// The evaluator for a proof, with the assumptions that it has got. Without the others, and without
+/// those of the specification, the claims are only stronger.
+fn stated<'h>(
+    outline: &'h Outline<'h>,
+    sources: &SourceMap,
+) -> Result<(Evaluator<'h>, Vec<Assumption>), Refusal> {
+    let hir = outline.hir;
+    let (_, first) =
+        definitions(hir, sources).next().expect("the proof uses a word of this prover");
+    let mut evaluator = Evaluator::new(outline, first.span)?;
+    let mut assumed = Vec::new();
+    for param in &hir.params {
+        let Some(constraint) = &param.constraint else { continue };
+        match evaluator.add_assumption(constraint) {
+            Ok(()) => assumed.push(Assumption::Constraint {
+                name: param.name.to_string(),
+                proposition: constraint.clone(),
+            }),
+            Err(refusal) if is_in_proof(sources, constraint.span) => return Err(refusal),
+            Err(_) => {}
+        }
+    }
+    for proposition in hir.assumptions.iter().filter(|it| is_in_proof(sources, it.span)) {
+        evaluator.add_assumption(proposition)?;
+        assumed.push(Assumption::Declared {
+            name: name(hir, proposition),
+            proposition: proposition.clone(),
+        });
+    }
+    Ok((evaluator, assumed))
+}
+
+/// A claim of the specification.
+struct Claim {
+    /// The keyword of its declaration.
+    kind: &'static str,
+    name: String,
+    parts: Result<Vec<Part>, Refusal>,
+}
+
+fn claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
+    let hir = task.hir;
+    let unsupported = |kind, name: &str, span| Claim {
+        kind,
+        name: name.to_owned(),
+        parts: Err(refusal(span, "such proofs support only the propositions after `guarantee`")),
+    };
+    let mut claims = Vec::new();
+    for property in &hir.properties {
+        let prefix = property.include.map_or_else(String::new, |it| format!("{}_", hir[it].name));
+        let name = format!("{prefix}{}", property.name);
+        claims.push(unsupported(property.kind.keyword(), &name, property.span));
+    }
+    for proposition in hir.guarantees.iter().map(|guarantee| &guarantee.proposition) {
+        if !is_in_proof(task.sources, proposition.span) {
+            let parts = evaluator.claim(proposition);
+            claims.push(Claim { kind: "guarantee", name: name(hir, proposition), parts });
+        }
+    }
+    claims.extend(hir.refinements.iter().map(|it| unsupported("refines", &it.name, it.span)));
+    claims
+}
+
+/// Why a unit is not proved.
+enum Unproved {
+    /// The solver has not shown a goal of the lemma or claim with this index.
+    Failed(usize, Box<Failure>),
+    Refused(Refusal),
+}
+
+struct Prover<'h, 's> {
+    outline: &'h Outline<'h>,
+    plan: Plan<'h>,
+    /// The indices of the lemmas whose goals the solver gets.
+    tried: BTreeSet<usize>,
+    evaluator: Evaluator<'h>,
+    discharger: Discharger<'s>,
+    progress: &'s dyn Fn(&str),
+    deduction: Deduction,
+}
+
+impl Prover<'_, '_> {
+    fn judge(&mut self, claims: &[Claim]) -> io::Result<()> {
+        let outline = self.outline;
+        let listed = |at: &usize| self.deduction.is_partial || outline.lemmas[*at].is_claimed;
+        let listed: Vec<usize> = self.tried.iter().copied().filter(listed).collect();
+        let verdict = match self.lemmas()? {
+            Some(Unproved::Failed(lemma, failure)) => {
+                let verdict = self.failed(&outline.lemmas[lemma].name, *failure);
+                self.add("guarantee", &outline.lemmas[lemma].name, true, verdict);
+                Verdict::Dependent(outline.lemmas[lemma].name.clone())
+            }
+            Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
+            None if self.deduction.is_partial => Verdict::Dependent("the other lemmas".to_owned()),
+            None => self.vacuity()?,
+        };
+        if self.deduction.failures.is_empty()
+            && (claims.is_empty() || matches!(verdict, Verdict::Proved))
+        {
+            for at in listed {
+                self.add("guarantee", &outline.lemmas[at].name, true, verdict.clone());
+            }
+        }
+        for Claim { kind, name, parts } in claims {
+            let verdict = match (parts, &verdict) {
+                (Err(refusal), _) => Verdict::NotEvaluated(refusal.clone()),
+                (Ok(parts), Verdict::Proved) => {
+                    (self.progress)(&format!("proving `{name}`"));
+                    match self.unit(Unit::Theorem(outline.lemmas.len(), parts))? {
+                        None => Verdict::Proved,
+                        Some(Unproved::Failed(_, failure)) => self.failed(name, *failure),
+                        Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
+                    }
+                }
+                (Ok(_), other) => other.clone(),
+            };
+            self.add(kind, name, false, verdict);
+        }
+        let assumed = &mut self.deduction.findings.assumed;
+        let deciders = outline
+            .hir
+            .params
+            .iter()
+            .filter(|it| matches!(outline.hir.types.view(it.ty), View::Con(Con::Deq, _)));
+        assumed.extend(deciders.map(|param| Assumption::Decider(param.name.to_string())));
+        if self.evaluator.has_counted {
+            assumed.push(Assumption::DistinctLocations);
+        }
+        Ok(())
+    }
+
+    fn failed(&mut self, name: &str, failure: Failure) -> Verdict {
+        self.deduction.failures.push(Failure { name: name.to_owned(), ..failure });
+        Verdict::NotProved(
+            Counterexample { message: None, change: None, unknown: BTreeSet::new() }.into(),
+        )
+    }
+
+    fn add(&mut self, kind: &'static str, name: &str, is_lemma: bool, verdict: Verdict) {
+        let findings = &mut self.deduction.findings;
+        let mut assumed = Vec::new();
+        // The line with all assumptions suffices for the many lemmas.
+        if !is_lemma && matches!(verdict, Verdict::Proved | Verdict::Vacuous) {
+            for assumption in &findings.assumed {
+                if let Assumption::Declared { name, .. } = assumption {
+                    assumed.push(name.clone());
+                }
+            }
+        }
+        findings.judgements.push(Judgement {
+            kind,
+            name: name.to_owned(),
+            is_lemma,
+            is_about_runs: !is_lemma,
+            verdict,
+            assumed,
+            impossible: Vec::new(),
+        });
+    }
+
+    /// Proves the theorems, and then the invariants with the contracts.
+    fn lemmas(&mut self) -> io::Result<Option<Unproved>> {
+        let lemmas = &self.outline.lemmas;
+        for at in self.tried.clone() {
+            if let Form::Theorem(_) = lemmas[at].form {
+                (self.progress)(&format!("proving `{}`", lemmas[at].name));
+                let parts = self.evaluator.theory.parts[at].clone();
+                if let Some(unproved) = self.unit(Unit::Theorem(at, &parts))? {
+                    return Ok(Some(unproved));
+                }
+            }
+        }
+        let is_proved =
+            |at: &usize| matches!(lemmas[*at].form, Form::Theorem(_) | Form::Definition(_));
+        if self.tried.iter().all(is_proved) && self.deduction.is_partial {
+            return Ok(None);
+        }
+        let units = self.plan.steps(&self.evaluator);
+        for (at, unit) in units.iter().enumerate() {
+            (self.progress)(&format!("proving the invariants, part {} of {}", at + 1, units.len()));
+            if let Some(unproved) = self.unit(*unit)? {
+                return Ok(Some(unproved));
+            }
+        }
+        let is_unused = |at: &&usize| {
+            matches!(lemmas[**at].form, Form::Loop(_)) && !self.evaluator.loops.contains(at)
+        };
+        let reason =
+            "no step reaches a fold of this function whose state and elements have these types";
+        Ok(self
+            .tried
+            .iter()
+            .find(is_unused)
+            .map(|at| Unproved::Refused(refusal(lemmas[*at].span, reason))))
+    }
+
+    fn unit(&mut self, unit: Unit<'_>) -> io::Result<Option<Unproved>> {
+        let obligations = match self.evaluator.obligations(unit, &self.plan.premises(unit)) {
+            Ok(obligations) => obligations,
+            Err(refusal) => return Ok(Some(Unproved::Refused(refusal))),
+        };
+        for mut obligation in obligations {
+            if self.deduction.is_partial {
+                obligation.goals.retain(|goal| self.tried.contains(&goal.lemma));
+            }
+            if let Some(failed) = self.discharger.discharge(&self.evaluator.theory, &obligation)? {
+                let goal = &obligation.goals[failed.goal];
+                let failure = Failure {
+                    name: String::new(),
+                    conjunct: goal.conjunct.map(|at| at + 1),
+                    place: obligation.place,
+                    decisions: obligation.decisions,
+                    query: failed.query,
+                };
+                return Ok(Some(Unproved::Failed(goal.lemma, failure.into())));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The verdict on the proved lemmas, after a search for contradictions in their premises. Lists
+    /// the messages that cannot be received.
+    fn vacuity(&mut self) -> io::Result<Verdict> {
+        (self.progress)("looking for contradictions");
+        if self.is_impossible(None)? {
+            return Ok(Verdict::Vacuous);
+        }
+        let hir = self.outline.hir;
+        let received =
+            self.plan.events().flatten().filter(|id| hir[*id].direction != Direction::Output);
+        let received: Vec<MessageId> = received.collect();
+        for id in &received {
+            if self.is_impossible(Some(*id))? {
+                self.deduction.findings.impossible.push(hir[*id].name.to_string());
+            }
+        }
+        let has_step =
+            received.is_empty() || self.deduction.findings.impossible.len() < received.len();
+        Ok(if has_step { Verdict::Proved } else { Verdict::NoStep })
+    }
+
+    fn is_impossible(&mut self, message: Option<MessageId>) -> io::Result<bool> {
+        let unit = Unit::Impossible(message);
+        let obligations = self.evaluator.obligations(unit, &self.plan.premises(unit));
+        let obligations = obligations.expect("each step has begun like this one");
+        self.discharger.is_contradictory(&self.evaluator.theory, &obligations[0])
+    }
+}

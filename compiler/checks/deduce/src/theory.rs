@@ -1,0 +1,169 @@
+//! The theory of a proof: its ghost state, and its lemmas as formulas about any history and node.
+
+use evc_hir::{DefId, MessageId};
+
+use crate::sort::{Kind, Shape, Sort};
+use crate::term::{Clause, Substitution, Term};
+
+/// A relation that only grows, or a function, which the proof keeps beside the states of the nodes.
+pub(crate) struct Ghost {
+    pub(crate) origin: Origin,
+    pub(crate) name: String,
+    pub(crate) keys: Vec<Sort>,
+    pub(crate) value: Sort,
+    /// The variable that stands for its version in the formulas of lemmas.
+    pub(crate) variable: Term,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Origin {
+    Declared(DefId),
+    /// `was-sent`: the destinations and bodies of a message.
+    Sent(MessageId),
+    /// `was-observed`: the locations and values of a class.
+    Observed(Observed),
+    /// `was-signed`: the signed values of a sort that honest processes have made.
+    Signed(Sort),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Observed {
+    Base(MessageId),
+    Named(DefId),
+}
+
+/// A conjunct of a lemma.
+#[derive(Clone)]
+pub(crate) struct Part {
+    /// The formula with the hints for its proof.
+    pub(crate) formula: Term,
+    pub(crate) statement: Term,
+    /// Whether it is about the states of a node.
+    pub(crate) is_about_node: bool,
+}
+
+/// A location with a state for each machine.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Node {
+    pub(crate) location: Term,
+    pub(crate) states: Vec<Term>,
+}
+
+/// A version of each ghost, and the nodes that a query is about.
+#[derive(Clone, Default)]
+pub(crate) struct World {
+    pub(crate) history: Vec<Term>,
+    pub(crate) nodes: Vec<Node>,
+}
+
+pub(crate) struct Theory {
+    pub(crate) ghosts: Vec<Ghost>,
+    /// The variables that stand for a node in the formulas of lemmas.
+    pub(crate) node: Node,
+    /// For each machine, whether a lemma is about its state.
+    pub(crate) is_tracked: Vec<bool>,
+    /// The conjuncts of each lemma. Cuts and loops have none.
+    pub(crate) parts: Vec<Vec<Part>>,
+    /// The facts about the parameters.
+    pub(crate) assumptions: Vec<Term>,
+}
+
+impl Ghost {
+    pub(crate) fn is_relation(&self) -> bool {
+        self.value == Sort::bool()
+    }
+
+    /// New variables for its keys.
+    pub(crate) fn key_variables(&self) -> Vec<Term> {
+        self.keys.iter().map(|sort| Term::variable("key", sort)).collect()
+    }
+
+    /// The facts that define a version of a relation: it has the tuples of an old one, and the
+    /// elements of some clauses.
+    pub(crate) fn extension(&self, old: &Term, new: &Term, clauses: &[Clause]) -> Vec<Term> {
+        let keys = self.key_variables();
+        let [before, after] = [old, new].map(|version| version.read(&keys, &self.value));
+        let tuple = Term::sequence(keys.clone());
+        let has_tuple = |clause: &Clause| {
+            let matching = clause.clone().matching(&clause.element, &tuple);
+            Term::exists(&matching.variables(), &matching.guard)
+        };
+        let grows = after.equals(&before.or(&Term::any(clauses.iter().map(has_tuple))));
+        let mut facts = vec![Term::triggered(&keys, &[&[&after], &[&before]], &grows)];
+        // The solver needs to see each new tuple.
+        for clause in clauses.iter().filter(|clause| clause.generators.is_empty()) {
+            facts.push(clause.guard.implies(&new.read(clause.element.args(), &self.value)));
+        }
+        facts
+    }
+
+    /// The fact that a later version of a relation has the tuples of an earlier one.
+    pub(crate) fn growth(&self, old: &Term, new: &Term) -> Term {
+        let keys = self.key_variables();
+        let [before, after] = [old, new].map(|version| version.read(&keys, &self.value));
+        Term::triggered(&keys, &[&[&before]], &before.implies(&after))
+    }
+}
+
+/// Whether a location lies.
+pub(crate) fn lies(location: &Term) -> Term {
+    Term::function("lies", vec![location.clone()], &Sort::bool())
+}
+
+impl Theory {
+    pub(crate) fn ghost(&self, origin: &Origin) -> Option<usize> {
+        self.ghosts.iter().position(|ghost| ghost.origin == *origin)
+    }
+
+    pub(crate) fn has_signatures(&self) -> bool {
+        self.ghosts.iter().any(|ghost| matches!(ghost.origin, Origin::Signed(_)))
+    }
+
+    /// The values for the variables in the formulas of lemmas.
+    pub(crate) fn substitution(&self, history: &[Term], node: Option<&Node>) -> Substitution {
+        let variables: Vec<Term> = self.ghosts.iter().map(|ghost| ghost.variable.clone()).collect();
+        let mut substitution = Substitution::new(&variables, history);
+        if let Some(Node { location, states }) = node {
+            substitution
+                .extend(std::slice::from_ref(&self.node.location), std::slice::from_ref(location));
+            substitution.extend(&self.node.states, states);
+        }
+        substitution
+    }
+
+    /// The formula that no signature in a value is forged: its signer lies, or has made it.
+    pub(crate) fn authentic(&self, value: &Term, history: &[Term]) -> Term {
+        let sort = value.sort();
+        let signed = |sort: &Sort| self.ghost(&Origin::Signed(sort.clone()));
+        if !sort.any(&|part| signed(part).is_some()) {
+            return Term::bool(true);
+        }
+        match sort.kind() {
+            Kind::Datatype(shape, variants) => {
+                let mut facts = Vec::new();
+                if let (Shape::Signed, Some(ghost)) = (shape, signed(sort)) {
+                    let is_made = history[ghost].read(std::slice::from_ref(value), &Sort::bool());
+                    facts.push(lies(&value.field(0)).or(&is_made));
+                }
+                for (variant, own) in variants.iter().enumerate() {
+                    let fields = (0..own.fields.len()).map(|at| value.select(variant, at));
+                    let fields = Term::all(fields.map(|field| self.authentic(&field, history)));
+                    facts.push(value.test(variant).implies(&fields));
+                }
+                Term::all(facts)
+            }
+            Kind::Map(..) => {
+                let entries = Clause::entries(value);
+                entries.forall(&self.authentic(&entries.element, history))
+            }
+            Kind::List(element) | Kind::Bag(element) => {
+                let member = Term::variable("member", element);
+                let fact = value.contains(&member).implies(&self.authentic(&member, history));
+                Term::forall(&[member], &fact)
+            }
+            Kind::Int | Kind::Bool | Kind::Atom | Kind::Instruction | Kind::Code => {
+                unreachable!("these sorts contain no signed value")
+            }
+        }
+    }
+}
