@@ -15,7 +15,7 @@ use evc_runtime::Value;
 
 use crate::decision::Samples;
 use crate::formula::Formulas;
-use crate::keys::as_key;
+use crate::keys::{Compared, Scope, as_key};
 use crate::normal::Translation;
 use crate::refused::Refused;
 use crate::statement::Statement;
@@ -42,8 +42,8 @@ enum Relevant {
     Listed(BTreeSet<Datum>),
     /// These, and some of those that occur.
     Occurring(BTreeSet<Datum>),
-    /// Any, but the variable is a key. It is also compared with the values of these classes.
-    Keys(Vec<Observed>),
+    /// Any, but the variable is a key. It is compared with data, and with these values.
+    Keys(Compared),
     /// Any.
     Any,
 }
@@ -88,20 +88,29 @@ impl Arguments {
             general.clone_from(&hir[id].variables);
         }
         let has_others = used.iter().any(|origin| origin.is_none_or(|id| !general.contains(&id)));
-        let relevant = |variable: &LocalId| match (claim, body) {
-            (Claim::Property(id), _) => Relevant::in_property(reference, &hir[id], *variable),
-            (_, body) => {
-                let body = body.expect("only a proposition has a `forall`");
-                Relevant::in_proposition(reference, *variable, &leading, body)
-            }
+        let body = || body.expect("only a proposition has a `forall`");
+        let bounded = |variable: &LocalId| match claim {
+            Claim::Property(id) => Relevant::in_property(reference, &hir[id], *variable),
+            _ => Relevant::in_proposition(reference, *variable, &leading, body()),
         };
-        let relevant: Vec<Relevant> = general.iter().map(relevant).collect();
+        let mut relevant: Vec<Relevant> = general.iter().map(bounded).collect();
+        let listed = |(variable, relevant): (&LocalId, &Relevant)| {
+            Some((*variable, relevant.listed(reference, *variable)?))
+        };
+        let listed = general.iter().zip(&relevant).filter_map(listed).collect();
         let mut compared = BTreeSet::new();
-        for (variable, relevant) in general.iter().zip(&relevant) {
-            if let Relevant::Keys(classes) = relevant
-                && all_values(reference, *variable).is_none()
-            {
-                compared.extend(classes.iter().cloned());
+        for (variable, relevant) in general.iter().zip(&mut relevant) {
+            if !matches!(relevant, Relevant::Any) || all_values(reference, *variable).is_some() {
+                continue;
+            }
+            let (quantified, exprs) = match claim {
+                Claim::Property(id) => (&hir[id].variables, expressions(&hir[id])),
+                _ => (&leading, vec![body()]),
+            };
+            let scope = Scope { quantified, listed: &listed };
+            if let Some(key) = as_key(hir, *variable, &scope, &exprs) {
+                compared.extend(key.classes.iter().cloned());
+                *relevant = Relevant::Keys(key);
             }
         }
         Self { general, has_others, compared: compared.into_iter().collect(), relevant }
@@ -118,6 +127,7 @@ impl Arguments {
         universe: &Universe,
     ) -> Result<Candidates, Refused> {
         let hir = reference.hir();
+        let universe = &self.with_literals(reference, universe);
         let mut candidates = Candidates {
             values: Vec::new(),
             unused: Vec::new(),
@@ -161,6 +171,21 @@ impl Arguments {
         }
         Ok(candidates)
     }
+
+    /// A universe with the literals that keys are compared with. All keys get them, because one key
+    /// may be compared with another.
+    fn with_literals(&self, reference: &Reference, universe: &Universe) -> Universe {
+        let mut universe = universe.clone();
+        for (variable, relevant) in self.general.iter().zip(&self.relevant) {
+            let Relevant::Keys(Compared { literals, .. }) = relevant else { continue };
+            let ty = reference.hir()[*variable].scheme.ty;
+            // A literal of another type never equals the key.
+            for literal in literals.iter().filter_map(|literal| reference.datum(ty, literal)) {
+                universe.add_value(reference, ty, &literal);
+            }
+        }
+        universe
+    }
 }
 
 /// All values of a variable, if its type has few.
@@ -176,15 +201,8 @@ fn all_values(reference: &Reference, variable: LocalId) -> Option<Vec<Datum>> {
 impl Relevant {
     fn in_property(reference: &Reference, property: &Property, variable: LocalId) -> Self {
         let others: Vec<LocalId> = property.body.free_variables().into_iter().collect();
-        if let Some(values) = reference.listed_exceptions(variable, &others, &property.body) {
-            return Self::Occurring(values);
-        }
-        let mut exprs = vec![&property.class, &property.body];
-        if let Some(with) = &property.with {
-            exprs.push(&with.class);
-            exprs.extend(with.condition.iter().map(|(_, condition)| condition));
-        }
-        as_key(reference.hir(), variable, &property.variables, &exprs).map_or(Self::Any, Self::Keys)
+        let listed = reference.listed_exceptions(variable, &others, &property.body);
+        listed.map_or(Self::Any, Self::Occurring)
     }
 
     /// For one of the `leading` variables of `forall` before a body.
@@ -200,13 +218,30 @@ impl Relevant {
             return Self::Listed(values);
         }
         let listed = reference.listed_exceptions(variable, leading, body);
-        match listed.or_else(|| reference.unobserved_exceptions(variable, leading, body)) {
-            Some(values) => Self::Occurring(values),
-            None => {
-                as_key(reference.hir(), variable, leading, &[body]).map_or(Self::Any, Self::Keys)
-            }
-        }
+        let listed = listed.or_else(|| reference.unobserved_exceptions(variable, leading, body));
+        listed.map_or(Self::Any, Self::Occurring)
     }
+
+    /// The values that the text lists for a variable, unless its type has few.
+    fn listed(&self, reference: &Reference, variable: LocalId) -> Option<Vec<Value>> {
+        let (Self::Listed(values) | Self::Occurring(values)) = self else { return None };
+        if all_values(reference, variable).is_some() {
+            return None;
+        }
+        let local = &reference.hir()[variable];
+        // `candidates` refuses the claim if a value cannot be exported.
+        values.iter().map(|value| reference.exported(value, local.scheme.ty, local.span)).collect()
+    }
+}
+
+/// The expressions of a property.
+fn expressions(property: &Property) -> Vec<&Expr> {
+    let mut exprs = vec![&property.class, &property.body];
+    if let Some(with) = &property.with {
+        exprs.push(&with.class);
+        exprs.extend(with.condition.iter().map(|(_, condition)| condition));
+    }
+    exprs
 }
 
 /// Adds to a specification a copy of one of its claims, with parameters in place of the general

@@ -5,50 +5,66 @@
 //! the values that occur react to something, and one more instance stands for all others. An
 //! argument with which the text computes, or which it stores, can make a difference for any value.
 //!
-//! Data are the parts of messages and parameters, because searches see these. A class that
-//! computes, such as a counter, has other values. If a key is compared with them, searches have to
-//! observe that class, too.
+//! Data are the parts of messages and parameters, because searches see these. A key that is
+//! compared with a literal, such as the first value of a state, needs an instance for it. A class
+//! that computes, such as a counter, has yet other values. If a key is compared with them, searches
+//! have to observe that class, too. `interpretation` finds which parts of a value are which.
+
+mod interpretation;
+mod origin;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, ClassForm, DefId, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
+use evc_hir::{Builtin, ClassForm, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
 use evc_reference::constructor::{Constructor, Instruction};
+use evc_runtime::Value;
 
+use self::interpretation::{Interpreter, Variables, fields, primitive};
+use self::origin::{Origin, Part};
 use crate::step::Observed;
 
 /// The primitives of the library that only compare their first argument.
 const LOOKUPS: [&str; 2] = ["map-find", "map-remove"];
 
-/// The primitives of the library that only take values apart or combine them.
-const STRUCTURAL: [&str; 9] = [
-    "bag-elements",
-    "content",
-    "map-empty",
-    "map-entries",
-    "map-find",
-    "map-put",
-    "map-remove",
-    "nth",
-    "signer",
-];
+/// The values beside data with which a key may be compared.
+#[derive(Clone, Debug)]
+pub(crate) struct Compared {
+    pub(crate) literals: BTreeSet<Value>,
+    /// The classes that compute the others.
+    pub(crate) classes: Vec<Observed>,
+}
+
+/// The variables around a key.
+pub(crate) struct Scope<'a> {
+    /// The variables of the quantifiers.
+    pub(crate) quantified: &'a [LocalId],
+    /// Those for which the text lists values, with these values.
+    pub(crate) listed: &'a BTreeMap<LocalId, Vec<Value>>,
+}
 
 /// The flow of a key through the text.
 struct Flow<'h> {
     hir: &'h Hir,
+    interpreter: Interpreter<'h>,
+    /// Whether the key is an integer, a string or a token. Any other key may equal a value that
+    /// occurs nowhere although all its parts do.
+    is_atom: bool,
     /// The variables whose values contain the key, or a part of it.
     carriers: BTreeSet<LocalId>,
     /// The variables of quantifiers and of predicates. An equation passes the key on to them.
     quantified: BTreeSet<LocalId>,
-    /// The variables whose values are literals or computed.
-    computed: BTreeSet<LocalId>,
+    /// The origins of the values of variables.
+    origins: Variables<'h>,
+    /// The literals with which the key is compared.
+    literals: BTreeSet<Value>,
     /// The values of the variables that `let` binds.
     definitions: BTreeMap<LocalId, &'h Expr>,
     /// The addresses of the functions whose bodies this pass has visited.
     followed: BTreeSet<usize>,
-    /// The functions whose computed arguments this pass has marked, each with their positions.
-    fed: BTreeSet<(usize, Vec<bool>)>,
+    /// The functions whose parameters this pass has marked, each with the origins of its arguments.
+    fed: BTreeSet<(usize, Vec<Origin<'h>>)>,
     /// The computing classes whose values count as data, if that is allowed.
     observed: Option<BTreeSet<Observed>>,
     /// Whether the expressions begin a class later than at the first event, or on other events.
@@ -56,32 +72,41 @@ struct Flow<'h> {
     has_late_classes: bool,
 }
 
-/// If some expressions use a variable only as a key, returns the computing classes with whose
-/// values they may compare it. They are in the scope of a quantifier for the `quantified`
-/// variables.
+/// If some expressions use a variable only as a key, returns with what they may compare it.
 pub(crate) fn as_key<'h>(
     hir: &'h Hir,
     variable: LocalId,
-    quantified: &[LocalId],
+    scope: &Scope<'_>,
     exprs: &[&'h Expr],
-) -> Option<Vec<Observed>> {
-    let flow = |observed| Flow {
-        hir,
-        carriers: [variable].into(),
-        quantified: quantified.iter().copied().collect(),
-        computed: BTreeSet::new(),
-        definitions: BTreeMap::new(),
-        followed: BTreeSet::new(),
-        fed: BTreeSet::new(),
-        observed,
-        has_late_classes: false,
+) -> Option<Compared> {
+    let origin = |value: &Value| match value {
+        Value::Int(_) | Value::Str(_) | Value::Tok(_) => Origin::literal(value.clone()),
+        _ => Origin::computed(),
     };
-    if flow(None).is_key(exprs) {
-        return Some(Vec::new());
-    }
-    let mut flow = flow(Some(BTreeSet::new()));
-    let is_key = flow.is_key(exprs) && !flow.has_late_classes;
-    is_key.then(|| flow.observed.into_iter().flatten().collect())
+    let listed = |(id, values): (&LocalId, &Vec<Value>)| (*id, values.iter().map(origin).collect());
+    let compared = |observed| {
+        let mut flow = Flow {
+            hir,
+            interpreter: Interpreter::new(hir),
+            is_atom: matches!(
+                hir.types.view(hir[variable].scheme.ty),
+                View::Con(Con::Int | Con::Nat | Con::String | Con::Tok, _)
+            ),
+            carriers: [variable].into(),
+            quantified: scope.quantified.iter().copied().collect(),
+            origins: scope.listed.iter().map(listed).collect(),
+            literals: BTreeSet::new(),
+            definitions: BTreeMap::new(),
+            followed: BTreeSet::new(),
+            fed: BTreeSet::new(),
+            observed,
+            has_late_classes: false,
+        };
+        let is_key = flow.is_key(exprs) && !(flow.observed.is_some() && flow.has_late_classes);
+        let classes = flow.observed.into_iter().flatten().collect();
+        is_key.then_some(Compared { literals: flow.literals, classes })
+    };
+    compared(None).or_else(|| compared(Some(BTreeSet::new())))
 }
 
 impl<'h> Flow<'h> {
@@ -103,7 +128,8 @@ impl<'h> Flow<'h> {
 
     /// How much is known of the variables.
     fn size(&self) -> usize {
-        self.carriers.len() + self.quantified.len() + self.computed.len()
+        let sources: usize = self.origins.values().map(Origin::size).sum();
+        self.carriers.len() + self.quantified.len() + sources
     }
 
     /// Whether an expression does nothing with the key but to compare it.
@@ -111,7 +137,9 @@ impl<'h> Flow<'h> {
         match &expr.kind {
             ExprKind::Local(id, _) => !self.carriers.contains(id),
             ExprKind::Observes(class, value, _) => {
-                self.only_compares(class) && self.only_carries(value)
+                self.observation(class, value)
+                    && self.only_compares(class)
+                    && self.only_carries(value)
             }
             ExprKind::Member(value, list) => self.equation(value, list),
             ExprKind::Quantified(_, variables, body) => {
@@ -140,42 +168,45 @@ impl<'h> Flow<'h> {
             }
             ExprKind::Apply(..) => self.application(expr),
             _ => {
+                // This call names every form, so a new one has to say what it applies.
                 self.feed_functions(expr);
                 children(expr).into_iter().all(|child| self.only_compares(child))
             }
         }
     }
 
-    /// Marks the computed arguments of the functions that a form of class applies. A function in a
-    /// tuple, a record or a collection may get any arguments.
+    /// Marks the parameters of the functions that a form of class applies. A function in a tuple, a
+    /// record, a collection or a message may get any arguments.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn feed_functions(&mut self, class: &'h Expr) {
         // The first argument is the location.
-        let mut computed = vec![false];
+        let mut args = vec![Origin::data()];
         match &class.kind {
             ExprKind::Compose(function, inputs, own) => {
-                computed.extend(inputs.iter().map(|input| self.is_hidden(input)));
-                computed.extend(own.iter().map(|_| self.computes(class)));
-                self.feed(function, &computed);
+                args.extend(inputs.iter().map(|input| self.unobserved(input)));
+                args.extend(own.iter().map(|_| self.origin(class)));
+                self.feed(function, &args);
             }
             ExprKind::ComposeBags(function, inputs) => {
-                computed.extend(inputs.iter().map(|input| self.is_hidden(input)));
-                self.feed(function, &computed);
+                args.extend(inputs.iter().map(|input| self.unobserved(input)));
+                self.feed(function, &args);
             }
             ExprKind::State(_, _, transitions) => {
+                let state = self.origin(class);
                 for (function, input) in transitions {
-                    let computed = [false, self.is_hidden(input), self.computes(class)];
-                    self.feed(function, &computed);
+                    let args = [Origin::data(), self.unobserved(input), state.clone()];
+                    self.feed(function, &args);
                 }
             }
             ExprKind::Delegate(input, function) => {
                 self.has_late_classes = true;
-                self.feed(function, &[self.computes(input)]);
+                let args = [self.origin(input)];
+                self.feed(function, &args);
             }
             ExprKind::ClassRec(pat, _, next) => {
                 self.has_late_classes = true;
-                if self.computes(next) {
-                    pat.each_variable(&mut |id| self.computed.extend([id]));
-                }
+                let origin = self.origin(next);
+                self.mark(pat, origin);
             }
             ExprKind::Simulated(..) | ExprKind::Form(ClassForm::Skip, _) => {
                 self.has_late_classes = true;
@@ -184,45 +215,98 @@ impl<'h> Flow<'h> {
             | ExprKind::Record(_)
             | ExprKind::Update(..)
             | ExprKind::List(_)
-            | ExprKind::Bag(_) => children(class).into_iter().for_each(|part| self.feed_all(part)),
-            _ => {}
+            | ExprKind::Bag(_)
+            | ExprKind::Msg(..) => children(class).into_iter().for_each(|part| self.feed_all(part)),
+            // These apply a function only to the location.
+            ExprKind::Default(..) | ExprKind::Form(ClassForm::Output | ClassForm::OnLoc, _) => {}
+            // `only_compares` follows what these bind or apply.
+            ExprKind::Apply(..)
+            | ExprKind::Lambda(..)
+            | ExprKind::Let(..)
+            | ExprKind::LetRec(..)
+            | ExprKind::Case(..)
+            | ExprKind::Quantified(..) => {}
+            ExprKind::Local(..)
+            | ExprKind::Global(..)
+            | ExprKind::Param(_)
+            | ExprKind::Constant(..)
+            | ExprKind::Builtin(_)
+            | ExprKind::Component(..)
+            | ExprKind::Data(..)
+            | ExprKind::Abstract(..)
+            | ExprKind::Operation(..)
+            | ExprKind::Int(_)
+            | ExprKind::Real(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Unit
+            | ExprKind::Str(_)
+            | ExprKind::Tok(_)
+            | ExprKind::Type(_)
+            | ExprKind::Access(..)
+            | ExprKind::Elements(_)
+            | ExprKind::Member(..)
+            | ExprKind::ToBag(_)
+            | ExprKind::ToInt(_)
+            | ExprKind::If(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Until(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Form(ClassForm::Prior | ClassForm::Once, _)
+            | ExprKind::Null
+            | ExprKind::Wait(..)
+            | ExprKind::Any(_)
+            | ExprKind::Holds(_)
+            | ExprKind::Logic(..)
+            | ExprKind::Observes(..)
+            | ExprKind::Error => {}
         }
     }
 
-    /// Whether a class may have values that searches do not see.
-    fn is_hidden(&mut self, class: &Expr) -> bool {
-        if !self.computes(class) {
-            return false;
+    /// The origin of the values of a class. They count as data if searches can observe them.
+    fn unobserved(&mut self, class: &'h Expr) -> Origin<'h> {
+        let origin = self.origin(class);
+        if origin.is_data() {
+            return origin;
         }
         let is_generic = |view: View<'_>| matches!(view, View::Var | View::Generic(_));
         let mut is_closed = class.free_variables().is_empty();
         class.each(&mut |part| is_closed &= !self.hir.types.any(part.ty, &is_generic));
-        let Some(observed) = self.observed.as_mut().filter(|_| is_closed) else { return true };
-        observed.insert(Observed::whole(class.clone().into()));
-        false
+        if is_closed && let Some(observed) = &mut self.observed {
+            observed.insert(Observed::whole(class.clone().into()));
+            return Origin::data();
+        }
+        origin
     }
 
-    /// Marks the parameters of a function that get computed values.
-    fn feed(&mut self, function: &'h Expr, computed: &[bool]) {
+    /// Adds to the origins of the variables of a pattern.
+    fn mark(&mut self, pat: &Pat, origin: Origin<'h>) {
+        origin.each_variable(pat, &mut |id, origin| {
+            let known = self.origins.entry(id).or_default();
+            *known = std::mem::take(known).or(origin);
+        });
+    }
+
+    /// Marks the parameters of a function with the origins of its arguments.
+    fn feed(&mut self, function: &'h Expr, args: &[Origin<'h>]) {
         let address = from_ref(function).addr();
-        if !computed.contains(&true) || !self.fed.insert((address, computed.to_vec())) {
+        if args.iter().all(Origin::is_data) || !self.fed.insert((address, args.to_vec())) {
             return;
         }
         let (head, given) = function.spine();
-        let computed = [&vec![false; given.len()], computed].concat();
+        let args = [&vec![Origin::data(); given.len()], args].concat();
         match &head.kind {
             ExprKind::Lambda(pat, body) => {
-                if computed[0] {
-                    pat.each_variable(&mut |id| self.computed.extend([id]));
-                }
-                self.feed(body, &computed[1..]);
+                self.mark(pat, args[0].clone());
+                self.feed(body, &args[1..]);
             }
-            ExprKind::Global(id, _) => self.feed(&self.hir[*id].body, &computed),
+            ExprKind::ClassRec(pat, ..) => self.mark(pat, args[0].clone()),
+            ExprKind::Global(id, _) => self.feed(&self.hir[*id].body, &args),
             ExprKind::Local(id, _) if let Some(body) = self.definitions.get(id) => {
-                self.feed(body, &computed);
+                self.feed(body, &args);
             }
             // Such forms as `let` and `if` have a function as their result.
-            _ => children(head).into_iter().for_each(|part| self.feed(part, &computed)),
+            _ => children(head).into_iter().for_each(|part| self.feed(part, &args)),
         }
         // The function may pass these values on to the functions that it has got.
         given.into_iter().for_each(|argument| self.feed_all(argument));
@@ -230,7 +314,7 @@ impl<'h> Flow<'h> {
 
     /// Marks all parameters of an expression, if it is a function.
     fn feed_all(&mut self, function: &'h Expr) {
-        self.feed(function, &vec![true; self.arity(function)]);
+        self.feed(function, &vec![Origin::computed(); self.arity(function)]);
     }
 
     /// The number of arguments that the value of an expression takes.
@@ -242,19 +326,19 @@ impl<'h> Flow<'h> {
         std::iter::successors(result(&expr.ty), result).count()
     }
 
-    /// Marks the parameters of a head that get computed arguments. Also marks those of the
-    /// functions among the arguments, if the head may store them, or apply them to computed values:
-    /// to another argument, to their own results as in a fold, or to its own.
+    /// Marks the parameters of a head. Also marks those of the functions among the arguments, if
+    /// the head may store them, or apply them to other values than data: to another argument, to
+    /// their own results as in a fold, or to its own.
     fn feed_arguments(&mut self, head: &'h Expr, args: &[&'h Expr]) {
         let is_library = match head.kind {
             ExprKind::Global(id, _) => (id.0 as usize) < self.hir.library,
             ExprKind::Constant(..) | ExprKind::Builtin(_) => true,
             _ => false,
         };
-        let computed: Vec<bool> = args.iter().map(|arg| self.computes(arg)).collect();
+        let origins: Vec<Origin<'h>> = args.iter().map(|arg| self.origin(arg)).collect();
         // A definition that does not get the key compares nothing with it.
         if !matches!(head.kind, ExprKind::Global(..)) || args.iter().any(|arg| self.carries(arg)) {
-            self.feed(head, &computed);
+            self.feed(head, &origins);
         }
         let may_store = matches!(
             head.kind,
@@ -262,20 +346,59 @@ impl<'h> Flow<'h> {
                 | ExprKind::Builtin(_)
                 | ExprKind::Abstract(..)
                 | ExprKind::Local(..)
-        ) || self.primitive(head) == Some("map-put");
+        ) || primitive(self.hir, head) == Some("map-put");
         for (at, arg) in args.iter().enumerate() {
             let arity = self.arity(arg);
-            let mut sources = computed.iter().enumerate().filter(|(_, computes)| **computes);
+            let mut sources = origins.iter().enumerate().filter(|(_, origin)| !origin.is_data());
             let is_fed = may_store || sources.any(|(other, _)| other != at || arity > 1);
-            if arity > 0 && (is_fed || !is_library && self.computes(head)) {
+            if arity > 0 && (is_fed || !is_library && !self.origin(head).is_data()) {
                 self.feed_all(arg);
             }
         }
     }
 
-    /// Whether the value of an expression may be one that occurs nowhere.
-    fn computes(&self, expr: &Expr) -> bool {
-        !self.is_data(expr, &mut BTreeSet::new())
+    /// The origin of the value of an expression, as far as the key can tell its parts apart.
+    fn origin(&mut self, expr: &'h Expr) -> Origin<'h> {
+        if self.is_atom {
+            self.interpreter.origin(expr, &self.origins)
+        } else if self.interpreter.mixture(expr, &self.origins).is_data() {
+            Origin::data()
+        } else {
+            Origin::computed()
+        }
+    }
+
+    /// Notes the literals in a value where the key is in an expression that it is compared with.
+    /// Returns whether nothing is computed there.
+    fn compare(&mut self, side: &Expr, other: Origin<'h>) -> bool {
+        if !self.carries(side) {
+            return true;
+        }
+        let (parts, origins) = match &side.kind {
+            ExprKind::Tuple(parts) => (parts, other.components(parts.len())),
+            ExprKind::Record(parts) => {
+                (parts, fields(self.hir, side).map(|field| other.part(field)).collect())
+            }
+            _ => {
+                let Some(literals) = other.literals() else { return false };
+                self.literals.extend(literals);
+                return true;
+            }
+        };
+        parts.iter().zip(origins).all(|(part, origin)| self.compare(part, origin))
+    }
+
+    /// Whether an observation compares the key only with values that searches see. They do not
+    /// count the values of a class that has the arguments of an instance.
+    fn observation(&mut self, class: &'h Expr, value: &Expr) -> bool {
+        let is_argument = |id: LocalId| {
+            !matches!(self.hir.types.view(self.hir[id].scheme.ty), View::Con(Con::Class, _))
+        };
+        if !class.free_variables().into_iter().any(is_argument) {
+            return true;
+        }
+        let origin = self.origin(class);
+        self.compare(value, origin)
     }
 
     fn application(&mut self, expr: &'h Expr) -> bool {
@@ -287,10 +410,12 @@ impl<'h> Flow<'h> {
             (ExprKind::Builtin(Builtin::EqualBy), &[decider, a, b]) => {
                 self.only_compares(decider) && self.equation(a, b)
             }
-            (_, &[a, b]) if self.primitive(head) == Some("identical") => self.equation(a, b),
-            (_, &[key, map]) if self.primitive(head).is_some_and(|it| LOOKUPS.contains(&it)) => {
-                let is_hidden = self.carries(key) && self.computes(map);
-                !is_hidden && self.only_carries(key) && self.only_compares(map)
+            (_, &[a, b]) if primitive(self.hir, head) == Some("identical") => self.equation(a, b),
+            (_, &[key, map])
+                if primitive(self.hir, head).is_some_and(|it| LOOKUPS.contains(&it)) =>
+            {
+                let keys = self.origin(map).part(Part::First);
+                self.compare(key, keys) && self.only_carries(key) && self.only_compares(map)
             }
             _ => self.call(head, &args),
         }
@@ -327,7 +452,8 @@ impl<'h> Flow<'h> {
     fn equation(&mut self, a: &'h Expr, b: &'h Expr) -> bool {
         for (side, other) in [(a, b), (b, a)] {
             if self.carries(side) {
-                if self.computes(other) {
+                let origin = self.origin(other);
+                if !self.compare(side, origin) {
                     return false;
                 }
                 self.carriers.extend(other.free_variables().intersection(&self.quantified));
@@ -345,9 +471,8 @@ impl<'h> Flow<'h> {
             self.feed_functions(value);
             return pats.iter().zip(parts).all(|(pat, part)| self.binds(pat, part));
         }
-        if self.computes(value) {
-            pat.each_variable(&mut |id| self.computed.extend([id]));
-        }
+        let origin = self.origin(value);
+        self.mark(pat, origin);
         if !self.carries(value) {
             return self.only_compares(value);
         }
@@ -372,40 +497,6 @@ impl<'h> Flow<'h> {
             }
             None => matches!(expr.kind, ExprKind::Local(..)) || self.only_compares(expr),
         }
-    }
-
-    /// Whether an expression only takes values apart and combines them, also in helpers that are
-    /// not `visited` yet. A literal or a sum may be a value that occurs nowhere.
-    fn is_data(&self, expr: &Expr, visited: &mut BTreeSet<DefId>) -> bool {
-        match &expr.kind {
-            ExprKind::Int(_) | ExprKind::Real(_) | ExprKind::Str(_) | ExprKind::Tok(_) => false,
-            ExprKind::Builtin(builtin) => !matches!(
-                builtin,
-                Builtin::Add
-                    | Builtin::Subtract
-                    | Builtin::Multiply
-                    | Builtin::Divide
-                    | Builtin::Negate
-                    | Builtin::Append
-            ),
-            ExprKind::Constant(..) => {
-                self.primitive(expr).is_some_and(|it| STRUCTURAL.contains(&it))
-            }
-            ExprKind::Global(id, _) => {
-                !visited.insert(*id) || self.is_data(&self.hir[*id].body, visited)
-            }
-            ExprKind::Local(id, _) => !self.computed.contains(id),
-            // A condition only chooses among values.
-            ExprKind::If(_, a, b) => self.is_data(a, visited) && self.is_data(b, visited),
-            _ => children(expr).into_iter().all(|child| self.is_data(child, visited)),
-        }
-    }
-
-    /// The name of a primitive of the library.
-    fn primitive(&self, expr: &Expr) -> Option<&'h str> {
-        let ExprKind::Constant(id, _) = expr.kind else { return None };
-        let constant = &self.hir[id];
-        constant.library.then(|| constant.name.as_str())
     }
 }
 

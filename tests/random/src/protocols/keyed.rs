@@ -5,6 +5,10 @@ use evc_runtime::rng::Rng;
 
 use super::{Protocol, pick};
 
+/// The name of the claim whose key is compared only with data and literals, so that a search has to
+/// evaluate it.
+pub const KEY_OF_DATA: &str = "kept";
+
 /// A node that adds up some powers of two, so that each set of them has its own sum.
 pub fn keyed(rng: &mut Rng) -> Protocol {
     let count = 3 + rng.below(2);
@@ -14,6 +18,8 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
     let last = 1 << rng.below(count);
     let least = rng.below(total);
     let output = pick(&["{ok'send user ()}", "{}"], rng);
+    let part = PartClaim::draw(count, rng);
+    let PartClaim { text, name, .. } = &part;
     let specification = format!(
         "specification f\n\
          parameter node : Loc\n\
@@ -30,7 +36,8 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
          let later = forall k : Int. forall e1 : Event.\n\
          Marked observes k @ e1 => exists e2 : Event. (Small k) observes () @ e2 ;;\n\
          let early = forall k n : Int. forall e : Event. (After k) observes n @ e => n <> {last} ;;\n\
-         guarantee now later early\n\
+         {text}\
+         guarantee now later early {name}\n\
          main Sum @ {{node}}\n"
     );
     let mut configuration = "boot = false\n[locations]\na = '127.0.0.1:7001'\n\
@@ -47,7 +54,69 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
         refined: None,
         configuration,
         options: Vec::new(),
-        truths: Some(vec![is_small, is_small, total - last <= least]),
+        truths: Some(vec![is_small, is_small, total - last <= least, part.holds]),
         proofs: Vec::new(),
+    }
+}
+
+/// A claim whose key is compared with one part of a state: the last number, or the sum of all.
+struct PartClaim {
+    text: String,
+    name: &'static str,
+    holds: bool,
+}
+
+impl PartClaim {
+    /// Draws a claim for a node that receives `count` powers of two.
+    fn draw(count: u64, rng: &mut Rng) -> Self {
+        let total = (1 << count) - 1;
+        let first = [0, 40][rng.below(2) as usize];
+        let is_sum = rng.below(2) == 0;
+        let is_before = rng.below(2) == 0;
+        let excluded = [first, total, rng.below(total + 2)][rng.below(3) as usize];
+        let is_reached = match (is_sum, is_before) {
+            (true, true) => excluded < total,
+            (true, false) => (1..=total).contains(&excluded),
+            (false, _) => {
+                excluded.is_power_of_two() && excluded < total || is_before && excluded == first
+            }
+        };
+
+        // Each shape is both a pattern and an expression.
+        let shapes = [
+            "(LAST, SUM)",
+            "(SUM, LAST)",
+            "((), SUM, LAST)",
+            "((SUM, ()), (LAST, ()))",
+            "{last := LAST; sum := SUM}",
+            "({last := LAST; sum := SUM}, ())",
+        ];
+        let shape = pick(&shapes, rng);
+        let state = |last: &str, sum: &str| shape.replace("LAST", last).replace("SUM", sum);
+        let pattern = state("last", "sum");
+        let initial = state(&first.to_string(), "0");
+        let next = state("n", "sum + n * factor");
+        let kind = if is_before { "Memory" } else { "State" };
+        let (header, both) = match rng.below(2) {
+            0 => ("class Both factor =", "Both 1"),
+            _ => ("let factor = 1 ;;\nclass Both =", "Both"),
+        };
+        let part = if is_sum { "sum" } else { "last" };
+        let test = format!("{{{part} | {part} = k}}");
+        let chosen = match rng.below(3) {
+            0 => format!("(\\slf. \\{pattern}. {test}) o Added"),
+            1 => format!("(\\slf. \\both. let {pattern} = both in {test}) o Added"),
+            _ => format!("Added >>= (\\{pattern}. Output (\\slf. {test}))"),
+        };
+        let name = if is_sum { "summed" } else { KEY_OF_DATA };
+        let text = format!(
+            "type Parts = {{last : Int; sum : Int}}\n\
+             {header} {kind} (\\slf. {initial}, \\slf. \\n. \\{pattern}. {next}, add'base) ;;\n\
+             class Added = (\\slf. \\n. \\both. {{both}}) o (add'base, {both}) ;;\n\
+             class Chosen k = {chosen} ;;\n\
+             let {name} = forall k n : Int. forall e : Event.\n\
+             (Chosen k) observes n @ e => n <> {excluded} ;;\n"
+        );
+        Self { text, name, holds: !is_reached }
     }
 }

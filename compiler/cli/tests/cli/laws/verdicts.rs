@@ -87,10 +87,11 @@ fn with_proof(rng: &mut Rng) -> Protocol {
     if rng.below(3) == 0 { evc_random::refinement(rng) } else { evc_random::lemmas(rng) }
 }
 
-/// How often each verdict was given, and the number of protocols with a difference.
+/// How often each verdict was given, the number of protocols, and of those with a difference.
 #[derive(Debug, Default)]
 struct Tally {
     verdicts: BTreeMap<String, u64>,
+    protocols: u64,
     differences: u64,
 }
 
@@ -110,6 +111,7 @@ fn compare_with(
     let mut tally = Tally::default();
     for seed in seeds {
         let began = now();
+        tally.protocols += 1;
         let mut protocol = (comparison.generate)(&mut Rng::new(seed));
         protocol.options.extend(options.iter().map(ToString::to_string));
         let input = Input::new(protocol);
@@ -250,7 +252,7 @@ fn laws_hold_for_each_pair_of_features() {
 fn verdicts_on_claims_with_class_arguments_are_true() {
     let tally = compare(0..PROTOCOLS / 2, "arguments", ARGUMENTS);
     assert_eq!(tally.differences, 0, "see above");
-    for claim in ["now", "later", "early"] {
+    for claim in ["now", "later", "early", evc_random::KEY_OF_DATA] {
         for verdict in [relations::VERIFIED, relations::VIOLATED] {
             assert!(tally.verdicts.contains_key(&format!("{claim}: {verdict}")), "{tally:?}");
         }
@@ -466,6 +468,6 @@ fn compare_for_long(folder: &str, comparison: Comparison) {
     // A rare claim takes minutes. A limit in time can only leave its verdict open.
     let tally = compare_with(&["--time", "2"], campaign::seeds(PROTOCOLS), folder, comparison);
     let verdicts: u64 = tally.verdicts.values().sum();
-    println!("{verdicts} verdicts: {tally:#?}");
+    println!("{folder}: {verdicts} verdicts: {tally:#?}");
     assert_eq!(tally.differences, 0, "see above");
 }

@@ -1,6 +1,9 @@
 //! Claims with class arguments whose truth is known, with and without reductions, and with a
 //! supervisor that ends the work.
 
+use evc_random::KEY_OF_DATA;
+use evc_verify::Status;
+
 use super::case::{Case, Compared};
 use super::interruption;
 use super::relations::{VERIFIED, VIOLATED, verdict};
@@ -22,6 +25,11 @@ pub fn truths(case: &Case) -> Compared<Vec<String>> {
             return Err(format!(
                 "{name} is {holds}, but {wrong}{when}; further options: {options:?}"
             ));
+        }
+        if let Status::NotEvaluated(reason) = &all[0].claims[0].status
+            && name == KEY_OF_DATA
+        {
+            return Err(format!("{name} is not evaluated: {reason}"));
         }
         words.push(format!("{name}: {}", verdict(&all[0])));
     }
