@@ -1,5 +1,6 @@
 //! The process of a node that turns from the old version to the new one, by an action.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use evc_interp::{Machine, Message};
 use evc_reference::upgrade::States;
 use evc_runtime::takeover::Takeover;
 use evc_runtime::upgrade::Plan;
-use evc_runtime::{Effects, Fault, FaultKind, Fixed, Header, Loc, Process, Send, Site, Tok, Value};
+use evc_runtime::{Effects, Fault, FaultKind, Fixed, Loc, Process, Send, Site, Tok, Value};
 use evc_search::Faults;
 
 use super::numbering::Numbering;
@@ -25,9 +26,9 @@ pub(crate) struct UpgradingNode {
     machine: Option<Machine>,
     shadow: Option<Machine>,
     token: Token,
-    /// The header of a message that the old version has sent in its last event, that waits at the
-    /// node, and that the new version cannot read. It prevents the takeover.
-    unreadable: Option<Header>,
+    /// Messages of the old version that wait at the node, and that the new version cannot read.
+    /// They prevent the takeover.
+    unreadable: BTreeSet<(Loc, Message)>,
 }
 
 struct Shared {
@@ -77,7 +78,7 @@ impl UpgradingNode {
             machine: upgrade.old.program.at(loc)?,
             shadow: shadow.map(|shadow| shadow.program.at(loc)).transpose()?.flatten(),
             token: if is_first { Token::Here } else { Token::Awaited },
-            unreadable: None,
+            unreadable: BTreeSet::new(),
             shared: Fixed::new(Shared {
                 upgrade: Arc::clone(upgrade),
                 shadow: shadow.cloned(),
@@ -142,7 +143,7 @@ impl UpgradingNode {
             machine.step(received, &mut sent)?;
             let first = fx.sends().len();
             self.sent(sent, fx);
-            self.note_unreadable(&fx.sends()[first..]);
+            self.note_unreadable(&msg, &fx.sends()[first..]);
         }
         let (Some(machine), Some(shadow)) = (&mut self.shadow, &self.shared.shadow) else {
             return Ok(());
@@ -157,30 +158,43 @@ impl UpgradingNode {
         Ok(())
     }
 
-    /// Notes the messages of an event that the new version cannot read.
+    /// Updates the waiting messages that the new version cannot read, after an event.
     ///
     /// A real node refuses the takeover as long as one of them waits there, as a timer or as a
-    /// message to itself. A takeover may directly follow the event, so the node need not remember
-    /// them for longer. If faults are allowed, the takeover has to succeed in some runs, but the
-    /// node does not know when a timer leaves. It then always succeeds, which only adds runs.
-    fn note_unreadable(&mut self, sends: &[Send<Message>]) {
+    /// message to itself. This node forgets a message as soon as it may be gone, which only adds
+    /// runs. It does not see when a timer for another node leaves. So such a timer counts until the
+    /// next event, and not at all if faults are allowed: some takeover has to succeed then.
+    fn note_unreadable(&mut self, handled: &Message, sends: &[Send<Message>]) {
         let Shared { upgrade, faults, .. } = &*self.shared;
-        self.unreadable = None;
+        let mut waiting = std::mem::take(&mut self.unreadable);
+        waiting.retain(|(to, msg)| *to == self.loc && msg != handled);
         for Send { delay_ms, to, msg } in sends {
             if self.stage == Stage::New || upgrade.new.numbering.received(msg).is_some() {
                 continue;
             }
-            let header = upgrade.note_unreadable(msg);
-            if (*delay_ms > 0 || *to == self.loc) && *faults == Faults::Violations {
-                self.unreadable.get_or_insert(header);
+            upgrade.note_unreadable(msg);
+            if *to == self.loc || *delay_ms > 0 && *faults == Faults::Violations {
+                waiting.insert((*to, msg.clone()));
             }
         }
+        if *faults == Faults::Allowed {
+            // A step that faults uses up its message, but cannot change the node.
+            waiting.retain(|(_, msg)| !self.faults_on(msg));
+        }
+        self.unreadable = waiting;
+    }
+
+    /// Whether the process would fault on a message.
+    fn faults_on(&self, msg: &Message) -> bool {
+        let both = self.machine.clone().zip(self.numbering().received(msg));
+        both.is_some_and(|(mut machine, msg)| machine.step(msg, &mut Effects::new()).is_err())
     }
 
     /// Turns to the new version, with the state of the old one if there is one.
     fn take_over(&mut self, has_state: bool) -> Result<States, Fault> {
         let Shared { upgrade, shadow, .. } = &*self.shared;
-        if let Some(header) = &self.unreadable {
+        if let Some((_, msg)) = self.unreadable.first() {
+            let header = upgrade.old_header(msg);
             return Err(refusal(format_args!(
                 "this version cannot read the `{header}` that waits at the node; keep that message \
                  whole for one more version"

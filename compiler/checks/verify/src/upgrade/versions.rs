@@ -162,13 +162,18 @@ impl Upgrade {
         self.upgraded.clone()
     }
 
-    /// Notes a message of an old node that new ones cannot read. Returns the header that
-    /// the old version gives it.
-    pub(super) fn note_unreadable(&self, msg: &Message) -> Header {
+    /// Notes a message of an old node that new ones cannot read.
+    pub(super) fn note_unreadable(&self, msg: &Message) {
         let header = self.schema().header(msg).clone();
-        let Some(own) = self.twins.get(&header) else { return header };
-        self.sent_twins.lock().unwrap_or_else(PoisonError::into_inner).insert(header);
-        own.clone()
+        if self.twins.contains_key(&header) {
+            self.sent_twins.lock().unwrap_or_else(PoisonError::into_inner).insert(header);
+        }
+    }
+
+    /// The header that the old version gives a message.
+    pub(super) fn old_header(&self, msg: &Message) -> Header {
+        let header = self.schema().header(msg).clone();
+        self.twins.get(&header).cloned().unwrap_or(header)
     }
 
     /// Notes why observations cannot be trusted.
