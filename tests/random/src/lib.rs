@@ -23,6 +23,7 @@ pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
 pub use proofs::{Proof, proof};
 pub use protocols::additions::{add_keyed_calls, add_local};
+pub use protocols::bare::bare;
 pub use protocols::keyed::{KEY_OF_DATA, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};

@@ -7,6 +7,7 @@ use crate::bodies::Body;
 use crate::claims::Claims;
 
 pub mod additions;
+pub mod bare;
 pub mod keyed;
 pub mod leases;
 pub mod reducible;

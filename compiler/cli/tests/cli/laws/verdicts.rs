@@ -58,6 +58,8 @@ struct Comparison {
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
+const UPGRADES: Comparison =
+    Comparison { generate: evc_random::bare, compare: relations::check_upgrades };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
@@ -226,12 +228,18 @@ fn no_run_has_what_never_happens() {
 #[test]
 #[ignore = "long"]
 fn each_law_compares_a_violation() {
-    let tally = compare(0..4 * PROTOCOLS, "laws", RELATIONS);
-    assert_eq!(tally.differences, 0, "see above");
-    for law in LAWS {
-        let compared = format!("{}: {}", law.name, relations::VIOLATED);
-        assert!(tally.verdicts.contains_key(&compared), "{compared}: {tally:?}");
+    let folder = std::env::temp_dir().join(format!("evc-laws-{}", std::process::id()));
+    let mut missing: Vec<&str> = LAWS.iter().map(|law| law.name).collect();
+    for seed in 0..8 * PROTOCOLS {
+        let input = Input::new(contexts::protocol(&mut Rng::new(seed)));
+        let drawn = relations::draw(&input, seed);
+        let case = Case::new(input, seed, &folder.join(seed.to_string()));
+        let compared = relations::check_some(&case, |at| missing.contains(&drawn[at].0.name));
+        let words = compared.unwrap_or_else(|difference| panic!("seed {seed}: {difference}"));
+        missing.retain(|law| !words.contains(&format!("{law}: {}", relations::VIOLATED)));
     }
+    assert!(missing.is_empty(), "these laws compare no violation: {missing:?}");
+    fs::remove_dir_all(folder).expect("the files are there");
 }
 
 #[test]
@@ -425,6 +433,12 @@ fn unreached_for_long() {
 #[ignore = "campaign"]
 fn laws_for_long() {
     compare_for_long("laws-for-long", RELATIONS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn upgrades_for_long() {
+    compare_for_long("upgrades-for-long", UPGRADES);
 }
 
 #[test]

@@ -41,6 +41,10 @@ pub struct Law {
 /// The law that few claims fall under.
 pub const LIAR: Law = Law { name: "a liar", instance: liar };
 
+pub const UNCHANGED: Law =
+    Law { name: "an upgrade without change", instance: upgrade_without_change };
+pub const GROWTH: Law = Law { name: "a message that grows", instance: growth };
+
 pub const LAWS: [Law; 21] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
@@ -58,11 +62,11 @@ pub const LAWS: [Law; 21] = [
     Law { name: "mixed runs", instance: mixed_runs },
     Law { name: "a limit", instance: limit },
     Law { name: "a goal", instance: goal },
-    Law { name: "an upgrade without change", instance: upgrade_without_change },
+    UNCHANGED,
     Law { name: "an upgrade at once", instance: upgrade_at_once },
     Law { name: "an upgrade that waits", instance: upgrade_that_waits },
     Law { name: "an upgrade of another copy", instance: upgrade_of_another_copy },
-    Law { name: "a message that grows", instance: growth },
+    GROWTH,
 ];
 
 pub fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
@@ -258,6 +262,10 @@ fn upgrade_of_another_copy(input: &Input, rng: &mut Rng) -> Option<Instance> {
 /// An appended constructor or field changes no verdict, unless nodes without it miss values
 /// with it. The same holds for the way back.
 fn growth(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // No message can grow if one contains others.
+    if input.protocol.specification.contains(" * Msg") {
+        return None;
+    }
     let variants::Growth { old, new, is_lossy } =
         variants::grown(&input.protocol.specification, rng);
     let (old, new) = if rng.below(3) == 0 { (new, old) } else { (old, new) };

@@ -7,7 +7,7 @@ use evc_verify::{Conclusion, End, Findings, Found};
 
 use super::case::{Case, Compared};
 use super::input::Input;
-use super::laws::{Instance, LAWS, LIAR, Law, Relation};
+use super::laws::{GROWTH, Instance, LAWS, LIAR, Law, Relation, UNCHANGED};
 use super::verification::Verification;
 use super::witnesses::{follows_from_further_lies, has_more_places};
 use super::{contexts, interruption};
@@ -35,9 +35,25 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
 
 /// The same for those of the laws whose indices meet a condition.
 pub fn check_some(case: &Case, is_wanted: impl Fn(usize) -> bool) -> Compared<Vec<String>> {
-    let mut words = Vec::new();
     let drawn = draw(&case.input, case.seed).into_iter().enumerate();
-    for (at, (law, instance)) in drawn.filter(|(at, _)| is_wanted(*at)) {
+    check_instances(case, drawn.filter(|(at, _)| is_wanted(*at)))
+}
+
+/// The same for the two laws of upgrades that need a claim which depends on little else: on a
+/// deadline, or on a value that one version cannot express.
+pub fn check_upgrades(case: &Case) -> Compared<Vec<String>> {
+    let rng = &mut Rng::new(!case.seed);
+    let instance = |law: Law| Some((law, (law.instance)(&case.input, rng)?));
+    check_instances(case, [UNCHANGED, GROWTH].into_iter().filter_map(instance).enumerate())
+}
+
+/// The same for some instances, each with its index and its law.
+fn check_instances(
+    case: &Case,
+    instances: impl IntoIterator<Item = (usize, (Law, Instance))>,
+) -> Compared<Vec<String>> {
+    let mut words = Vec::new();
+    for (at, (law, instance)) in instances {
         let Instance { first, second, relation } = instance;
         let first = case.variant(first, &format!("{at}-first"));
         let second = case.variant(second, &format!("{at}-second"));
