@@ -39,7 +39,8 @@ pub fn bare(rng: &mut Rng) -> Protocol {
     };
     if rng.below(2) == 0 {
         add_leases(&mut protocol, rng);
-        let claim = "class Early = (\\slf. \\n. \\l. {l.holds}) o (release'base, Leases'memory) ;;\n\
+        let claim = "class Early = (\\slf. \\n. \\l. {l.holds}) o \
+                     (release'base, Leases'memory) ;;\n\
                      let timely = forall e : Event. forall early : Bool.\n\
                      Early observes early @ e => !early ;;\n\
                      guarantee timely\n";
