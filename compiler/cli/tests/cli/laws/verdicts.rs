@@ -58,6 +58,8 @@ struct Comparison {
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
+const UPGRADES: Comparison =
+    Comparison { generate: evc_random::bare, compare: relations::check_upgrades };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
@@ -87,10 +89,11 @@ fn with_proof(rng: &mut Rng) -> Protocol {
     if rng.below(3) == 0 { evc_random::refinement(rng) } else { evc_random::lemmas(rng) }
 }
 
-/// How often each verdict was given, and the number of protocols with a difference.
+/// How often each verdict was given, the number of protocols, and of those with a difference.
 #[derive(Debug, Default)]
 struct Tally {
     verdicts: BTreeMap<String, u64>,
+    protocols: u64,
     differences: u64,
 }
 
@@ -110,6 +113,7 @@ fn compare_with(
     let mut tally = Tally::default();
     for seed in seeds {
         let began = now();
+        tally.protocols += 1;
         let mut protocol = (comparison.generate)(&mut Rng::new(seed));
         protocol.options.extend(options.iter().map(ToString::to_string));
         let input = Input::new(protocol);
@@ -224,12 +228,18 @@ fn no_run_has_what_never_happens() {
 #[test]
 #[ignore = "long"]
 fn each_law_compares_a_violation() {
-    let tally = compare(0..4 * PROTOCOLS, "laws", RELATIONS);
-    assert_eq!(tally.differences, 0, "see above");
-    for law in LAWS {
-        let compared = format!("{}: {}", law.name, relations::VIOLATED);
-        assert!(tally.verdicts.contains_key(&compared), "{compared}: {tally:?}");
+    let folder = std::env::temp_dir().join(format!("evc-laws-{}", std::process::id()));
+    let mut missing: Vec<&str> = LAWS.iter().map(|law| law.name).collect();
+    for seed in 0..8 * PROTOCOLS {
+        let input = Input::new(contexts::protocol(&mut Rng::new(seed)));
+        let drawn = relations::draw(&input, seed);
+        let case = Case::new(input, seed, &folder.join(seed.to_string()));
+        let compared = relations::check_some(&case, |at| missing.contains(&drawn[at].0.name));
+        let words = compared.unwrap_or_else(|difference| panic!("seed {seed}: {difference}"));
+        missing.retain(|law| !words.contains(&format!("{law}: {}", relations::VIOLATED)));
     }
+    assert!(missing.is_empty(), "these laws compare no violation: {missing:?}");
+    fs::remove_dir_all(folder).expect("the files are there");
 }
 
 #[test]
@@ -250,7 +260,7 @@ fn laws_hold_for_each_pair_of_features() {
 fn verdicts_on_claims_with_class_arguments_are_true() {
     let tally = compare(0..PROTOCOLS / 2, "arguments", ARGUMENTS);
     assert_eq!(tally.differences, 0, "see above");
-    for claim in ["now", "later", "early"] {
+    for claim in ["now", "later", "early", evc_random::KEY_OF_DATA] {
         for verdict in [relations::VERIFIED, relations::VIOLATED] {
             assert!(tally.verdicts.contains_key(&format!("{claim}: {verdict}")), "{tally:?}");
         }
@@ -427,6 +437,12 @@ fn laws_for_long() {
 
 #[test]
 #[ignore = "campaign"]
+fn upgrades_for_long() {
+    compare_for_long("upgrades-for-long", UPGRADES);
+}
+
+#[test]
+#[ignore = "campaign"]
 fn deadlines_for_long() {
     compare_for_long("deadlines-for-long", DEADLINES);
 }
@@ -466,6 +482,6 @@ fn compare_for_long(folder: &str, comparison: Comparison) {
     // A rare claim takes minutes. A limit in time can only leave its verdict open.
     let tally = compare_with(&["--time", "2"], campaign::seeds(PROTOCOLS), folder, comparison);
     let verdicts: u64 = tally.verdicts.values().sum();
-    println!("{verdicts} verdicts: {tally:#?}");
+    println!("{folder}: {verdicts} verdicts: {tally:#?}");
     assert_eq!(tally.differences, 0, "see above");
 }
