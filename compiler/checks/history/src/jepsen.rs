@@ -2,7 +2,8 @@
 //!
 //! `maps` and `log` find the entries of a text. `exchange` joins each invocation with its
 //! completion, `keys` finds out whether values have keys, and `meaning` makes the calls. A step
-//! that cannot account for a part of a call fails: a verdict on the rest could be wrong.
+//! that cannot account for a part of a call fails: a verdict on the rest could be wrong. So
+//! `mention` finds the parts of entries in a log's other lines, and `unread` accounts for them.
 
 mod entry;
 mod exchange;
@@ -10,6 +11,7 @@ mod keys;
 mod log;
 mod maps;
 mod meaning;
+mod mention;
 mod unread;
 
 use std::borrow::Cow;

@@ -1,11 +1,24 @@
 //! Entries: invocations and completions, as they are written.
 
 use super::Mistake;
-use crate::call::Process;
+use crate::call::{Object, Process};
 use crate::edn::{Value, quoted};
 
 /// The name of the process that causes faults. It has no calls, whatever its entries say.
 pub const NEMESIS: &str = "nemesis";
+
+/// The functions of all objects.
+pub fn functions() -> impl Iterator<Item = &'static str> {
+    [Object::Register, Object::Store, Object::Queue]
+        .into_iter()
+        .flat_map(Object::functions)
+        .copied()
+}
+
+/// Whether a function has a result and no argument.
+pub fn is_query(function: &str) -> bool {
+    matches!(function, "read" | "get" | "dequeue")
+}
 
 /// The `:type` of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

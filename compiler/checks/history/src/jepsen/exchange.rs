@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Mistake;
-use super::entry::{Entry, Kind};
+use super::entry::{Entry, Kind, is_query};
 use crate::call::{Moment, Process};
 use crate::edn::{Value, quoted};
 
@@ -26,7 +26,7 @@ impl Exchange {
 
     /// Whether the call has a result and no argument.
     pub fn is_query(&self) -> bool {
-        matches!(&*self.invocation.function, "read" | "get" | "dequeue")
+        is_query(&self.invocation.function)
     }
 
     /// The value of the invocation, unless it is `nil`.

@@ -7,8 +7,9 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-use super::entry::{Entries, Entry, Kind, NEMESIS};
-use super::unread::{OpenCalls, bare, check_unread, functions};
+use super::entry::{Entries, Entry, Kind, NEMESIS, functions};
+use super::mention::Line;
+use super::unread::{Clients, Invocation, bare, check_unread};
 use super::{Mistake, maps};
 use crate::call::Process;
 use crate::edn::{self, Notation, Unreadable, Value, quoted};
@@ -21,6 +22,7 @@ static HEAD: LazyLock<Regex> = LazyLock::new(|| {
 
 /// The parts of a line that has an entry.
 struct Head<'t> {
+    prefix: &'t str,
     process: &'t str,
     kind: &'t str,
     function: Option<&'t str>,
@@ -29,8 +31,8 @@ struct Head<'t> {
 
 pub fn entries(log: &str) -> Result<Entries, Mistake> {
     let mut entries = Entries::default();
-    let mut clients = BTreeSet::new();
-    let mut open = OpenCalls::default();
+    let mut names = BTreeSet::new();
+    let mut clients = Clients::default();
     let mut rest = log;
     // Jepsen's analysis quotes entries as maps. They are indented, and follow its other lines.
     let mut follows_prose = false;
@@ -45,11 +47,10 @@ pub fn entries(log: &str) -> Result<Entries, Mistake> {
             return Err(Mistake::new(line, "expected a line of Jepsen's log, found a map")
                 .help("write all entries in one form, and no other text before a first map"));
         }
-        let head = head(text, &clients);
+        let head = head(text, &names);
         follows_prose = head.is_none();
         let Some(head) = head else {
-            check_unread(text, line)?;
-            open.skip(text, line);
+            clients.skip(Line { number: line, text })?;
             entries.skipped += 1;
             continue;
         };
@@ -58,15 +59,17 @@ pub fn entries(log: &str) -> Result<Entries, Mistake> {
             entries.skipped += 1;
             continue;
         }
-        if head.kind == "invoke" {
-            clients.insert(head.process);
-            open.invoke(head.process);
-        } else {
-            open.complete(head.process);
+        let entry = entry(&head, line)?;
+        match head.function {
+            Some(function) if entry.kind == Kind::Invoke => {
+                names.insert(head.process);
+                clients.invoke(head.process, Invocation { line, prefix: head.prefix, function })?;
+            }
+            _ => clients.complete(head.process, entry.kind, line)?,
         }
-        entries.all.push(entry(&head, line)?);
+        entries.all.push(entry);
     }
-    open.end()?;
+    clients.end()?;
     Ok(entries)
 }
 
@@ -76,6 +79,7 @@ fn head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
     HEAD.captures_iter(text).find_map(|found| {
         let process = found.get(1)?;
         let head = Head {
+            prefix: &text[..process.start()],
             process: process.as_str(),
             kind: found.get(2)?.as_str(),
             function: found.get(3).map(|function| function.as_str()),

@@ -1,7 +1,7 @@
 //! Histories that are maps in EDN or objects in JSON, in one list or one after the other.
 
 use super::Mistake;
-use super::entry::{Entries, Entry, Kind, NEMESIS};
+use super::entry::{Entries, Entry, Kind, NEMESIS, is_query};
 use crate::call::Process;
 use crate::edn::{self, Notation, Unreadable, Value, blank, quoted};
 
@@ -114,5 +114,11 @@ fn entry(map: Value, line: usize) -> Result<Option<Entry>, Mistake> {
         None => return Err(no_keyword("f")),
     };
     let key = member("key")?.filter(|key| *key != Value::Nil);
-    Ok(Some(Entry { line, process, kind, function, key, value: member("value")? }))
+    let mut value = member("value")?;
+    // A writer may leave out `nil`. But a member that Jepsen does not have may be the result.
+    let is_usual = |(key, _): &(Value, Value)| matches!(key.name(), Some("time" | "index"));
+    if kind == Kind::Ok && is_query(&function) && members.iter().all(is_usual) {
+        value.get_or_insert(Value::Nil);
+    }
+    Ok(Some(Entry { line, process, kind, function, key, value }))
 }

@@ -1,12 +1,14 @@
 //! The text of a log that is not read, and the signs of a call in it.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 use std::sync::LazyLock;
 
 use regex::Regex;
 
 use super::Mistake;
-use crate::call::Object;
+use super::entry::{Kind, NEMESIS, functions};
+use super::mention::{Form, Line, Mention, mentions};
 use crate::edn::quoted;
 
 /// The remains of a call: a type, or a number and a word, before the function of an object. Unless
@@ -23,14 +25,6 @@ static TRACE: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&call).expect("the pattern is valid")
 });
 
-/// The functions of all objects.
-pub fn functions() -> impl Iterator<Item = &'static str> {
-    [Object::Register, Object::Store, Object::Queue]
-        .into_iter()
-        .flat_map(Object::functions)
-        .copied()
-}
-
 /// Fails if a text that is not read seems to have a call.
 pub fn check_unread(text: &str, line: usize) -> Result<(), Mistake> {
     if !text.is_empty() && TRACE.is_match(text) { Err(mistake(text, line)) } else { Ok(()) }
@@ -42,52 +36,136 @@ fn mistake(text: &str, line: usize) -> Mistake {
         .help("write each call on a line of its own, as in `0 :ok :read 1`, or remove this text")
 }
 
-/// The processes with an open call, each with the first skipped line that may be its completion.
+/// The state of each client, by which a mention is either a quotation or an entry that is lost.
 ///
-/// A call without a completion fits any order. So such a line is an error if no entry completes
-/// the call. Otherwise the line has only quoted it.
+/// A log may quote an entry before or after the line that has it. So a mention that would begin or
+/// end a call is an error only if no entry does so before the next such mention, or before the end.
 #[derive(Default)]
-pub struct OpenCalls<'t>(BTreeMap<&'t str, Option<Mistake>>);
+pub struct Clients<'t> {
+    all: BTreeMap<&'t str, Client<'t>>,
+    /// The lines that were skipped since the latest entry.
+    skipped: Vec<Line<'t>>,
+    /// The number of the line of the latest entry.
+    latest: Option<usize>,
+    /// For each function, the latest completion whose process is lost.
+    anonymous: BTreeMap<String, Line<'t>>,
+}
 
-impl<'t> OpenCalls<'t> {
-    pub fn invoke(&mut self, process: &'t str) {
-        self.0.insert(bare(process), None);
+#[derive(Default)]
+struct Client<'t> {
+    open: Option<Invocation<'t>>,
+    /// Whether its latest entry is an `:info`, after which Jepsen gives it no more calls.
+    has_crashed: bool,
+    /// The first line since its latest entry that would end its open call, or else begin one.
+    suspect: Option<Line<'t>>,
+}
+
+/// The parts of an invocation that the line of its completion has, too.
+pub struct Invocation<'t> {
+    pub line: usize,
+    /// The text before the process.
+    pub prefix: &'t str,
+    pub function: &'t str,
+}
+
+impl<'t> Clients<'t> {
+    pub fn invoke(&mut self, process: &'t str, call: Invocation<'t>) -> Result<(), Mistake> {
+        self.end_passage()?;
+        self.latest = Some(call.line);
+        self.all.insert(bare(process), Client { open: Some(call), ..Client::default() });
+        Ok(())
     }
 
-    pub fn complete(&mut self, process: &'t str) {
-        self.0.remove(bare(process));
-    }
-
-    /// Looks for completions in a skipped line, whatever is between its words.
-    pub fn skip(&mut self, text: &str, line: usize) {
-        if self.0.is_empty() {
-            return;
+    pub fn complete(&mut self, process: &'t str, kind: Kind, line: usize) -> Result<(), Mistake> {
+        self.end_passage()?;
+        self.latest = Some(line);
+        if let Some(client) = self.all.get_mut(bare(process)).filter(|it| it.open.is_some()) {
+            *client = Client { has_crashed: kind == Kind::Info, ..Client::default() };
         }
-        let words = text.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
-        let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
-        let is_end = |word: &str| ["ok", "fail"].iter().any(|it| word.eq_ignore_ascii_case(it));
-        let is_function = |word: &str| functions().any(|it| word.eq_ignore_ascii_case(it));
-        let types = words.windows(2).filter(|two| two[0] == "type");
-        let types = Vec::from_iter(types.map(|two| two[1]));
-        // A map over several lines may have its type in another one.
-        let is_map = [":process", "\"process\""].iter().any(|key| text.contains(key))
-            && (types.is_empty() || types.into_iter().any(is_end));
-        for at in 0..words.len() {
-            let process = match words[at..] {
-                ["process", process, ..] if is_map => process,
-                [process, kind, function, ..] if is_end(kind) && is_function(function) => process,
-                _ => continue,
-            };
-            if let Some(first) = self.0.get_mut(process) {
-                first.get_or_insert_with(|| mistake(text, line));
+        Ok(())
+    }
+
+    /// Takes a line that has no entry.
+    pub fn skip(&mut self, line: Line<'t>) -> Result<(), Mistake> {
+        check_unread(line.text, line.number)?;
+        // A number right after an entry may be the rest of its value.
+        let is_number = line.text.trim().trim_start_matches('.').parse::<u64>().is_ok();
+        if is_number && self.latest == Some(line.number - 1) {
+            return Err(lost(line));
+        }
+        self.skipped.push(line);
+        Ok(())
+    }
+
+    /// Fails if a mention has remained without its entry.
+    pub fn end(mut self) -> Result<(), Mistake> {
+        self.end_passage()?;
+        let suspect = |client: &Client<'t>| {
+            let anonymous = client.open.as_ref().and_then(|call| {
+                self.anonymous.get(call.function).filter(|line| line.number > call.line)
+            });
+            client.suspect.or(anonymous.copied())
+        };
+        let suspects = self.all.values().filter(|client| !client.has_crashed).filter_map(suspect);
+        suspects.min_by_key(|line| line.number).map_or(Ok(()), |line| Err(lost(line)))
+    }
+
+    fn end_passage(&mut self) -> Result<(), Mistake> {
+        if self.skipped.is_empty() {
+            return Ok(());
+        }
+        mentions(&take(&mut self.skipped)).into_iter().try_for_each(|mention| self.add(&mention))
+    }
+
+    fn add(
+        &mut self,
+        &Mention { line, form, is_in_analysis }: &Mention<'t>,
+    ) -> Result<(), Mistake> {
+        let open = |process: &str| self.all.get(process).and_then(|client| client.open.as_ref());
+        let (process, is_invocation) = match form {
+            // Even the analysis may have a result that the log has lost.
+            Form::Completion(process) if open(process).is_some() => (process, false),
+            _ if is_in_analysis => return Ok(()),
+            Form::Completion(process) => (process, false),
+            Form::Invocation(process) if process != NEMESIS => (process, true),
+            Form::CutType(process)
+                if process.parse::<i64>().is_ok() || self.all.contains_key(process) =>
+            {
+                return Err(lost(line));
             }
+            Form::LastWord { process, prefix }
+                if open(process).is_some_and(|call| call.may_share(prefix)) =>
+            {
+                (process, false)
+            }
+            Form::Anonymous { function } => {
+                self.anonymous.insert(function.to_ascii_lowercase(), line);
+                return Ok(());
+            }
+            Form::Invocation(_) | Form::CutType(_) | Form::LastWord { .. } => return Ok(()),
+        };
+        let client = self.all.entry(process).or_default();
+        if is_invocation == client.open.is_none() {
+            client.suspect.get_or_insert(line);
+            return Ok(());
         }
+        // The client is back in its state, so no later entry can stand for the first mention.
+        client.suspect.map_or(Ok(()), |first| Err(lost(first)))
     }
+}
 
-    /// Fails if a skipped line may be the completion of a call that is still open.
-    pub fn end(self) -> Result<(), Mistake> {
-        self.0.into_values().flatten().min_by_key(|mistake| mistake.line).map_or(Ok(()), Err)
+impl Invocation<'_> {
+    /// Whether a text may stand before the process of its completion: it has no letters, or those
+    /// of the invocation's own prefix.
+    fn may_share(&self, prefix: &str) -> bool {
+        let letters = |text: &str| String::from_iter(text.chars().filter(|c| c.is_alphabetic()));
+        let found = letters(prefix);
+        found.is_empty() || found == letters(self.prefix)
     }
+}
+
+fn lost(line: Line<'_>) -> Mistake {
+    mistake(line.text, line.number)
 }
 
 /// A process without the colon of a keyword and the quotes of a string.

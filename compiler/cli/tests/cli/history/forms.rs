@@ -202,11 +202,46 @@ fn a_skipped_line_does_not_hide_a_completion() {
         "INFO x - {:process 1, :type :ok, :f :read, :value 2}",
         r#"INFO x - {"type":"ok","f":"read","value":2,"process":1}"#,
         "INFO x - {:type :ok, :f :read, :value 2,\n :process 1}",
+        "INFO x - process=1 type=ok f=read value=2",
+        "INFO x - {:type :ok, :f :read, :value 2, :proc",
+        "INFO x - {:process 1, :ty",
+        "1 :o",
+        "1 :",
+        "INFO x\n1",
+        "1\n:ok\n:read 2",
+        "1 :ok :read 1\n2",
+        "INFO x - 1,ok,read,2\nINFO x - 1,invoke,read,nil\n1 :ok :read 1",
     ];
     for end in ends {
         let report = register(&format!("{start}{end}\n"));
         assert!(report.starts_with("error: ") && report.contains("looks like a call"), "{report}");
     }
+}
+
+#[test]
+fn skipped_lines_do_not_hide_a_call() {
+    let start = calls(&[update("write", "1")]) + "INFO more\n";
+    let invocation = "{:process 0, :type :invoke, :f :read, :value nil}";
+    let completion = "{:process 0, :type :ok, :f :read, :value 2}";
+    let ends = [
+        format!(" {invocation}\n {completion}"),
+        format!(" [{invocation} {completion}]\n{}", calls(&[["read", "nil", "1"]])),
+        format!("INFO {{:op {invocation}}}\n:nemesis :info :stop nil\nINFO {{:op {completion}}}"),
+        "0\n:invoke\n:write 2".to_owned(),
+        "2 :inv".to_owned(),
+    ];
+    for end in ends {
+        let report = register(&format!("{start}{end}\n"));
+        assert!(report.starts_with("error: -:4: ") && report.contains("like a call"), "{report}");
+    }
+}
+
+#[test]
+fn a_map_may_leave_out_a_result_that_is_nil() {
+    let read = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :time 5}\n";
+    let write = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write}\n";
+    assert!(register(&format!("{read}{write}")).starts_with("-: linearizable"));
+    assert!(register(&format!("{write}{read}")).starts_with("-:4: not linearizable"));
 }
 
 #[test]
@@ -218,6 +253,9 @@ fn prose_and_quotations_are_no_calls() {
         "INFO 3 ok read responses",
         "INFO x - {:process 1, :type :invoke, :f :read, :value nil}",
         "INFO x - {:process 1, :type :ok, :f :read, :value 1}\n1 :ok :read 1",
+        "1 :info :read nil\nWARN crashed in {:process 1, :type :invoke, :f :read}",
+        "INFO x - waiting for worker 1",
+        "INFO x - {:ops [{:process 0, :type :invoke}\n {:process 0, :type :ok}],\n :valid? true}",
     ];
     for end in ends {
         let report = register(&format!("{start}{end}\n"));

@@ -1,5 +1,7 @@
 //! The forms in which a history is written. Some are chosen for the file, and others for each line.
 
+use std::collections::BTreeMap;
+
 use evc_api::history::Object;
 use evc_runtime::rng::Rng;
 
@@ -65,8 +67,36 @@ const OTHER_LOG: &[&str] = &[
     "WARN [2025-03-01 12:00:00,000] jepsen worker 0 - Process 0 crashed",
     "INFO  jepsen.db - client 0 failed :fail read timed out",
     "WARN  retry 9999 fail write to n1",
+    "INFO  jepsen.core - {:configs ({:pending [{:process 0, :type :invoke, :f :read}],\n  \
+     :last-op {:process 9999,\n   :type :invoke,\n   :f :write}}),\n :valid? true}",
+    "INFO  jepsen.core - Running test:\n {:concurrency 1\n  :generator {:type :invoke, :f :read}}",
+    "INFO  jepsen.db - {:process 0, :node \"n1\"} has failed to invoke read",
+    "java.net.SocketTimeoutException: Read timed out\n\tat jepsen.Client.invoke(client.clj:1)",
+    "==========",
     "",
 ];
+
+/// A form of an entry in a log that evc does not read.
+#[derive(Clone, Copy)]
+enum Disguise {
+    /// A map on an indented line, after a line of prose.
+    Indented,
+    /// A map after the prefix of a logger.
+    Prefixed,
+    /// A map within another one.
+    Nested,
+    /// A line with line breaks between its parts.
+    Split,
+    /// A line that ends within its type.
+    CutLine,
+    /// A map that ends within its type.
+    CutMap,
+}
+
+/// The disguises of any entry, and those of a completion whose invocation is read.
+const WHOLE: [Disguise; 4] =
+    [Disguise::Indented, Disguise::Prefixed, Disguise::Nested, Disguise::Split];
+const CUT: [Disguise; 2] = [Disguise::CutLine, Disguise::CutMap];
 
 /// Members that evc does not use.
 const UNUSED_EDN: &[&str] = &[
@@ -139,6 +169,9 @@ impl Writer<'_> {
         // A stray line may have another notation than its file.
         let stray = one_in(10, self.rng).then(|| self.rng.below(self.run.entries.len() as u64));
         self.may_be_refused |= stray.is_some();
+        let has_disguise = notation == Notation::Log && one_in(3, self.rng);
+        let disguises = if has_disguise { self.disguises() } else { BTreeMap::new() };
+        self.may_be_refused |= has_disguise;
         let mut lines = Vec::new();
         for (entry, number) in self.run.entries.iter().zip(0..) {
             self.notation = notation;
@@ -153,7 +186,16 @@ impl Writer<'_> {
             if stray == Some(number) {
                 self.notation = *pick(&[Notation::Edn, Notation::Json, Notation::Log], self.rng);
             }
+            if let Some(disguise) = disguises.get(&(entry.call, entry.is_invocation)) {
+                lines.push(self.disguised(*entry, *disguise));
+                continue;
+            }
             lines.push(self.line(*entry));
+            // A client may quote an entry, before or after Jepsen logs it.
+            if notation == Notation::Log && one_in(10, self.rng) {
+                let at = lines.len() - self.rng.below(2) as usize;
+                lines.insert(at, self.disguised(*entry, Disguise::Prefixed));
+            }
         }
         let end = self.any(["\n", "\n", "\r\n", "\r"]);
         let text = if notation == Notation::Log || one_in(2, self.rng) {
@@ -162,6 +204,47 @@ impl Writer<'_> {
             format!("[{}{end}]", lines.join(&format!(",{end}")))
         };
         self.any(["", "", "\u{feff}"]) + &text + &self.any(["", &*end])
+    }
+
+    /// The disguises of one call, by the call and whether the entry is its invocation.
+    fn disguises(&mut self) -> BTreeMap<(usize, bool), Disguise> {
+        let call = self.rng.below(self.run.calls.len() as u64) as usize;
+        let invocation = ((call, true), *pick(&WHOLE, self.rng));
+        let completion = ((call, false), *pick(&WHOLE, self.rng));
+        match (self.run.calls[call].outcome, self.rng.below(4)) {
+            (Outcome::Info | Outcome::Open, _) | (_, 0) => [invocation].into(),
+            (_, 1) => [invocation, completion].into(),
+            (_, 2) => [completion].into(),
+            _ => [((call, false), *pick(&CUT, self.rng))].into(),
+        }
+    }
+
+    fn disguised(&mut self, entry: Entry, disguise: Disguise) -> String {
+        self.notation = match disguise {
+            Disguise::Split | Disguise::CutLine => Notation::Log,
+            _ => *pick(&[Notation::Edn, Notation::Json], self.rng),
+        };
+        let parts = self.parts(entry);
+        let key = self.run.calls[entry.call].key.to_string();
+        let [process, kind, ..] = &parts;
+        match disguise {
+            Disguise::Indented => format!("INFO  more\n {}", self.map(&parts, &key)),
+            Disguise::Prefixed => format!("DEBUG client - {}", self.map(&parts, &key)),
+            Disguise::Nested => format!("DEBUG client - {{:op {}}}", self.map(&parts, &key)),
+            Disguise::Split => {
+                let gaps = ["\n", "\n  ", "\n", " "];
+                parts.iter().flat_map(|part| [part.as_str(), *pick(&gaps, self.rng)]).collect()
+            }
+            Disguise::CutLine => {
+                let start = self.any(["", "INFO  jepsen.util - "]);
+                format!("{start}{process}\t{}", &kind[..2])
+            }
+            Disguise::CutMap => {
+                let colon = if self.notation == Notation::Json { ":" } else { " " };
+                let [first, second] = ["process", "type"].map(|name| self.keyword(name) + colon);
+                format!("DEBUG client - {{{first}{process}, {second}{}", &kind[..2])
+            }
+        }
     }
 
     fn nil(&self) -> String {
@@ -255,7 +338,8 @@ impl Writer<'_> {
         self.sequence(&[&version, &value])
     }
 
-    fn line(&mut self, Entry { call, is_invocation }: Entry) -> String {
+    /// The process, the type, the function and the value of an entry.
+    fn parts(&mut self, Entry { call, is_invocation }: Entry) -> [String; 4] {
         let call = &self.run.calls[call];
         let kind = match call.outcome {
             _ if is_invocation => "invoke",
@@ -293,13 +377,18 @@ impl Writer<'_> {
         if kind == "ok" && is_update && has_argument && !is_json && one_in(6, self.rng) {
             value = self.keyword("ok");
         }
-        let mut parts = [process, self.keyword(kind), self.keyword(function), value];
+        [process, self.keyword(kind), self.keyword(function), value]
+    }
+
+    fn line(&mut self, entry: Entry) -> String {
+        let mut parts = self.parts(entry);
+        let key = self.run.calls[entry.call].key.to_string();
         if self.has_colours && one_in(3, self.rng) {
             let part = &mut parts[self.rng.below(4) as usize];
             *part = format!("\x1b[1;31m{part}\x1b[0m");
         }
         let line = match self.notation {
-            Notation::Log => self.log(&parts, is_invocation),
+            Notation::Log => self.log(&parts, entry.is_invocation),
             Notation::Edn | Notation::Json => self.map(&parts, &key),
         };
         if self.has_colours && one_in(3, self.rng) { format!("\x1b[32m{line}\x1b[m") } else { line }
