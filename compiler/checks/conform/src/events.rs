@@ -159,12 +159,16 @@ impl<'a> Grouping<'a> {
             let mut earlier = objects.iter().take(at).filter(|inner| inner.key.is_none());
             around.has(path) || earlier.any(|inner| inner.object.has(path))
         };
+        let is_hidden = |path: &str, except: &str| {
+            let keyless = objects.iter().filter(|inner| inner.key.is_none());
+            keyless.map(|inner| &inner.object).chain([around]).any(|it| it.hides(path, except))
+        };
         let is_kept = |(at, inner): (usize, &InnerObject)| {
             let Some(key) = &inner.key else { return true };
             let is_merged = match naming {
                 Naming::Listed { .. } if is_read(key) => false,
                 Naming::Listed { paths, state } => paths.iter().chain(state).any(|path| {
-                    inner.object.has(path) && !is_given(path, at) && !around.hides(path, key)
+                    inner.object.has(path) && !is_given(path, at) && !is_hidden(path, key)
                 }),
                 Naming::Unlisted | Naming::Nameless => !is_named && gives_name(inner),
             };

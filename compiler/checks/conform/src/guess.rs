@@ -27,6 +27,11 @@ pub enum Reading {
     },
     /// The keys of the object in the value of this key are keys of the line.
     Merged(String),
+    /// An inner member is not the key at `path`, which the line lacks.
+    Namesake {
+        member: String,
+        path: String,
+    },
     /// The objects of a line are one event.
     OneEvent,
     /// The objects of an array are several events, which the text before them names.
@@ -55,6 +60,12 @@ impl Reading {
                 format!("the object after `{key}=` gives its keys to the line"),
                 "nested",
                 "leaves them in that value",
+            ),
+            Self::Namesake { member, path } => (
+                "objects",
+                format!("`${member}` is not `${path}`, which no line of this name has"),
+                "nested",
+                "says so for all lines",
             ),
             Self::OneEvent => (
                 "objects",

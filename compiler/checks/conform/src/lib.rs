@@ -28,8 +28,9 @@
 //! 1. A [`Model`] is the specification with its configuration.
 //! 2. `records` joins the lines of a log, `parts` splits a record, and `events` makes `object`s of
 //!    the parts. An object knows what could not be read, so that an unread key never counts as a
-//!    missing one. A [`Reader`] turns objects into [`Line`]s, which contain `pattern`s. A
-//!    [`Mapping`] describes a program's own log format, and a [`LogSample`] proposes a mapping.
+//!    missing one, and `hiding` finds the keys within its values. A [`Reader`] turns objects into
+//!    [`Line`]s, which contain `pattern`s. A [`Mapping`] describes a program's own log format, and
+//!    a [`LogSample`] proposes a mapping.
 //! 3. `run` holds the histories and the messages in flight, and `candidates` lists the entries that
 //!    can extend a history.
 //! 4. [`Search`] chooses among the candidates. It backtracks if the log has all events, and edits
@@ -46,6 +47,7 @@ pub mod drive;
 mod events;
 mod explanation;
 mod guess;
+mod hiding;
 mod json;
 mod line;
 mod mapping;

@@ -1,9 +1,10 @@
 //! Mappings: translations from a program's own log lines to statements about the specification.
 //!
 //! `template` has the syntax of their patterns, `fill` applies a pattern to a line, `keys` lists
-//! the keys that they read, and `read` reads a mapping file. The page `conform.md` of the manual
-//! describes that file.
+//! the keys that they read, `absent` checks those that a line lacks, and `read` reads a mapping
+//! file. The page `conform.md` of the manual describes that file.
 
+mod absent;
 mod fill;
 mod keys;
 mod read;
@@ -26,6 +27,7 @@ use crate::object::Object;
 use crate::pattern::Pattern;
 use crate::records::Format;
 use crate::timestamp::{ClockForm, Time};
+pub(crate) use absent::Namesake;
 pub(crate) use fill::Usage;
 use fill::{Filler, Source, Substitutions, unknown};
 pub(crate) use keys::Naming;
@@ -129,6 +131,8 @@ pub(crate) struct MappedLine {
     pub is_known: bool,
     /// Its time, if the mapping reads one.
     pub time: Option<Time>,
+    /// The inner members that may be keys of its state.
+    pub namesakes: Vec<Namesake>,
 }
 
 impl Mapping {
@@ -187,6 +191,7 @@ impl Mapping {
         let source = Some(Source::Line(line));
         let mut filler = Filler { model, substitutions: &self.substitutions, line: source, usage };
         let name = self.name(&mut filler).map_err(error_text)?;
+        filler.usage.begin_lookups();
         let completed = self.completed(line, &name);
         filler.line = Some(Source::Line(&completed));
         let mut mapped = if self.is_native() {
@@ -195,6 +200,11 @@ impl Mapping {
             self.filled(&name, &mut filler).map_err(error_text)?
         };
         let is_relevant = mapped.is_relevant();
+        // Without `name`, each line that gives a state is listed.
+        if mapped.is_known || self.name.is_empty() && is_relevant {
+            let entry = self.entry(&name).map_or(&[][..], |(words, _)| words.as_slice());
+            mapped.namesakes = self.check_absent(&completed, entry, filler.usage)?;
+        }
         mapped.node.take_if(|_| self.node.is_some());
         // Loggers put the node and the time beside the member that `event` names.
         for line in [&*completed, whole] {
@@ -229,9 +239,14 @@ impl Mapping {
         }
     }
 
-    /// The rules of the longest entry with which a name begins.
+    /// The longest entry with which a name begins.
+    fn entry(&self, name: &[String]) -> Option<(&Vec<String>, &Vec<Rule>)> {
+        (1..=name.len()).rev().find_map(|count| self.lines.get_key_value(name.get(..count)?))
+    }
+
+    /// The rules of the [entry](Self::entry) for a name.
     fn rules(&self, name: &[String]) -> Option<&Vec<Rule>> {
-        (1..=name.len()).rev().find_map(|count| self.lines.get(name.get(..count)?))
+        self.entry(name).map(|(_, rules)| rules)
     }
 
     /// The words of the name of a line.

@@ -10,6 +10,7 @@ use std::fmt;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value as Json};
 
+use crate::hiding::{Place, is_index, last_key, places};
 use crate::json::{member, scalar};
 use crate::text;
 
@@ -160,11 +161,21 @@ impl Object {
         }
     }
 
-    /// Whether a key is in unread text, or in brackets in another value than that of `except`.
+    /// Whether a key is in unread text, or within another value than that of `except` without
+    /// being a member of that value.
     pub fn hides(&self, key: &str, except: &str) -> bool {
         let mut pairs = self.json.as_object().into_iter().flatten();
+        let is_hiding = |value: &Json| places(value, key).iter().any(|place| place.path != key);
         text::has_key(&self.unread, key)
-            || pairs.any(|(name, value)| name != except && has_in_brackets(value, key))
+            || pairs.any(|(name, value)| !is_within(name, except) && is_hiding(value))
+    }
+
+    /// The other places that have a missing path. They are within the longest part of the path
+    /// that the object has.
+    pub fn hiding_places(&self, path: &str) -> Vec<Place> {
+        let Some((json, rest)) = self.longest_part(path) else { return places(&self.json, path) };
+        let outer = &path[..path.len() - rest.len() - 1];
+        places(json, rest).into_iter().map(|place| place.under(outer)).collect()
     }
 
     /// Adds text that has become no key and no value.
@@ -230,12 +241,16 @@ impl Object {
         })
     }
 
+    /// The value at the longest proper prefix of a path that has one, and the rest of the path.
+    fn longest_part<'p>(&self, path: &'p str) -> Option<(&Json, &'p str)> {
+        let mut splits = path.rmatch_indices('.').map(|(at, _)| (&path[..at], &path[at + 1..]));
+        splits.find_map(|(outer, rest)| Some((member(&self.json, outer)?, rest)))
+    }
+
     /// Fails if a path that has no value may be in text that was not read.
     fn check_missing(&self, path: &str) -> Result<(), String> {
         let key = last_key(path);
-        let mut splits = path.rmatch_indices('.').map(|(at, _)| (&path[..at], &path[at + 1..]));
-        let outer = splits.find_map(|(outer, rest)| Some((member(&self.json, outer)?, rest)));
-        let is_unread = match outer {
+        let is_unread = match self.longest_part(path) {
             Some((Json::String(text), rest)) => {
                 text.contains('{') && text::has_key(text, key)
                     || text.starts_with('[') && is_index(rest)
@@ -268,15 +283,6 @@ pub fn is_within(path: &str, outer: &str) -> bool {
 fn has_in_brackets(value: &Json, key: &str) -> bool {
     let split = value.as_str().and_then(|text| text.split_once(['{', '[', '(']));
     split.is_some_and(|(_, inner)| text::has_key(inner, key))
-}
-
-fn is_index(key: &str) -> bool {
-    key.parse::<usize>().is_ok()
-}
-
-/// The last key of a path that is no index.
-fn last_key(path: &str) -> &str {
-    path.rsplit('.').find(|key| !is_index(key)).unwrap_or(path)
 }
 
 /// Whether two values are equal. Text has only strings, so `"5"` equals `5`.

@@ -7,8 +7,9 @@ use evc_base::Diagnostic;
 use evc_deployment::columns::{printable, shortened};
 
 use crate::guess::{Guess, Reading};
+use crate::hiding::last_key;
 use crate::line::{Line, Origin, Statement};
-use crate::mapping::{MappedLine, MappedStatement, Mapping, Usage};
+use crate::mapping::{MappedLine, MappedStatement, Mapping, Namesake, Usage};
 use crate::merge::{LogError, Merged, merge};
 use crate::model::Model;
 use crate::parts::Parts;
@@ -55,6 +56,8 @@ pub struct Reader<'m> {
     readings: Vec<(Origin, Reading)>,
     /// For each path of the mapping, the first pair whose value has it: its line and its key.
     nested: BTreeMap<String, (Origin, String)>,
+    /// The first line with each inner member that may be a key of its state.
+    namesakes: BTreeMap<Namesake, Origin>,
 }
 
 /// The end of a file.
@@ -105,6 +108,7 @@ impl<'m> Reader<'m> {
             torn: BTreeMap::new(),
             readings: Vec::new(),
             nested: BTreeMap::new(),
+            namesakes: BTreeMap::new(),
         }
     }
 
@@ -149,11 +153,17 @@ impl<'m> Reader<'m> {
         torn + self.assemblers.get(&file).map_or(0, Assembler::waiting)
     }
 
-    /// Fails if no line has a key that the mapping reads, but an object in a pair has it. The
-    /// mapping probably means that key, and nothing would be compared with it.
+    /// Fails if an inner object has a key that the mapping reads, unless the log shows that it is
+    /// another value. The mapping probably means that key, and would compare nothing with it.
     pub fn check_nested(&self) -> Result<(), LogError> {
         let unused = self.nested.iter().find(|(path, _)| self.usage.is_never_found(path));
-        let Some((path, (origin, key))) = unused else { return Ok(()) };
+        let Some((path, (origin, key))) = unused else {
+            let doubtful =
+                self.namesakes.iter().filter(|(it, _)| !it.is_another_value(&self.usage));
+            let first = doubtful.min_by_key(|(_, origin)| origin.order);
+            return first
+                .map_or(Ok(()), |(it, &origin)| Err(LogError { origin, reason: it.error() }));
+        };
         let reason = format!(
             "no line has the key `{path}`, but the object after `{key}=` has it: write \
              `${key}.{path}` in the mapping, or `objects = \"merged\"`"
@@ -272,9 +282,18 @@ impl<'m> Reader<'m> {
         } else if !is_known && items.iter().all(|item| item.mapped.unlisted.is_none()) {
             self.check_unmatched(&rest).map_err(wrong)?;
         }
+        let is_named = |item: &Item| item.mapped.is_known || item.mapped.unlisted.is_some();
+        if record.is_guessed && !items.iter().any(is_named) {
+            self.check_nameless(&text::plain(&record.text)).map_err(wrong)?;
+        }
         let mut lines = Vec::new();
-        for item in items {
+        for mut item in items {
             let origin = origin(self, item.number, item.index);
+            for namesake in take(&mut item.mapped.namesakes) {
+                let Namesake { member, path, .. } = namesake.clone();
+                self.guess(origin, Reading::Namesake { member, path });
+                self.namesakes.entry(namesake).or_insert(origin);
+            }
             let wrong = |reason| unread(item.number, item.index, reason);
             let unlisted = item.mapped.unlisted.clone();
             self.unlisted.extend(unlisted.clone().filter(|_| self.unlisted.len() < UNLISTED_MAX));
@@ -380,6 +399,22 @@ impl<'m> Reader<'m> {
             Some(name) => {
                 Err(format!("this line has `{name}`, but no `pattern` of the mapping matches it"))
             }
+            None => Ok(()),
+        }
+    }
+
+    /// Fails if a plain text in which the mapping finds no name has both a relevant name and a key
+    /// of a statement or a state. A banner or a stack trace may have one of them.
+    fn check_nameless(&self, text: &str) -> Result<(), String> {
+        let is_meant = |name: &&String| !self.mapping.is_native() && text::has_word(text, name);
+        let Some(name) = self.names.iter().find(is_meant) else { return Ok(()) };
+        let heading = self.mapping.heading();
+        let paths = self.mapping.paths().into_iter().filter(|path| !heading.contains(path));
+        match paths.map(last_key).find(|key| text::has_key(text, key)) {
+            Some(key) => Err(format!(
+                "this line has `{name}` and `{key}`, but no name that evc reads: describe it with \
+                 `pattern` in the mapping, or leave it out"
+            )),
             None => Ok(()),
         }
     }

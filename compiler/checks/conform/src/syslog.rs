@@ -32,7 +32,7 @@ impl Repeat {
             regex(r#"^((?:[^"{]*?[^"{=])??)message repeated ([0-9]+) times?: \[ ?(.*)$"#)
         });
         static LAST: LazyLock<Regex> = LazyLock::new(|| {
-            regex(r#"^(?:[^"{]*[^"{=])?[Ll]ast message repeated ([0-9]+) times?[ .-]*$"#)
+            regex(r#"^(?:[^"{]*[^"{=])?[Ll]ast message repeated ([1-9][0-9]*) times?[ .-]*$"#)
         });
         if !line.contains("message repeated") {
             return Ok(None);

@@ -2,7 +2,7 @@
 //!
 //! Without a line, every placeholder is `_`. That is how a mapping is checked when it is read.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Code, Diagnostic, Span, alternatives, codes};
 use evc_ir::Ty;
@@ -22,21 +22,52 @@ pub type Substitutions = BTreeMap<String, BTreeMap<String, Template>>;
 
 type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
 
-/// The placeholders that were used, each with its path and whether any line had that member.
+/// The lookups of placeholders in lines.
 #[derive(Default)]
-pub struct Usage(BTreeMap<Span, (String, bool)>);
+pub struct Usage {
+    /// The placeholders that were used, each with its path and whether any line had that member.
+    placeholders: BTreeMap<Span, (String, bool)>,
+    /// The placeholders since [`Self::begin_lookups`], each with whether the line had its member.
+    latest: Vec<(Span, bool)>,
+    /// For each entry of `[lines]`, the placeholders whose members one of its lines had.
+    found: BTreeMap<Vec<String>, BTreeSet<Span>>,
+}
 
 impl Usage {
+    /// Begins the lookups of an entry in a line.
+    pub fn begin_lookups(&mut self) {
+        self.latest.clear();
+    }
+
+    /// Ends the lookups of an entry, and returns the paths that the line has lacked.
+    pub fn end_lookups(&mut self, entry: &[String]) -> impl Iterator<Item = &str> {
+        let found = self.latest.iter().filter(|(_, is_found)| *is_found).map(|(span, _)| *span);
+        match self.found.get_mut(entry) {
+            Some(known) => known.extend(found),
+            None => drop(self.found.insert(entry.into(), found.collect())),
+        }
+        self.latest.iter().filter(|(_, is_found)| !is_found).map(|(span, _)| self.path(*span))
+    }
+
+    /// Whether a line of an entry had a path.
+    pub fn is_found_for(&self, entry: &[String], path: &str) -> bool {
+        self.found.get(entry).into_iter().flatten().any(|span| self.path(*span) == path)
+    }
+
+    fn path(&self, placeholder: Span) -> &str {
+        &self.placeholders.get(&placeholder).expect("each lookup records its placeholder").0
+    }
+
     /// Whether a path was looked up, and no line had it.
     pub fn is_never_found(&self, path: &str) -> bool {
-        let lookups = || self.0.values().filter(|(other, _)| other == path);
+        let lookups = || self.placeholders.values().filter(|(other, _)| other == path);
         lookups().next().is_some() && lookups().all(|(_, is_found)| !is_found)
     }
 
     /// The warnings for members that no line had, each at its first placeholder.
     pub fn warnings(&self) -> Vec<Diagnostic> {
         let mut missing = BTreeMap::new();
-        for (span, (path, _)) in &self.0 {
+        for (span, (path, _)) in &self.placeholders {
             missing.entry(path).or_insert(*span);
         }
         missing.retain(|path, _| self.is_never_found(path));
@@ -196,12 +227,15 @@ impl<'a> Filler<'a> {
     fn member(&mut self, path: &str, span: Span) -> Filled<Option<&'a Json>> {
         let found = match self.line {
             Some(Source::Line(line)) => {
-                line.get(path).map_err(|error| member_error("", span, error))?
+                let found = line.get(path).map_err(|error| member_error("", span, error))?;
+                self.usage.latest.push((span, found.is_some()));
+                found
             }
             Some(Source::Value(value)) => member(value, path),
             None => return Ok(None),
         };
-        let (_, is_found) = self.usage.0.entry(span).or_insert_with(|| (path.to_owned(), false));
+        let (_, is_found) =
+            self.usage.placeholders.entry(span).or_insert_with(|| (path.to_owned(), false));
         *is_found |= found.is_some();
         Ok(found)
     }

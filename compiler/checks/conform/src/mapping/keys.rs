@@ -99,7 +99,7 @@ impl Mapping {
         all
     }
 
-    fn rule_paths<'m>(&'m self, rule: &'m Rule) -> Vec<&'m str> {
+    pub(super) fn rule_paths<'m>(&'m self, rule: &'m Rule) -> Vec<&'m str> {
         let usual = match rule.verb {
             Verb::Receives(_) => self.from.as_ref(),
             Verb::Sends(_) => self.to.as_ref(),

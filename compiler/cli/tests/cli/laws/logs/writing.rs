@@ -70,7 +70,7 @@ const EXTRAS: [&str; 11] = [
     "list",
 ];
 const OBJECTS: [&str; 4] = ["guessed", "guessed", "merged", "nested"];
-const LOSSES: [&str; 10] = [
+const LOSSES: [&str; 16] = [
     "shortened",
     "twice",
     "beside an object",
@@ -81,8 +81,14 @@ const LOSSES: [&str; 10] = [
     "apostrophes",
     "behind a bracket",
     "backslash",
+    "two objects deep",
+    "string",
+    "url",
+    "group",
+    "inner member",
+    "member with text",
 ];
-const OTHERS: [&str; 13] = [
+const OTHERS: [&str; 15] = [
     "given clock",
     "null",
     "clock goes back",
@@ -96,6 +102,8 @@ const OTHERS: [&str; 13] = [
     "parts",
     "torn",
     "odd key",
+    "banner",
+    "undescribed",
 ];
 
 const PATTERNS: &str = r"pattern = [
@@ -173,6 +181,9 @@ pub fn write(events: &[Event], rng: &mut Rng) -> Written {
             let stamp = has_time.then(|| stamp(time, second));
             let stamp = stamp.map(|it| if is_odd { json!({"$date": it}) } else { it });
             let text = writer.line(event, stamp, may_lose, is_repeated);
+            if writer.sometimes("banner", 8) {
+                writer.wrap("===== counter 1.0 =====\n\tat Backup.sum(Backup.java:12)");
+            }
             writer.wrap(&text);
             if is_repeated {
                 writer.repeat(&text, equal.len() - 1);
@@ -232,6 +243,10 @@ fn hidden(form: &str, key: &str, value: &str) -> String {
         "apostrophes" => format!(" note='tis {key}={value} who=dogs'"),
         "behind a bracket" => format!(" peers=[p,b],{key}={value}"),
         "backslash" => format!(r#" dir="C:\" {key}={value} who="x""#),
+        "two objects deep" => format!(r#" state={{"inner":{{"{key}":"{value}"}}}}"#),
+        "string" => format!(r#" note="{key}={value}""#),
+        "url" => format!(" url=/x?a=1&{key}={value}"),
+        "group" => format!(" state.{key}={value}"),
         _ => panic!("`{form}` hides no key"),
     }
 }
@@ -286,6 +301,14 @@ impl Writer<'_> {
             }
             "beside an object" => tail = format!(" expected {{\"{key}\":{other}}}"),
             "" | "shortened" => {}
+            "inner member" => {
+                data.pop();
+                data.push(("state", json!({"inner": [{key: value}]})));
+            }
+            "member with text" => {
+                data.pop();
+                data.push(("note", json!(format!("has {key}: {number}"))));
+            }
             _ => {
                 data.pop();
                 let value = value.as_str().map_or(value.to_string(), str::to_owned);
@@ -296,6 +319,11 @@ impl Writer<'_> {
         let heading = [("host", json!(event.host)), ("msg", json!(event.name))];
         let all = [&heading[..], &data].concat();
         let Event { host, name, .. } = event;
+        // In a journal, such a line is a message like any other.
+        if may_lose && !is_journal && self.sometimes("undescribed", 12) {
+            self.written.is_lossy = true;
+            return format!("host={host} {name} {}", pairs(&data));
+        }
         let mut text = match body {
             "json" => object(&all),
             "prefixed json" => format!("[task{{id=3}}] level=info {}", object(&all)),
@@ -338,7 +366,9 @@ impl Writer<'_> {
             "old pairs" => format!(" old=State{{ seq={other} {key}={other} }}"),
             "old struct" => format!(" old=State {{ {key}: {other}, term: 77 }}"),
             "two objects" => r#" a={"x":1} b={"y":2}"#.to_owned(),
-            "quoted pairs" => format!(" note=\"was {key}={other} sum=77\""),
+            // Only the mapping can say that a string does not have the state that its line lacks.
+            "quoted pairs" if self.objects == "nested" => format!(" was=\"{key}={other} sum=77\""),
+            "quoted pairs" => format!(" was=\"then {key}={other}\""),
             "interval" => " range=[0,5) next=(5,9]".to_owned(),
             "equal twice" => format!(" {}", pairs(&[(key, value.clone())])),
             "list" => r#" peers=[{"id":1}, {"id":2}]"#.to_owned(),
