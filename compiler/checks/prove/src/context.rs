@@ -11,7 +11,7 @@ use evc_ir::recursion::Recursion;
 use evc_ir::{FunctionId, Message, MessageId, ParamId, System, Ty, TypeKind};
 use smol_str::SmolStr;
 
-use crate::symbols::{AxiomGroup, Symbols};
+use crate::symbols::{AxiomGroup, Description, Symbols};
 use crate::term::{Term, Variable, names};
 
 /// The size from which a term gets a name, so that its uses do not repeat it.
@@ -32,7 +32,7 @@ impl Constructor {
     }
 
     pub(crate) fn test(&self, value: &Term) -> Term {
-        Term::apply(format_args!("(_ is {})", self.symbol), [value])
+        value.is_built_by(&self.symbol)
     }
 
     pub(crate) fn field(&self, at: usize, value: &Term) -> Term {
@@ -245,7 +245,7 @@ impl<'a> Context<'a> {
             return Term::new(true);
         }
         let any = self.variable("number", &Ty::Int);
-        let symbol = self.symbols.share("offered", |symbols| {
+        let symbol = self.symbols.share(&Description::new("offered", &[]), |symbols| {
             let symbol = symbols.function("offered", [&any.sort], &Term::new("Bool"));
             let atom = Term::apply(&symbol, [&any.name]);
             symbols.axiom(&symbol, Term::triggered(std::slice::from_ref(&any), &[&atom], &atom));
@@ -351,10 +351,9 @@ impl<'a> Context<'a> {
         match (ty, constructor) {
             (Ty::Int, _) => Term::int(0),
             (Ty::Bool, _) => Term::new(false),
-            (Ty::Map(key, value), _) if self.equality_is_identity(key) => Term::apply(
-                format_args!("(as const {})", self.sort(ty)),
-                [&self.empty(&entry(value))],
-            ),
+            (Ty::Map(key, value), _) if self.equality_is_identity(key) => {
+                Term::constant_array(&self.sort(ty), &self.empty(&entry(value)))
+            }
             (_, Some(constructor)) => constructor
                 .build(&constructor.fields.iter().map(|ty| self.empty(ty)).collect::<Vec<_>>()),
             _ => self.unknown(&[], ty),
@@ -427,7 +426,7 @@ impl<'a> Context<'a> {
 
     /// The concatenation of two lists. The solver knows only its members, and whether it is empty.
     pub(crate) fn appended(&mut self, ty: &Ty, front: &Term, back: &Term) -> Term {
-        let description = format!("append {}", self.sort(ty));
+        let description = Description::new("append", &[&self.sort(ty)]);
         if let Some(symbol) = self.symbols.shared(&description) {
             return Term::apply(symbol, [front, back]);
         }
@@ -531,15 +530,17 @@ impl<'a> Context<'a> {
         // A list has a field of its own type.
         self.sorts.insert(ty.clone(), sort.clone());
         let mut constructors = Vec::new();
-        let mut text = String::new();
+        let mut declarations = Vec::new();
         for (number, (label, fields)) in alternatives.into_iter().enumerate() {
             let symbol = format!("{sort}.c{number}");
-            let selectors = fields.iter().enumerate();
-            let selectors = selectors.map(|(at, ty)| format!(" ({symbol}.{at} {})", self.sort(ty)));
-            text += &format!("({symbol}{})", selectors.collect::<String>());
+            let selector = |(at, ty)| Term::apply(format_args!("{symbol}.{at}"), [&self.sort(ty)]);
+            let selectors = fields.iter().enumerate().map(selector);
+            declarations.push(Term::list([Term::new(&symbol)].into_iter().chain(selectors)));
             constructors.push(Constructor { label, symbol, fields });
         }
-        self.symbols.declare(sort.text(), format!("(declare-datatypes (({sort} 0)) (({text})))"));
+        let arities = Term::list([Term::list([sort.clone(), Term::int(0)])]);
+        let datatypes = Term::list([Term::unspaced(declarations)]);
+        self.symbols.declare(sort.text(), "declare-datatypes", &[&arities, &datatypes]);
         if let [only] = &constructors[..] {
             self.tuples.insert(sort.to_string(), only.clone());
         }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::slice::from_ref;
 
 use evc_hir::LocalId;
 
@@ -20,7 +21,6 @@ use crate::state::GlobalState;
 use crate::symbols::AxiomGroup;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
-use crate::tree::Tree;
 use crate::triggers::with_triggers;
 
 /// Turns a contract into an axiom if its condition holds. Returns whether it does.
@@ -56,14 +56,14 @@ pub(crate) fn stated(
     let EnsuresClause { arguments, call, result, body } = written.ensures.clone()?;
     let views = &BTreeMap::new();
     let mut named = lowered.variables(theory, &arguments, views);
-    let call = Tree::of(&FormulaEncoder::new(theory, lowered, state, views).result(&named, call));
+    let call = FormulaEncoder::new(theory, lowered, state, views).result(&named, call);
     let call = call.unfolded(&mut theory.context.symbols).unwrap_or(call);
     let Context { recursive, list_folds, .. } = &theory.context;
     let function = recursive.values().find(|function| function.symbol == call.function());
     let fold = list_folds.iter().find(|fold| fold.symbol == call.function());
     let subject = function.cloned().map(Subject::Function).or(fold.cloned().map(Subject::Fold));
     let mut passed = call.args().to_vec();
-    let mut variables: Vec<Tree> = named.iter().map(|(_, it)| Tree::of(&it.name)).collect();
+    let mut variables: Vec<Term> = named.iter().map(|(_, it)| it.name.clone()).collect();
     passed.sort();
     variables.sort();
     let Some(subject) = subject.filter(|_| passed == variables) else {
@@ -78,7 +78,7 @@ pub(crate) fn stated(
         Subject::Fold(fold) => (fold.params(), &fold.state.ty),
     };
     for (_, variable) in &mut named {
-        let position = call.args().iter().position(|arg| *arg == Tree::of(&variable.name));
+        let position = call.args().iter().position(|arg| *arg == variable.name);
         *variable = params[position.expect("each variable is passed")].clone();
     }
 
@@ -128,8 +128,7 @@ fn conclusion(
         return None;
     };
     let atom = FormulaEncoder::new(theory, lowered, state, &BTreeMap::new()).open(named, last);
-    let atom = Tree::of(&atom);
-    (atom.args() == [Tree::of(&named.last()?.1.name)]).then(|| atom.function().to_owned())
+    (atom.args() == from_ref(&named.last()?.1.name)).then(|| atom.function().to_owned())
 }
 
 /// The code that a contract is about.

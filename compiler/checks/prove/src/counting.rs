@@ -10,7 +10,7 @@ use std::slice::from_ref;
 use evc_ir::Ty;
 
 use crate::context::{Context, Count};
-use crate::symbols::{AxiomGroup, Symbols};
+use crate::symbols::{AxiomGroup, Description, Symbols};
 use crate::term::{Term, Variable, binders, names};
 
 /// The finite sets of the values of a type.
@@ -35,16 +35,18 @@ impl Sets {
     pub(crate) fn of(context: &mut Context<'_>, element: &Variable) -> Self {
         let symbols = &mut context.symbols;
         let of = &element.sort;
-        let sort = Term::new(
-            symbols.share(&format!("sets {of}"), |symbols| symbols.sort("Set").to_string()),
-        );
-        let has = symbols.share(&format!("has {of}"), |symbols| {
+        let sort =
+            Term::new(symbols.share(&Description::new("sets", &[of]), |symbols| {
+                symbols.sort("Set").to_string()
+            }));
+        let has = symbols.share(&Description::new("has", &[of]), |symbols| {
             symbols.function("has", [&sort, of], &Term::new("Bool"))
         });
-        let member =
-            symbols.share(&format!("member {of}"), |symbols| symbols.function("some", [&sort], of));
+        let member = symbols.share(&Description::new("member", &[of]), |symbols| {
+            symbols.function("some", [&sort], of)
+        });
         let mut sets = Self { element: element.clone(), sort, has, member, size: String::new() };
-        sets.size = symbols.share(&format!("size {of}"), |symbols| {
+        sets.size = symbols.share(&Description::new("size", &[of]), |symbols| {
             sets.size = symbols.function("size", [&sets.sort], &Term::new("Int"));
             sets.add_axioms(symbols);
             sets.size.clone()
@@ -70,7 +72,7 @@ impl Sets {
     fn is_comprehension(&self, symbols: &mut Symbols, set: &Term) -> Term {
         let make =
             |symbols: &mut Symbols| symbols.function("written", [&self.sort], &Term::new("Bool"));
-        Term::apply(symbols.share(&format!("written {}", self.sort), make), [set])
+        Term::apply(symbols.share(&Description::new("written", &[&self.sort]), make), [set])
     }
 
     pub(crate) fn variable(&self, symbols: &mut Symbols) -> Variable {
@@ -141,22 +143,21 @@ impl Sets {
         number: Option<&Term>,
     ) -> Term {
         let variables = [params, from_ref(&self.element)].concat();
-        let symbol =
-            context.symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
-                let symbol =
-                    symbols.function("set", params.iter().map(|param| &param.sort), &self.sort);
-                let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
-                symbols
-                    .axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
-                let set = Term::apply(&symbol, names(params));
-                let size = self.size(&set);
-                let is_comprehension = self.is_comprehension(symbols, &set);
-                symbols.axiom(&symbol, Term::triggered(params, &[&size], &is_comprehension));
-                if let Some(number) = number {
-                    symbols.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
-                }
-                symbol
-            });
+        let description = Description::new("set", &[&binders(&variables), condition]);
+        let symbol = context.symbols.share(&description, |symbols| {
+            let symbol =
+                symbols.function("set", params.iter().map(|param| &param.sort), &self.sort);
+            let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
+            symbols.axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
+            let set = Term::apply(&symbol, names(params));
+            let size = self.size(&set);
+            let is_comprehension = self.is_comprehension(symbols, &set);
+            symbols.axiom(&symbol, Term::triggered(params, &[&size], &is_comprehension));
+            if let Some(number) = number {
+                symbols.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
+            }
+            symbol
+        });
         Term::apply(symbol, names(params))
     }
 }
@@ -205,7 +206,7 @@ fn count_by_location(
         one.equals(&other).not(),
     ]);
     let description =
-        format!("count {} {} {condition}", binders(params), binders(from_ref(element)));
+        Description::new("count", &[&binders(params), &binders(from_ref(element)), condition]);
     let symbol = context.symbols.share(&description, |symbols| {
         let symbol =
             symbols.function("count", params.iter().map(|param| &param.sort), &Term::new("Int"));
@@ -239,7 +240,7 @@ pub(crate) fn group_size(context: &mut Context<'_>, ty: &Ty, group: &Term) -> Te
     let loc = context.variable("loc", &Ty::Loc);
     let is_member = context.member(ty, group, &loc.name);
     let sets = Sets::of(context, &loc);
-    Term::new(context.symbols.share(&format!("group {group}"), |symbols| {
+    Term::new(context.symbols.share(&Description::new("group", &[group]), |symbols| {
         let symbol = symbols.function("members", [], &Term::new("Int"));
         let members = Term::new(&symbol);
         symbols.axiom(&symbol, Term::int(0).at_most(&members));
@@ -286,7 +287,7 @@ pub(crate) fn is_subset(context: &mut Context<'_>, set: &Term, group: &Term) -> 
         return Term::forall(from_ref(loc), &sets.has(set, &loc.name).implies(&is_member));
     }
     let members = group_size(context, &ty, group);
-    let symbol = context.symbols.share(&format!("subset {group}"), |symbols| {
+    let symbol = context.symbols.share(&Description::new("subset", &[group]), |symbols| {
         let symbol = symbols.function("subset", [&sets.sort], &Term::new("Bool"));
         let pair = [sets.variable(symbols), sets.variable(symbols)];
         let [one, other] = &pair;

@@ -39,8 +39,9 @@
 //!
 //! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`
 //!    and `visibility`.
-//! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms. `tree`,
-//!    `triggers`, `stable` and `postcondition` give formulas the form that a solver needs.
+//! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms.
+//!    `substitution`, `triggers`, `stable` and `postcondition` give formulas the form that a solver
+//!    needs.
 //! 3. `evaluation` and `execution` run the IR on symbolic values, which gives `effects`.
 //! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
 //!    `clients` for external locations, and `refinement` for ghost state. `encoding` turns a claim
@@ -90,12 +91,12 @@ mod simulated;
 mod stable;
 mod stages;
 mod state;
+mod substitution;
 mod symbols;
 mod term;
 #[cfg(test)]
 mod tests;
 mod theory;
-mod tree;
 mod triggers;
 mod vacuity;
 mod value;

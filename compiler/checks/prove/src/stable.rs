@@ -12,7 +12,7 @@ use evc_ir::Ty;
 
 use crate::context::Context;
 use crate::state::When;
-use crate::symbols::AxiomGroup;
+use crate::symbols::{AxiomGroup, Description};
 use crate::term::{Term, Variable, binders, names};
 use crate::triggers::{definition, simple_clauses};
 
@@ -24,7 +24,7 @@ pub(crate) fn symbol(
     body: &Term,
     when: When,
 ) -> String {
-    let description = format!("stable {name} {} {body}", binders(params));
+    let description = Description::new(&format!("stable {name}"), &[&binders(params), body]);
     if let Some(known) = context.symbols.shared(&description) {
         return known;
     }

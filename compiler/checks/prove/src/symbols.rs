@@ -9,7 +9,7 @@ use std::fmt::Write;
 
 use evc_base::Span;
 
-use crate::term::{Term, Variable, binders, index, names, pieces};
+use crate::term::{Term, Variable, binders, index, names};
 
 /// A symbol. Its name is `_hint_index`.
 #[derive(Default)]
@@ -59,12 +59,29 @@ pub(crate) enum AxiomGroup {
     Subsets,
 }
 
+/// The meaning of a shared symbol. The names of its variables do not count.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Description {
+    kind: String,
+    /// The canonical text of the terms that tell the symbols of one kind apart.
+    terms: String,
+}
+
+impl Description {
+    pub(crate) fn new(kind: &str, terms: &[&Term]) -> Self {
+        Self {
+            kind: kind.to_owned(),
+            terms: Term::list(terms.iter().copied().cloned()).canonical(),
+        }
+    }
+}
+
 /// All symbols so far.
 #[derive(Default)]
 pub(crate) struct Symbols {
     entries: Vec<Entry>,
-    /// The symbols that are shared, by the texts that describe them.
-    shared: BTreeMap<String, String>,
+    /// The symbols that are shared, by their descriptions.
+    shared: BTreeMap<Description, String>,
     /// The number of variables. Their names are `hint!number`.
     variables: usize,
 }
@@ -97,8 +114,9 @@ impl Symbols {
         &mut self.entries[index(symbol).expect("only symbols have entries")]
     }
 
-    pub(crate) fn declare(&mut self, symbol: &str, declaration: String) {
-        self.entry(symbol).declaration = Some(Term::new(declaration));
+    /// Declares a symbol by a command of SMT-LIB, with the command's arguments.
+    pub(crate) fn declare(&mut self, symbol: &str, command: &str, args: &[&Term]) {
+        self.entry(symbol).declaration = Some(Term::apply(command, args.iter().copied()));
     }
 
     /// Adds a fact that every query with a symbol assumes.
@@ -128,9 +146,9 @@ impl Symbols {
 
     /// A new uninterpreted sort.
     pub(crate) fn sort(&mut self, hint: &str) -> Term {
-        let symbol = self.reserve(hint);
-        self.declare(&symbol, format!("(declare-sort {symbol} 0)"));
-        Term::new(symbol)
+        let sort = Term::new(self.reserve(hint));
+        self.declare(sort.text(), "declare-sort", &[&sort, &Term::int(0)]);
+        sort
     }
 
     /// A new uninterpreted function.
@@ -141,8 +159,8 @@ impl Symbols {
         result: &Term,
     ) -> String {
         let symbol = self.reserve(hint);
-        let params: Vec<&str> = params.into_iter().map(Term::text).collect();
-        self.declare(&symbol, format!("(declare-fun {symbol} ({}) {result})", params.join(" ")));
+        let params = Term::list(params.into_iter().cloned());
+        self.declare(&symbol, "declare-fun", &[&Term::new(&symbol), &params, result]);
         symbol
     }
 
@@ -154,10 +172,10 @@ impl Symbols {
         result: &Term,
         body: &Term,
     ) -> String {
-        let definition = format!("({}) {result} {body}", binders(params));
-        self.share(&definition, |this| {
+        let binders = binders(params);
+        self.share(&Description::new("definition", &[&binders, result, body]), |this| {
             let symbol = this.reserve(hint);
-            this.declare(&symbol, format!("(define-fun {symbol} {definition})"));
+            this.declare(&symbol, "define-fun", &[&Term::new(&symbol), &binders, result, body]);
             this.entry(&symbol).definition = Some((names(params).cloned().collect(), body.clone()));
             symbol
         })
@@ -169,22 +187,21 @@ impl Symbols {
     }
 
     /// The symbol for a description, if [`Self::share`] has made one.
-    pub(crate) fn shared(&self, description: &str) -> Option<String> {
-        self.shared.get(&canonical(description)).cloned()
+    pub(crate) fn shared(&self, description: &Description) -> Option<String> {
+        self.shared.get(description).cloned()
     }
 
     /// The symbol for a description, which `make` declares when it is first asked for.
     pub(crate) fn share(
         &mut self,
-        description: &str,
+        description: &Description,
         make: impl FnOnce(&mut Self) -> String,
     ) -> String {
-        let description = canonical(description);
-        if let Some(known) = self.shared.get(&description) {
+        if let Some(known) = self.shared.get(description) {
             return known.clone();
         }
         let symbol = make(self);
-        self.shared.insert(description, symbol.clone());
+        self.shared.insert(description.clone(), symbol.clone());
         symbol
     }
 
@@ -251,21 +268,4 @@ impl Symbols {
 
 fn letters(hint: &str) -> String {
     hint.chars().filter(char::is_ascii_alphabetic).collect()
-}
-
-/// A text whose variables are numbered in the order in which they first occur.
-fn canonical(text: &str) -> String {
-    let mut numbers = BTreeMap::new();
-    let mut renamed = String::new();
-    for (token, separators) in pieces(text) {
-        if token.len() > 1 && token.contains('!') {
-            let next = numbers.len();
-            let number = numbers.entry(token).or_insert(next);
-            write!(renamed, "!{number}").expect("a string takes any text");
-        } else {
-            renamed += token;
-        }
-        renamed += separators;
-    }
-    renamed
 }

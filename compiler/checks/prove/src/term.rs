@@ -1,21 +1,38 @@
-//! Terms of SMT-LIB, as text.
+//! Terms of SMT-LIB, as syntax trees that share their subtrees.
 
 use std::cell::OnceCell;
 use std::cmp::Ordering;
-use std::fmt::{self, Display, Write};
+use std::collections::BTreeMap;
+use std::fmt::{self, Debug, Display, Write};
 use std::rc::Rc;
 
 use evc_ir::Ty;
 
-/// A term or a sort.
-#[derive(Clone, Debug)]
-pub(crate) struct Term(Rc<Text>);
+mod formulas;
+#[cfg(test)]
+mod tests;
 
-/// The text of a term, with a cache of its symbols: a premise is a part of many queries.
-#[derive(Debug)]
-struct Text {
-    text: String,
+/// An S-expression: a term, a sort, a declaration, or a part of one of these.
+///
+/// Equality and order are structural. The order is only for the keys of maps: it is not that of
+/// the texts.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Term(Rc<Node>);
+
+/// The root of a term, with caches of its text and its symbols: a premise is a part of many
+/// queries.
+struct Node {
+    form: Form,
+    text: OnceCell<String>,
     symbols: OnceCell<Vec<usize>>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Form {
+    /// A symbol, a variable, a literal or a keyword.
+    Token(String),
+    /// Terms in brackets, which are printed with spaces between them if `is_spaced`.
+    List { parts: Vec<Term>, is_spaced: bool },
 }
 
 /// A variable of a quantifier.
@@ -26,43 +43,64 @@ pub(crate) struct Variable {
     pub(crate) ty: Ty,
 }
 
+impl PartialEq for Node {
+    fn eq(&self, other: &Self) -> bool {
+        self.form == other.form
+    }
+}
+
+impl Eq for Node {}
+
+impl PartialOrd for Node {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Node {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.form.cmp(&other.form)
+    }
+}
+
 impl Display for Term {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.text())
     }
 }
 
-impl PartialEq for Term {
-    fn eq(&self, other: &Self) -> bool {
-        self.text() == other.text()
-    }
-}
-
-impl Eq for Term {}
-
-impl PartialOrd for Term {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for Term {
-    fn cmp(&self, other: &Self) -> Ordering {
-        self.text().cmp(other.text())
+impl Debug for Term {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.text())
     }
 }
 
 impl Term {
-    /// A symbol or a literal.
-    pub(crate) fn new(text: impl Display) -> Self {
-        Self(Rc::new(Text { text: text.to_string(), symbols: OnceCell::new() }))
+    fn of(form: Form) -> Self {
+        Self(Rc::new(Node { form, text: OnceCell::new(), symbols: OnceCell::new() }))
     }
 
-    pub(crate) fn int(value: i64) -> Self {
-        match value < 0 {
-            true => Self::new(format_args!("(- {})", value.unsigned_abs())),
-            false => Self::new(value),
+    /// A token: a symbol, a variable, a literal or a keyword.
+    ///
+    /// # Panics
+    /// If the text has several tokens. They would hide their symbols and variables.
+    pub(crate) fn new(token: impl Display) -> Self {
+        let token = token.to_string();
+        let mut rest = token.as_bytes();
+        while let [byte, later @ ..] = rest {
+            assert!(!matches!(byte, b' ' | b'(' | b')'), "`{token}` is not one token");
+            rest = later;
         }
+        Self::of(Form::Token(token))
+    }
+
+    pub(crate) fn list(parts: impl IntoIterator<Item = Self>) -> Self {
+        Self::of(Form::List { parts: parts.into_iter().collect(), is_spaced: true })
+    }
+
+    /// A list of lists that is printed without spaces between them.
+    pub(crate) fn unspaced(lists: impl IntoIterator<Item = Self>) -> Self {
+        Self::of(Form::List { parts: lists.into_iter().collect(), is_spaced: false })
     }
 
     /// A function with its arguments; without any, the symbol alone.
@@ -70,163 +108,202 @@ impl Term {
         function: impl Display,
         args: impl IntoIterator<Item = &'t Self>,
     ) -> Self {
-        let mut text = String::new();
-        for arg in args {
-            write!(text, " {arg}").expect("a string takes any text");
+        Self::new(function).applied_to(args.into_iter().cloned().collect())
+    }
+
+    /// This symbol with some arguments; without any, the symbol alone.
+    pub(crate) fn applied_to(&self, mut args: Vec<Self>) -> Self {
+        if args.is_empty() {
+            return self.clone();
         }
-        if text.is_empty() {
-            Self::new(function)
-        } else {
-            Self::new(format_args!("({function}{text})"))
+        args.insert(0, self.clone());
+        Self::of(Form::List { parts: args, is_spaced: true })
+    }
+
+    /// The same list with `change` applied to each part. A token stays as it is.
+    pub(crate) fn map_parts(&self, change: impl FnMut(&Self) -> Self) -> Self {
+        match &self.0.form {
+            Form::Token(_) => self.clone(),
+            Form::List { parts, is_spaced } => Self::of(Form::List {
+                parts: parts.iter().map(change).collect(),
+                is_spaced: *is_spaced,
+            }),
         }
+    }
+
+    /// The token that it is; `None` for a list.
+    pub(crate) fn token(&self) -> Option<&str> {
+        match &self.0.form {
+            Form::Token(token) => Some(token),
+            Form::List { .. } => None,
+        }
+    }
+
+    /// The members of a list. A token has none.
+    pub(crate) fn parts(&self) -> &[Self] {
+        match &self.0.form {
+            Form::Token(_) => &[],
+            Form::List { parts, .. } => parts,
+        }
+    }
+
+    /// The token that the term is or begins with. It is empty if the term begins with a list, as a
+    /// constructor test does.
+    pub(crate) fn function(&self) -> &str {
+        let first = if let [first, ..] = self.parts() { first } else { self };
+        first.token().unwrap_or("")
+    }
+
+    pub(crate) fn args(&self) -> &[Self] {
+        if let [_, args @ ..] = self.parts() { args } else { &[] }
+    }
+
+    /// Whether one of its tokens meets a condition.
+    pub(crate) fn has(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
+        let Form::List { parts, .. } = &self.0.form else { return is_it(self) };
+        for part in parts {
+            if part.has(is_it) {
+                return true;
+            }
+        }
+        false
+    }
+
+    pub(crate) fn contains(&self, token: &Self) -> bool {
+        self.has(&|other| other == token)
+    }
+
+    /// Whether a variable occurs in it, free or bound. A query declares its free variables as
+    /// Skolem constants.
+    pub(crate) fn has_variable(&self) -> bool {
+        self.has(&|token| is_variable(token.text()))
+    }
+
+    pub(crate) fn has_quantifier(&self) -> bool {
+        self.has(&|token| matches!(token.text(), "forall" | "exists"))
     }
 
     /// The number of the arguments in it. It does not depend on names, so terms that differ only
     /// in their variables are treated alike.
     pub(crate) fn size(&self) -> usize {
-        self.text().bytes().filter(|byte| *byte == b' ').count()
+        let Form::List { parts, is_spaced } = &self.0.form else { return 0 };
+        let own = if *is_spaced { self.args().len() } else { 0 };
+        own + parts.iter().map(Self::size).sum::<usize>()
     }
 
     /// Whether it is a symbol whose arguments, if any, are symbols or variables.
     pub(crate) fn is_flat(&self) -> bool {
-        self.text().rfind('(').is_none_or(|at| at == 0)
-    }
-
-    pub(crate) fn has_quantifier(&self) -> bool {
-        tokens(self.text()).any(|token| matches!(token, "forall" | "exists"))
-    }
-
-    pub(crate) fn text(&self) -> &str {
-        &self.0.text
+        self.parts().iter().all(|part| part.token().is_some())
     }
 
     /// The indices of its symbols, in the order in which they occur.
     pub(crate) fn symbols(&self) -> &[usize] {
-        self.0.symbols.get_or_init(|| tokens(self.text()).filter_map(index).collect())
+        self.0.symbols.get_or_init(|| {
+            let mut symbols = Vec::new();
+            self.add_symbols(&mut symbols);
+            symbols
+        })
     }
 
-    /// The members of `variables` that occur in the term, in the order of `variables`.
-    pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
-        let mut found = Vec::new();
-        for token in tokens(self.text()) {
-            if let Some(variable) = variables.iter().find(|variable| variable.name.text() == token)
-                && !found.contains(variable)
-            {
-                found.push(variable.clone());
+    fn add_symbols(&self, symbols: &mut Vec<usize>) {
+        match (self.0.symbols.get(), &self.0.form) {
+            (Some(known), _) => symbols.extend_from_slice(known),
+            (None, Form::Token(token)) => {
+                if let Some(index) = index(token) {
+                    symbols.push(index);
+                }
+            }
+            (None, Form::List { parts, .. }) => {
+                for part in parts {
+                    part.add_symbols(symbols);
+                }
             }
         }
+    }
+
+    /// The members of `variables` that occur in the term, in the order of their first occurrences.
+    pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
+        let mut found = Vec::new();
+        self.add_occurring(variables, &mut found);
         found
     }
 
-    /// The term with `values` substituted for `variables`, as a `let`.
-    pub(crate) fn with(&self, variables: &[Variable], values: &[Self]) -> Self {
-        let pairs = variables.iter().zip(values);
-        let pairs: String =
-            pairs.map(|(variable, value)| format!("({} {value})", variable.name)).collect();
-        if pairs.is_empty() {
-            self.clone()
-        } else {
-            Self::new(format_args!("(let ({pairs}) {self})"))
+    fn add_occurring(&self, variables: &[Variable], found: &mut Vec<Variable>) {
+        if let Form::List { parts, .. } = &self.0.form {
+            parts.iter().for_each(|part| part.add_occurring(variables, found));
+        } else if let Some(variable) = variables.iter().find(|variable| variable.name == *self)
+            && !found.contains(variable)
+        {
+            found.push(variable.clone());
         }
     }
 
-    /// Whether it is this boolean literal.
-    pub(crate) fn is(&self, truth: bool) -> bool {
-        self.text() == if truth { "true" } else { "false" }
-    }
-
-    pub(crate) fn not(&self) -> Self {
-        match (self.is(true), self.is(false)) {
-            (false, false) => Self::apply("not", [self]),
-            (_, is_false) => Self::new(is_false),
+    /// Its text in SMT-LIB, which is printed when it is first asked for.
+    pub(crate) fn text(&self) -> &str {
+        match &self.0.form {
+            Form::Token(token) => token,
+            Form::List { .. } => self.0.text.get_or_init(|| {
+                let mut text = String::new();
+                self.print(&mut text, &mut |part, text| match part.0.text.get() {
+                    Some(known) => {
+                        text.push_str(known);
+                        true
+                    }
+                    None => false,
+                });
+                text
+            }),
         }
     }
 
-    pub(crate) fn and(&self, other: &Self) -> Self {
-        Self::all([self.clone(), other.clone()])
+    /// Its text with the variables numbered in the order in which they first occur. Terms that
+    /// differ only in the names of their variables have the same one.
+    pub(crate) fn canonical(&self) -> String {
+        let mut numbers = BTreeMap::new();
+        let mut text = String::new();
+        self.print(&mut text, &mut |part, text| match part.token() {
+            Some(token) if is_variable(token) => {
+                let next = numbers.len();
+                let number = numbers.entry(token).or_insert(next);
+                write!(text, "!{number}").expect("a string takes any text");
+                true
+            }
+            _ => false,
+        });
+        text
     }
 
-    pub(crate) fn or(&self, other: &Self) -> Self {
-        Self::any([self.clone(), other.clone()])
-    }
-
-    pub(crate) fn implies(&self, other: &Self) -> Self {
-        self.not().or(other)
-    }
-
-    pub(crate) fn equals(&self, other: &Self) -> Self {
-        if self == other { Self::new(true) } else { Self::apply("=", [self, other]) }
-    }
-
-    pub(crate) fn less(&self, other: &Self) -> Self {
-        Self::apply("<", [self, other])
-    }
-
-    pub(crate) fn at_most(&self, other: &Self) -> Self {
-        Self::apply("<=", [self, other])
-    }
-
-    pub(crate) fn plus(&self, other: &Self) -> Self {
-        Self::apply("+", [self, other])
-    }
-
-    /// One of two terms, chosen by this condition.
-    pub(crate) fn choose(&self, yes: &Self, no: &Self) -> Self {
-        match (self.is(true) || yes == no, self.is(false)) {
-            (true, _) => yes.clone(),
-            (_, true) => no.clone(),
-            _ => Self::apply("ite", [self, yes, no]),
+    /// Appends the term to `text`. `replace` may append another text for a subterm, and returns
+    /// whether it has done so.
+    fn print<'t>(
+        &'t self,
+        text: &mut String,
+        replace: &mut dyn FnMut(&'t Self, &mut String) -> bool,
+    ) {
+        if replace(self, text) {
+            return;
         }
-    }
-
-    pub(crate) fn all(parts: impl IntoIterator<Item = Self>) -> Self {
-        Self::join("and", true, parts)
-    }
-
-    pub(crate) fn any(parts: impl IntoIterator<Item = Self>) -> Self {
-        Self::join("or", false, parts)
-    }
-
-    fn join(connective: &str, neutral: bool, parts: impl IntoIterator<Item = Self>) -> Self {
-        let parts: Vec<Self> = parts.into_iter().filter(|part| !part.is(neutral)).collect();
-        match &parts[..] {
-            _ if parts.iter().any(|part| part.is(!neutral)) => Self::new(!neutral),
-            [] => Self::new(neutral),
-            [only] => only.clone(),
-            _ => Self::apply(connective, &parts),
-        }
-    }
-
-    pub(crate) fn forall(variables: &[Variable], body: &Self) -> Self {
-        Self::quantified("forall", variables, body)
-    }
-
-    /// A universal formula that the solver instantiates when all terms of a trigger occur.
-    pub(crate) fn triggered(variables: &[Variable], trigger: &[&Self], body: &Self) -> Self {
-        if variables.is_empty() || body.is(true) {
-            return body.clone();
-        }
-        let trigger: Vec<&str> = trigger.iter().map(|term| term.text()).collect();
-        let body = Self::new(format_args!("(! {body} :pattern ({}))", trigger.join(" ")));
-        Self::forall(variables, &body)
-    }
-
-    pub(crate) fn exists(variables: &[Variable], body: &Self) -> Self {
-        Self::quantified("exists", variables, body)
-    }
-
-    fn quantified(quantifier: &str, variables: &[Variable], body: &Self) -> Self {
-        match variables.is_empty() || body.is(true) || body.is(false) {
-            true => body.clone(),
-            false => Self::new(format_args!("({quantifier} ({}) {body})", binders(variables))),
+        match &self.0.form {
+            Form::Token(token) => text.push_str(token),
+            Form::List { parts, is_spaced } => {
+                text.push('(');
+                let mut needs_space = false;
+                for part in parts {
+                    if needs_space {
+                        text.push(' ');
+                    }
+                    part.print(text, replace);
+                    needs_space = *is_spaced;
+                }
+                text.push(')');
+            }
         }
     }
 }
 
 /// The declarations of some variables, as quantifiers and definitions list them.
-pub(crate) fn binders(variables: &[Variable]) -> String {
-    let binders = variables.iter().map(|Variable { name, sort, .. }| format!("({name} {sort})"));
-    binders.collect::<Vec<_>>().join(" ")
+pub(crate) fn binders(variables: &[Variable]) -> Term {
+    Term::list(variables.iter().map(|it| Term::list([it.name.clone(), it.sort.clone()])))
 }
 
 /// The names of some variables.
@@ -234,41 +311,23 @@ pub(crate) fn names(variables: &[Variable]) -> impl Iterator<Item = &Term> {
     variables.iter().map(|variable| &variable.name)
 }
 
-/// The index of a token that is a symbol.
+/// Whether a token is the name of a variable, `hint!number`.
+fn is_variable(token: &str) -> bool {
+    matches!(token.as_bytes(), [_, .., b'0'..=b'9']) && token.as_bytes().contains(&b'!')
+}
+
+/// The index of a token that is a symbol, `_hint_index`. The constructors and selectors of a
+/// datatype continue its name after a dot, and have its index.
 pub(crate) fn index(token: &str) -> Option<usize> {
     let [b'_', rest @ ..] = token.as_bytes() else { return None };
     let mut index = None;
     for byte in rest {
         index = match (byte, index) {
+            (b'.', _) => break,
             (b'_', _) => Some(0),
             (b'0'..=b'9', Some(high)) => Some(high * 10 + usize::from(byte - b'0')),
             _ => None,
         };
     }
     index
-}
-
-/// The symbols, variables and literals of a text.
-pub(crate) fn tokens(text: &str) -> impl Iterator<Item = &str> {
-    pieces(text).map(|(token, _)| token).filter(|token| !token.is_empty())
-}
-
-/// The tokens of a text, each with the separators after it. A dot separates a datatype from its
-/// constructors and fields. Most of the prover's own time is spent here, so it reads bytes.
-pub(crate) fn pieces(text: &str) -> impl Iterator<Item = (&str, &str)> {
-    let mut rest = text;
-    std::iter::from_fn(move || {
-        let bytes = rest.as_bytes();
-        let mut token_end = 0;
-        while token_end < bytes.len() && !matches!(bytes[token_end], b'(' | b')' | b' ' | b'.') {
-            token_end += 1;
-        }
-        let mut end = token_end;
-        while end < bytes.len() && matches!(bytes[end], b'(' | b')' | b' ' | b'.') {
-            end += 1;
-        }
-        let piece;
-        (piece, rest) = rest.split_at(end);
-        (end > 0).then(|| piece.split_at(token_end))
-    })
 }

@@ -22,6 +22,7 @@ use crate::execution::execute;
 use crate::instances::{self, Instances};
 use crate::reaction::{Event, Reactions};
 use crate::state::{GlobalState, Step, Transitions, When};
+use crate::symbols::Description;
 use crate::term::{Term, Variable};
 use crate::value::{Form, Scope, Value, parts};
 
@@ -98,7 +99,7 @@ impl<'a> Theory<'a> {
     /// class produces at the first event with this key. Each run has such a function, because its
     /// events are well ordered.
     pub(crate) fn first_observed(&mut self, class: usize) -> String {
-        let description = format!("first observed {class}");
+        let description = Description::new("first observed", &[&Term::new(class)]);
         if let Some(known) = self.context.symbols.shared(&description) {
             return known;
         }

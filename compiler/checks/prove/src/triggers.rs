@@ -16,11 +16,8 @@
 //!
 //! If a variable is still uncovered, the solver chooses the trigger of that clause.
 
-use std::collections::BTreeSet;
-
 use crate::context::Context;
 use crate::term::{Term, Variable};
-use crate::tree::{Substitution, Tree};
 
 /// The maximum number of definitions that one rewriting unfolds, and of the premises with
 /// alternatives that it splits.
@@ -30,7 +27,7 @@ const SPLITS_MAX: usize = 24;
 /// A formula, or its negation.
 #[derive(Clone)]
 struct Polarised {
-    tree: Tree,
+    term: Term,
     truth: bool,
 }
 
@@ -38,8 +35,9 @@ struct Polarised {
 enum Shape {
     All(Vec<Polarised>),
     Any(Vec<Polarised>),
-    Forall(Vec<Tree>, Polarised),
-    Exists(Vec<Tree>, Polarised),
+    /// A universal formula: its list of binders, and its body.
+    Forall(Term, Polarised),
+    Exists(Term, Polarised),
     Literal(Polarised),
 }
 
@@ -47,19 +45,19 @@ enum Shape {
 #[derive(Clone, Default)]
 struct Clause {
     /// The variables, each with its sort.
-    binders: Vec<Tree>,
+    binders: Vec<Term>,
     parts: Vec<Polarised>,
 }
 
 /// The result of scanning a clause for a trigger.
 enum Scan {
     /// The part with this index says that a variable differs from a value.
-    Equation { index: usize, variable: Tree, value: Tree },
+    Equation { index: usize, variable: Term, value: Term },
     /// The part with this index is a conjunction of these formulas.
     Alternatives(usize, Vec<Polarised>),
     /// The trigger: terms that together cover all variables. It is empty if there are no such
     /// terms.
-    Trigger(Vec<Tree>),
+    Trigger(Vec<Term>),
 }
 
 /// An equivalent formula, with triggers for the quantifiers that are universal if it is asserted.
@@ -87,9 +85,9 @@ pub(crate) fn simple_clauses(context: &mut Context<'_>, formula: &Term) -> Term 
     let parts = vec![rewriting.whole(formula)];
     let clauses = rewriting.clauses(Clause { binders: Vec::new(), parts });
     let is_simple =
-        |(clause, trigger): &(Clause, Vec<Tree>)| clause.binders.is_empty() || trigger.len() == 1;
+        |(clause, trigger): &(Clause, Vec<Term>)| clause.binders.is_empty() || trigger.len() == 1;
     let simple = clauses.into_iter().filter(is_simple);
-    Term::all(simple.map(|(clause, trigger)| rewriting.printed(&clause, &trigger)))
+    Term::all(simple.map(|(clause, trigger)| rewriting.quantified(&clause, &trigger)))
 }
 
 struct Rewriting<'r, 'a> {
@@ -103,45 +101,44 @@ impl<'r, 'a> Rewriting<'r, 'a> {
         Self { context, unfoldings: 0, splits: 0 }
     }
 
-    /// Parses a formula, and unfolds its outermost definition.
+    /// Renames the bound variables of a formula, and unfolds its outermost definition.
     fn whole(&mut self, formula: &Term) -> Polarised {
         let symbols = &mut self.context.symbols;
-        let tree = Tree::of(formula).with(&Substitution::new(), symbols);
-        let (tree, truth) = match (tree.function(), tree.args()) {
+        let term = formula.substituted(&[], symbols);
+        let (term, truth) = match (term.function(), term.args()) {
             ("not", [operand]) => (operand.clone(), false),
-            _ => (tree, true),
+            _ => (term, true),
         };
-        Polarised { tree: tree.unfolded(symbols).unwrap_or(tree), truth }
+        Polarised { term: term.unfolded(symbols).unwrap_or(term), truth }
     }
 
     fn formula(&mut self, formula: &Polarised) -> Term {
         match self.shape(formula) {
             Shape::All(parts) => Term::all(parts.iter().map(|part| self.formula(part))),
             Shape::Any(parts) => Term::any(parts.iter().map(|part| self.formula(part))),
-            Shape::Literal(Polarised { tree, truth: true }) => Term::new(tree),
-            Shape::Literal(Polarised { tree, truth: false }) => Term::new(tree).not(),
-            Shape::Exists(binders, body) => match self.formula(&body) {
-                body if body.is(true) || body.is(false) => body,
-                body => Term::new(format_args!("(exists {} {body})", Tree::List(binders.into()))),
-            },
+            Shape::Literal(Polarised { term, truth: true }) => term,
+            Shape::Literal(Polarised { term, truth: false }) => term.not(),
+            Shape::Exists(binders, body) => {
+                Term::quantified("exists", &binders, &self.formula(&body))
+            }
             Shape::Forall(..) => {
                 let parts = vec![formula.clone()];
                 let clauses = self.clauses(Clause { binders: Vec::new(), parts });
-                Term::all(clauses.iter().map(|(clause, trigger)| self.printed(clause, trigger)))
+                Term::all(clauses.iter().map(|(clause, trigger)| self.quantified(clause, trigger)))
             }
         }
     }
 
     fn shape(&mut self, formula: &Polarised) -> Shape {
-        let Polarised { tree, truth } = formula;
-        let polarised = |tree: &Tree| Polarised { tree: tree.clone(), truth: *truth };
+        let Polarised { term, truth } = formula;
+        let polarised = |term: &Term| Polarised { term: term.clone(), truth: *truth };
         let join = |is_all: bool, parts: Vec<Polarised>| match is_all == *truth {
             true => Shape::All(parts),
             false => Shape::Any(parts),
         };
-        let not = |tree: &Tree| Polarised { tree: tree.clone(), truth: !truth };
-        let is_constant = |tree: &Tree| matches!(tree.function(), "true" | "false");
-        match (tree.function(), tree.args()) {
+        let not = |term: &Term| Polarised { term: term.clone(), truth: !truth };
+        let is_constant = |term: &Term| matches!(term.function(), "true" | "false");
+        match (term.function(), term.args()) {
             (connective @ ("and" | "or" | "true" | "false"), parts) => {
                 join(matches!(connective, "and" | "true"), parts.iter().map(polarised).collect())
             }
@@ -150,34 +147,31 @@ impl<'r, 'a> Rewriting<'r, 'a> {
                 "true" => join(false, vec![not(condition), polarised(yes)]),
                 _ => join(true, vec![polarised(condition), polarised(yes)]),
             },
-            ("ite", [condition, yes, no]) if tree.has(&Tree::is_variable) => {
-                let unless = Tree::apply("not", [condition.clone()]);
-                let cases = [[condition.clone(), yes.clone()], [unless, no.clone()]];
-                join(
-                    false,
-                    cases.iter().map(|case| polarised(&Tree::apply("and", case.clone()))).collect(),
-                )
+            ("ite", [condition, yes, no]) if term.has_variable() => {
+                let unless = Term::apply("not", [condition]);
+                let cases = [[condition, yes], [&unless, no]];
+                join(false, cases.map(|case| polarised(&Term::apply("and", case))).into())
             }
             (quantifier @ ("forall" | "exists"), [binders, body]) if body.function() != "!" => {
                 match (quantifier == "forall") == *truth {
-                    true => Shape::Forall(binders.parts().to_vec(), polarised(body)),
-                    false => Shape::Exists(binders.parts().to_vec(), polarised(body)),
+                    true => Shape::Forall(binders.clone(), polarised(body)),
+                    false => Shape::Exists(binders.clone(), polarised(body)),
                 }
             }
             ("=", [a, b]) if a == b => join(true, Vec::new()),
             ("=", [a, b]) if let Some(a) = self.unfolded(a) => {
-                self.shape(&polarised(&Tree::apply("=", [a, b.clone()])))
+                self.shape(&polarised(&Term::apply("=", [&a, b])))
             }
             ("=", [a, b]) if let Some(b) = self.unfolded(b) => {
-                self.shape(&polarised(&Tree::apply("=", [a.clone(), b])))
+                self.shape(&polarised(&Term::apply("=", [a, &b])))
             }
             ("=", [a, b]) if let Some(equations) = self.componentwise(a, b) => {
                 join(true, equations.iter().map(polarised).collect())
             }
-            ("", [value]) if let Some(cases) = self.cases(&tree.parts()[0], value) => {
+            ("", [value]) if let Some(cases) = self.cases(&term.parts()[0], value) => {
                 self.shape(&polarised(&cases))
             }
-            _ => match self.unfolded(tree) {
+            _ => match self.unfolded(term) {
                 Some(body) => self.shape(&polarised(&body)),
                 None => Shape::Literal(formula.clone()),
             },
@@ -186,47 +180,43 @@ impl<'r, 'a> Rewriting<'r, 'a> {
 
     /// The body of a definition that is applied to variables. A ground term, such as a guard of a
     /// step, is not unfolded: other assertions refer to it by its name.
-    fn unfolded(&mut self, tree: &Tree) -> Option<Tree> {
-        let is_wanted = self.unfoldings < UNFOLDINGS_MAX && tree.has(&Tree::is_variable);
-        let body = is_wanted.then(|| tree.unfolded(&mut self.context.symbols))??;
+    fn unfolded(&mut self, term: &Term) -> Option<Term> {
+        let is_wanted = self.unfoldings < UNFOLDINGS_MAX && term.has_variable();
+        let body = is_wanted.then(|| term.unfolded(&mut self.context.symbols))??;
         self.unfoldings += 1;
         Some(body)
     }
 
     /// Splits a constructor test into cases, if `value` is an entry of an updated map. The entry of
     /// the old map can then be a trigger.
-    fn cases(&mut self, test: &Tree, value: &Tree) -> Option<Tree> {
-        value.has(&Tree::is_variable).then_some(())?;
-        let mut opened = |tree: &Tree| {
-            let mut tree = tree.clone();
-            while let Some(body) = tree.unfolded(&mut self.context.symbols) {
-                tree = body;
+    fn cases(&mut self, test: &Term, value: &Term) -> Option<Term> {
+        value.has_variable().then_some(())?;
+        let mut opened = |term: &Term| {
+            let mut term = term.clone();
+            while let Some(body) = term.unfolded(&mut self.context.symbols) {
+                term = body;
             }
-            tree
+            term
         };
         let value = opened(value);
         let ("select", [map, key]) = (value.function(), value.args()) else { return None };
         let map = opened(map);
-        let passes = |value: Tree| match (value.function().rsplit_once(".c"), test.args()) {
+        let passes = |value: Term| match (value.function().rsplit_once(".c"), test.args()) {
             (Some((_, number)), [_, constructor]) if !number.contains('.') => {
-                Tree::token(if value.function() == constructor.function() {
-                    "true"
-                } else {
-                    "false"
-                })
+                Term::new(value.function() == constructor.function())
             }
-            _ => Tree::List([test.clone(), value].into()),
+            _ => Term::list([test.clone(), value]),
         };
-        let finds = |map: &Tree| passes(Tree::apply("select", [map.clone(), key.clone()]));
+        let finds = |map: &Term| passes(Term::apply("select", [map, key]));
         Some(match (map.function(), map.args()) {
             ("ite", [condition, yes, no]) => {
-                Tree::apply("ite", [condition.clone(), finds(yes), finds(no)])
+                Term::apply("ite", [condition, &finds(yes), &finds(no)])
             }
             ("store", [old, stored, new]) => {
-                let is_there = Tree::apply("=", [key.clone(), stored.clone()]);
+                let is_there = Term::apply("=", [key, stored]);
                 match passes(new.clone()) {
-                    new if new.function() == "true" => Tree::apply("or", [finds(old), is_there]),
-                    new => Tree::apply("ite", [is_there, new, finds(old)]),
+                    new if new.function() == "true" => Term::apply("or", [&finds(old), &is_there]),
+                    new => Term::apply("ite", [&is_there, &new, &finds(old)]),
                 }
             }
             _ => return None,
@@ -234,25 +224,25 @@ impl<'r, 'a> Rewriting<'r, 'a> {
     }
 
     /// The equations between the components of two tuples, if one of them is constructed.
-    fn componentwise(&self, a: &Tree, b: &Tree) -> Option<Vec<Tree>> {
+    fn componentwise(&self, a: &Term, b: &Term) -> Option<Vec<Term>> {
         let sides = [a, b];
         let built = sides.iter().find(|side| self.context.is_tuple(side.function()))?;
         let equation = |at| {
-            let selector = format!("{}.{at}", built.function());
-            Tree::apply("=", sides.iter().map(|side| Tree::apply(&selector, [(*side).clone()])))
+            let selector = Term::new(format_args!("{}.{at}", built.function()));
+            Term::apply("=", &sides.map(|side| selector.reduced_with(vec![side.clone()])))
         };
         Some((0..built.args().len()).map(equation).collect())
     }
 
     /// Clauses whose conjunction is equivalent to a clause, each with its trigger.
-    fn clauses(&mut self, clause: Clause) -> Vec<(Clause, Vec<Tree>)> {
+    fn clauses(&mut self, clause: Clause) -> Vec<(Clause, Vec<Term>)> {
         let Some(mut clause) = self.flattened(clause) else { return Vec::new() };
         match self.scan(&clause) {
             Scan::Equation { index, variable, value } => {
                 clause.parts.remove(index);
-                let values = Substitution::from([(variable, value)]);
+                let values = [(variable, value)];
                 for part in &mut clause.parts {
-                    part.tree = part.tree.with(&values, &mut self.context.symbols);
+                    part.term = part.term.substituted(&values, &mut self.context.symbols);
                 }
                 self.clauses(clause)
             }
@@ -278,15 +268,15 @@ impl<'r, 'a> Rewriting<'r, 'a> {
                 Shape::Any(inner) => left.extend(inner.into_iter().rev()),
                 Shape::All(inner) if inner.is_empty() => return None,
                 Shape::All(inner) if inner.len() == 1 => left.extend(inner),
-                Shape::Forall(inner, Polarised { tree, truth }) => {
-                    let value = |binder: &Tree| {
+                Shape::Forall(inner, Polarised { term, truth }) => {
+                    let value = |binder: &Term| {
                         let value =
                             self.any_value(binder.function(), &binder.args()[0], &mut binders);
                         (binder.parts()[0].clone(), value)
                     };
-                    let values = inner.iter().map(value).collect();
+                    let values: Vec<_> = inner.parts().iter().map(value).collect();
                     left.push(Polarised {
-                        tree: tree.with(&values, &mut self.context.symbols),
+                        term: term.substituted(&values, &mut self.context.symbols),
                         truth,
                     });
                 }
@@ -294,26 +284,26 @@ impl<'r, 'a> Rewriting<'r, 'a> {
                 Shape::All(_) | Shape::Exists(..) => parts.push(part),
             }
         }
-        let occurs = |name: &Tree| parts.iter().any(|part| part.tree.has(&|token| token == name));
+        let occurs = |name: &Term| parts.iter().any(|part| part.term.contains(name));
         binders.retain(|binder| occurs(&binder.parts()[0]));
         Some(Clause { binders, parts })
     }
 
     /// An arbitrary value of a sort, made of new variables that are no tuples.
-    fn any_value(&mut self, hint: &str, sort: &Tree, binders: &mut Vec<Tree>) -> Tree {
+    fn any_value(&mut self, hint: &str, sort: &Term, binders: &mut Vec<Term>) -> Term {
         if let Some((constructor, fields)) = self.context.tuple(sort.function()) {
-            let field = |sort: &Term| self.any_value(hint, &Tree::of(sort), binders);
-            return Tree::apply(&constructor, fields.iter().map(field));
+            let field = |sort: &Term| self.any_value(hint, sort, binders);
+            return Term::new(constructor).applied_to(fields.iter().map(field).collect());
         }
         let name = self.context.symbols.variable(hint);
-        binders.push(Tree::apply(name.text(), [sort.clone()]));
-        Tree::token(name.text())
+        binders.push(Term::list([name.clone(), sort.clone()]));
+        name
     }
 
     /// Scans the premise of a flat clause, and then its conclusion, until the trigger covers all
     /// variables.
     fn scan(&mut self, clause: &Clause) -> Scan {
-        let all: BTreeSet<Tree> =
+        let all: Vec<Term> =
             clause.binders.iter().map(|binder| binder.parts()[0].clone()).collect();
         let mut open = all.clone();
         let mut trigger = Vec::new();
@@ -321,12 +311,12 @@ impl<'r, 'a> Rewriting<'r, 'a> {
             // The state of a process, as in `value-at X l`, is the preferred trigger in a
             // conclusion.
             for part in clause.parts.iter().filter(|_| side) {
-                self.add_applications(&part.tree, 1, &mut open, &mut trigger);
+                self.add_applications(&part.term, 1, &mut open, &mut trigger);
             }
             for (index, part) in clause.parts.iter().enumerate() {
                 match self.shape(part) {
-                    Shape::Literal(Polarised { tree, truth }) if truth == side => {
-                        if let ("=", [a, b], false) = (tree.function(), tree.args(), truth)
+                    Shape::Literal(Polarised { term, truth }) if truth == side => {
+                        if let ("=", [a, b], false) = (term.function(), term.args(), truth)
                             && let free = if a.args().is_empty() && b.args().is_empty() {
                                 &all
                             } else {
@@ -337,8 +327,8 @@ impl<'r, 'a> Rewriting<'r, 'a> {
                         {
                             return Scan::Equation { index, variable, value };
                         }
-                        if let Some(pattern) = self.pattern(&tree, &open) {
-                            open.retain(|variable| !pattern.has(&|token| token == variable));
+                        if let Some(pattern) = self.pattern(&term, &open) {
+                            open.retain(|variable| !pattern.contains(variable));
                             trigger.push(pattern);
                         }
                     }
@@ -351,7 +341,7 @@ impl<'r, 'a> Rewriting<'r, 'a> {
                 }
             }
             for part in clause.parts.iter().filter(|part| part.truth == side) {
-                self.add_applications(&part.tree, usize::MAX, &mut open, &mut trigger);
+                self.add_applications(&part.term, usize::MAX, &mut open, &mut trigger);
             }
         }
         Scan::Trigger(if open.is_empty() { trigger } else { Vec::new() })
@@ -361,10 +351,10 @@ impl<'r, 'a> Rewriting<'r, 'a> {
     /// have at most `arity_max` arguments.
     fn add_applications(
         &mut self,
-        term: &Tree,
+        term: &Term,
         arity_max: usize,
-        open: &mut BTreeSet<Tree>,
-        trigger: &mut Vec<Tree>,
+        open: &mut Vec<Term>,
+        trigger: &mut Vec<Term>,
     ) {
         if !term.has(&|token| open.contains(token))
             || matches!(term.function(), "forall" | "exists")
@@ -379,29 +369,29 @@ impl<'r, 'a> Rewriting<'r, 'a> {
         if let Some(pattern) =
             self.pattern(term, open).filter(|_| !is_structure && term.args().len() <= arity_max)
         {
-            open.retain(|variable| !pattern.has(&|token| token == variable));
+            open.retain(|variable| !pattern.contains(variable));
             trigger.push(pattern);
         }
     }
 
     /// Whether a formula has a literal of the polarity `side` that can be a trigger for an `open`
     /// variable.
-    fn has_pattern(&mut self, formula: &Polarised, side: bool, open: &BTreeSet<Tree>) -> bool {
-        formula.tree.has(&|token| open.contains(token))
+    fn has_pattern(&mut self, formula: &Polarised, side: bool, open: &[Term]) -> bool {
+        formula.term.has(&|token| open.contains(token))
             && match self.shape(formula) {
                 Shape::All(parts) | Shape::Any(parts) => {
                     parts.iter().any(|part| self.has_pattern(part, side, open))
                 }
                 Shape::Forall(_, body) => self.has_pattern(&body, side, open),
-                Shape::Literal(Polarised { tree, truth }) => {
-                    truth == side && self.pattern(&tree, open).is_some()
+                Shape::Literal(Polarised { term, truth }) => {
+                    truth == side && self.pattern(&term, open).is_some()
                 }
                 Shape::Exists(..) => false,
             }
     }
 
     /// The trigger term of an atom, if it covers an `open` variable.
-    fn pattern(&mut self, atom: &Tree, open: &BTreeSet<Tree>) -> Option<Tree> {
+    fn pattern(&mut self, atom: &Term, open: &[Term]) -> Option<Term> {
         // A constructor test, such as that for the presence of a key, cannot be a trigger, but its
         // argument can.
         let term = if atom.function().is_empty() { atom.args().first()? } else { atom };
@@ -412,35 +402,33 @@ impl<'r, 'a> Rewriting<'r, 'a> {
 
     /// The term with its definitions unfolded; `None` if it has arithmetic or logic, which a
     /// trigger may not have.
-    fn plain(&mut self, term: &Tree) -> Option<Tree> {
+    fn plain(&mut self, term: &Term) -> Option<Term> {
         if let Some(body) = term.unfolded(&mut self.context.symbols) {
             return self.plain(&body);
         }
+        if term.token().is_some() {
+            return Some(term.clone());
+        }
         let function = term.function();
-        let is_number = function == "-" && !term.has(&|token| token.is_variable());
-        (term.args().is_empty() || function.starts_with('_') || function == "select" || is_number)
-            .then_some(())?;
-        let args: Option<Vec<Tree>> = term.args().iter().map(|arg| self.plain(arg)).collect();
-        Some(Tree::apply(function, args?))
+        let is_number = function == "-" && !term.has_variable();
+        (function.starts_with('_') || function == "select" || is_number).then_some(())?;
+        let args: Option<Vec<Term>> = term.args().iter().map(|arg| self.plain(arg)).collect();
+        Some(term.parts()[0].reduced_with(args?))
     }
 
-    fn printed(&mut self, clause: &Clause, trigger: &[Tree]) -> Term {
+    fn quantified(&mut self, clause: &Clause, trigger: &[Term]) -> Term {
         let body = Term::any(clause.parts.iter().map(|part| self.formula(part)));
-        let binders = Tree::List(clause.binders.clone().into());
-        match trigger {
-            _ if clause.binders.is_empty() || body.is(true) || body.is(false) => body,
-            [] => Term::new(format_args!("(forall {binders} {body})")),
-            _ => {
-                let trigger = Tree::List(trigger.into());
-                Term::new(format_args!("(forall {binders} (! {body} :pattern {trigger}))"))
-            }
+        let binders = Term::list(clause.binders.iter().cloned());
+        if trigger.is_empty() || clause.binders.is_empty() || body.is(true) || body.is(false) {
+            return Term::quantified("forall", &binders, &body);
         }
+        Term::quantified("forall", &binders, &body.annotated(trigger.iter().cloned()))
     }
 }
 
 /// The variable and the value of an equation, if its left side is an `open` variable that does not
 /// occur on the right.
-fn solved(left: &Tree, right: &Tree, open: &BTreeSet<Tree>) -> Option<(Tree, Tree)> {
-    let is_solved = open.contains(left) && !right.has(&|token| token == left);
+fn solved(left: &Term, right: &Term, open: &[Term]) -> Option<(Term, Term)> {
+    let is_solved = open.contains(left) && !right.contains(left);
     is_solved.then(|| (left.clone(), right.clone()))
 }

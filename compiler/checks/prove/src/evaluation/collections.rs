@@ -7,6 +7,7 @@ use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty};
 use super::Evaluation;
 use crate::context::{Constructor, entry};
 use crate::counting::count;
+use crate::symbols::Description;
 use crate::term::Term;
 use crate::value::{Form, Generator, Value};
 
@@ -95,7 +96,7 @@ impl<'a> Evaluation<'_, 'a> {
         let context = &mut *self.scope.context;
         let sort = context.sort(&map.ty);
         let any = context.variable("map", &map.ty);
-        let keys = context.symbols.share(&format!("keys {sort}"), |symbols| {
+        let keys = context.symbols.share(&Description::new("keys", &[&sort]), |symbols| {
             let symbol = symbols.function("keys", [&sort], &Term::new("Int"));
             let number = Term::apply(&symbol, [&any.name]);
             let fact = Term::int(0).less(&number).or(&any.name.equals(&map.empty));

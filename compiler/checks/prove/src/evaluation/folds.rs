@@ -9,8 +9,8 @@ use evc_ir::{Expr, ExprKind, Fold, FoldKind, LocalId, Pat, Primitive, Ty, visit}
 use super::Evaluation;
 use crate::context::{Contract, ListFold, Loop};
 use crate::counting::Sets;
+use crate::symbols::Description;
 use crate::term::{Term, Variable, binders, names};
-use crate::tree::Tree;
 use crate::value::{Form, Generator, Value};
 
 /// The parts of a formula that begins with a quantifier.
@@ -81,7 +81,7 @@ impl<'a> Evaluation<'_, 'a> {
         let free = next.occurring(&outer);
         let mut fold = ListFold { symbol: String::new(), free, state, list, element, next };
         let variables = [fold.params(), vec![fold.element.clone()]].concat();
-        let description = format!("fold {} {}", binders(&variables), fold.next);
+        let description = Description::new("fold", &[&binders(&variables), &fold.next]);
         let context = &mut *self.scope.context;
         if let Some(symbol) = context.symbols.shared(&description) {
             return ListFold { symbol, ..fold };
@@ -164,14 +164,14 @@ impl<'a> Evaluation<'_, 'a> {
         let entry = |map: &Term| Term::apply("select", [map, &key.name]);
         // The axiom gives the entry directly. With a `store` term for each key, extensionality
         // would keep producing new keys at which two arrays differ.
-        let changed = Tree::of(&next?).entry(&Tree::of(&key.name), &mut self.scope.context.symbols);
-        let found = guard.choose(&Term::new(changed), &entry(start));
+        let changed = next?.entry(&key.name, &mut self.scope.context.symbols);
+        let found = guard.choose(&changed, &entry(start));
         // A fold over a group visits each location once only if the group has no duplicates.
         self.scope.context.has_counted |= key.ty == Ty::Loc;
         let params = found.occurring(&outer);
         let variables = [&params[..], from_ref(key)].concat();
         let sort = self.scope.context.sort(ty);
-        let description = format!("folded {} {found}", binders(&variables));
+        let description = Description::new("folded", &[&binders(&variables), &found]);
         let symbol = self.scope.context.symbols.share(&description, |symbols| {
             let symbol = symbols.function("folded", params.iter().map(|param| &param.sort), &sort);
             let entry = entry(&Term::apply(&symbol, names(&params)));
@@ -341,7 +341,7 @@ impl<'a> Evaluation<'_, 'a> {
         let sort = context.sort(&set.ty);
         let params = has.occurring(&outer);
         let variables = [&params[..], std::slice::from_ref(&key)].concat();
-        let description = format!("collection {} {has}", binders(&variables));
+        let description = Description::new("collection", &[&binders(&variables), &has]);
         let symbol = context.symbols.share(&description, |symbols| {
             let symbol =
                 symbols.function("collection", params.iter().map(|param| &param.sort), &sort);

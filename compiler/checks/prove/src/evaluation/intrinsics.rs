@@ -6,7 +6,6 @@ use super::Evaluation;
 use crate::context::{InstanceSet, Interpretation};
 use crate::counting::{Sets, is_subset};
 use crate::term::{Term, Variable, names};
-use crate::tree::Tree;
 use crate::value::{Form, Generator, Scope, Value};
 
 impl<'a> Evaluation<'_, 'a> {
@@ -24,7 +23,7 @@ impl<'a> Evaluation<'_, 'a> {
                 context.state_reads += 1;
                 let term = Term::apply(symbol, &args);
                 if ty.components().is_some() {
-                    return self.field_by_field(ty, &Tree::of(&term));
+                    return self.field_by_field(ty, &term);
                 }
                 term
             }
@@ -47,11 +46,12 @@ impl<'a> Evaluation<'_, 'a> {
     /// Splits a state into a term for each field. That gives the frame condition for free: a field
     /// that a step leaves alone has the same term after it, so lemmas about that field need no
     /// query.
-    fn field_by_field(&mut self, ty: &Ty, whole: &Tree) -> Value<'a> {
-        let Some(types) = ty.components() else { return self.scope.value(ty, Term::new(whole)) };
+    fn field_by_field(&mut self, ty: &Ty, whole: &Term) -> Value<'a> {
+        let Some(types) = ty.components() else { return self.scope.value(ty, whole.clone()) };
         let tuple = self.scope.context.constructors(ty).remove(0).symbol;
         let field = |(at, ty)| {
-            let field = whole.selected(&format!("{tuple}.{at}"), &mut self.scope.context.symbols);
+            let selector = Term::new(format_args!("{tuple}.{at}"));
+            let field = whole.selected(&selector, &mut self.scope.context.symbols);
             self.field_by_field(ty, &field)
         };
         Value { ty: ty.clone(), form: Form::Tuple(types.iter().enumerate().map(field).collect()) }

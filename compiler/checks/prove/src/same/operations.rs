@@ -261,8 +261,7 @@ impl<'a> Encoder<'a> {
         let options = self.context.constructors(&entry(value_ty));
         let found = &options[0];
         let absent = options[1].build([&self.unit()]);
-        let empty =
-            Term::apply(format_args!("(as const {})", self.context.sort(&map_ty)), [&absent]);
+        let empty = Term::constant_array(&self.context.sort(&map_ty), &absent);
         let term = match (primitive, &self.terms(args)?[..]) {
             (Primitive::MapEmpty, []) => empty,
             (Primitive::MapFind, [key, map]) => Term::apply("select", [map, key]),

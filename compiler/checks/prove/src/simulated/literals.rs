@@ -51,7 +51,7 @@ impl Literals {
             }
             (Ty::Map(from, to), Value::Map(map)) if context.equality_is_identity(from) => {
                 let absent = self.term(context, &entry(to), &Value::Inr(Value::Unit.into()));
-                let empty = Term::apply(format_args!("(as const {})", context.sort(ty)), [&absent]);
+                let empty = Term::constant_array(&context.sort(ty), &absent);
                 map.iter().fold(empty, |rest, (key, value)| {
                     let found = self.term(context, &entry(to), &Value::Inl(value.clone().into()));
                     Term::apply("store", [&rest, &self.term(context, from, key), &found])
