@@ -6,11 +6,12 @@ use std::io;
 use evc_base::Span;
 use evc_ir::{MessageId, Ty};
 
-use crate::attempts;
 use crate::claim::Section;
 use crate::effects::Send;
-use crate::induction::{Condition, Failure, Induction};
+use crate::induction::{Failure, Induction};
+use crate::method::{selection, triggers};
 use crate::model::Model;
+use crate::obligation::Condition;
 use crate::query::{Answer, Effort, Query};
 use crate::state::Step;
 use crate::term::{Term, names};
@@ -75,7 +76,7 @@ impl Induction<'_, '_> {
         named: &[Named],
     ) -> io::Result<Counterexample> {
         let has_stable = self.candidates.iter().any(|it| matches!(it.section, Section::Stable(_)));
-        let attempt = if has_stable { attempts::MODEL_OF_CLAUSES } else { attempts::MODEL };
+        let attempt = if has_stable { triggers::SECTION } else { selection::MODEL };
         let mut query =
             self.query(failure.candidate, failure.condition, &failure.premises, attempt, false);
         let unknown =
@@ -109,23 +110,25 @@ impl Induction<'_, '_> {
         let mut others = 0;
         let query = loop {
             let narrowed = self.with_few_processes(&query, &locations, others);
-            if others + 1 == locations.len() || self.is_possible(&narrowed, attempt.effort)? {
+            if others + 1 == locations.len() || self.is_possible(&narrowed, attempt.effort())? {
                 break narrowed;
             }
             others += 1;
         };
-        let (narrowed, earlier) = self.with_few_messages(&query, attempt.effort)?;
+        let (narrowed, earlier) = self.with_few_messages(&query, attempt.effort())?;
 
         // Only a model that the solver has checked is sure to meet the assumptions.
         let tries = [
             (&narrowed, &earlier[..], Effort::MACROS),
             (&query, &[], Effort::MBQI),
-            (&narrowed, &earlier[..], attempt.effort),
-            (&query, &[], attempt.effort),
+            (&narrowed, &earlier[..], attempt.effort()),
+            (&query, &[], attempt.effort()),
         ];
         for (query, earlier, effort) in tries {
             let values = match query.ask(self.solver, &self.theory.context.symbols, effort)? {
-                Answer::Model { values, is_certain } if is_certain || effort == attempt.effort => {
+                Answer::Model { values, is_certain }
+                    if is_certain || effort == attempt.effort() =>
+                {
                     values
                 }
                 _ => continue,

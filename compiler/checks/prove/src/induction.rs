@@ -9,41 +9,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::mem::take;
 
-use crate::attempts::{self, Attempt, Method, Premises};
 use crate::candidates::{Candidate, Origin};
+use crate::method::{Attempt, Method, triggers};
+use crate::obligation::{Assumptions, Condition, Obligation};
 use crate::process::Solver;
-use crate::query::{Answer, GOAL};
+use crate::query::{Answer, GOAL, Query};
 use crate::stable;
 use crate::state::Transitions;
 use crate::symbols::AxiomGroup;
 use crate::term::Term;
 use crate::theory::Theory;
 
-mod query;
-
-/// A verification condition of a candidate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Condition {
-    /// The earlier candidates imply the candidate, which then needs no other condition.
-    Consequence,
-    /// The candidate holds in the initial state.
-    Initiation,
-    /// The step with this index preserves the candidate.
-    Consecution(usize),
-}
-
-/// The assumptions of all claims, as a term for each state.
-pub(crate) struct Assumptions {
-    pub(crate) start: Term,
-    pub(crate) before: Term,
-    /// The assumptions after each step.
-    pub(crate) after: Vec<Term>,
-}
-
 /// The proof of a verification condition.
 #[derive(Clone)]
 pub(crate) struct Discharged {
-    pub(crate) attempt: Attempt,
+    pub(crate) attempt: &'static dyn Attempt,
     /// The premises in the unsat core.
     pub(crate) core: BTreeSet<usize>,
     /// Whether the goal is in the unsat core. If it is, the proof does not count as vacuous.
@@ -103,11 +83,9 @@ impl<'i, 'a> Induction<'i, 'a> {
     pub(crate) fn prove_stable(&mut self, atom: usize) -> io::Result<Option<Failure>> {
         let Candidate { variables, before, after, .. } = &self.candidates[atom];
         let premises = self.invariants.clone();
-        let mut attempts = [attempts::TRIGGERS.step, attempts::TRIGGERS.long_step].concat();
-        attempts.retain(|attempt| !attempt.hides_definitions);
         for (step, after) in after.iter().enumerate().filter(|(_, after)| *after != before) {
             let condition = Condition::Consecution(step);
-            if !self.discharge(atom, condition, &premises, &attempts)? {
+            if !self.discharge(atom, condition, &premises, triggers::STABILITY)? {
                 return Ok(Some(Failure { candidate: atom, condition, premises }));
             }
             let fact = stable::monotonicity(&mut self.theory.context, variables, before, after);
@@ -237,24 +215,49 @@ impl<'i, 'a> Induction<'i, 'a> {
             .is_some_and(|discharged| discharged.core.is_subset(alive))
     }
 
+    /// The query of an attempt that asserts the goal of a condition with the value `truth`: false
+    /// to prove the condition, and true to check for vacuity.
+    pub(crate) fn query(
+        &mut self,
+        candidate: usize,
+        condition: Condition,
+        alive: &BTreeSet<usize>,
+        attempt: &dyn Attempt,
+        truth: bool,
+    ) -> Query {
+        attempt.query(&mut Obligation {
+            context: &mut self.theory.context,
+            transitions: self.transitions,
+            assumptions: self.assumptions,
+            candidates: self.candidates,
+            invariants: &self.invariants,
+            alive,
+            monotonicity: &self.monotonicity,
+            candidate,
+            condition,
+            truth,
+        })
+    }
+
     /// Tries to discharge a verification condition. Returns whether one of the attempts succeeds.
     fn discharge(
         &mut self,
         candidate: usize,
         condition: Condition,
         alive: &BTreeSet<usize>,
-        attempts: &[Attempt],
+        attempts: &[&'static dyn Attempt],
     ) -> io::Result<bool> {
         let mut asked = Vec::new();
         for attempt in attempts {
             let query = self.query(candidate, condition, alive, *attempt, false);
             let premises = query.premises.iter().filter(|(number, _)| *number != GOAL);
-            let asking = (premises.cloned().collect::<Vec<_>>(), query.facts.len(), attempt.effort);
+            let asking =
+                (premises.cloned().collect::<Vec<_>>(), query.facts.len(), attempt.effort());
             if asked.contains(&asking) {
                 continue;
             }
             asked.push(asking);
-            match query.ask(self.solver, &self.theory.context.symbols, attempt.effort)? {
+            match query.ask(self.solver, &self.theory.context.symbols, attempt.effort())? {
                 Answer::Unsat(mut core) => {
                     let needs_goal = core.remove(&GOAL);
                     self.discharged.insert(
@@ -263,9 +266,7 @@ impl<'i, 'a> Induction<'i, 'a> {
                     );
                     return Ok(true);
                 }
-                Answer::Model { is_certain: true, .. }
-                    if matches!(attempt.premises, Premises::All | Premises::Clauses) =>
-                {
+                Answer::Model { is_certain: true, .. } if attempt.has_all_premises() => {
                     break;
                 }
                 Answer::Model { .. } | Answer::Unknown => {}

@@ -24,6 +24,7 @@
 //! | candidate | a formula about a global state that may be an invariant |
 //! | guess | a candidate that may be false although all claims are true |
 //! | condition | a verification condition: initiation, consecution, or consequence |
+//! | obligation | one condition of one candidate, with all that its query may assume |
 //! | query | one check of satisfiability: facts, premises and a negated goal |
 //! | premise | a candidate that a query assumes, and that the unsat core can name |
 //! | work | the solver's deterministic measure of time, as in z3's `rlimit` |
@@ -47,7 +48,8 @@
 //!    `clients` for external locations, and `refinement` for ghost state. `encoding` turns a claim
 //!    into a term about a state.
 //! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
-//! 6. `induction` keeps an inductive subset, in `stages`, with `attempts`, `query` and `reply`.
+//! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into
+//!    a `query`, and `reply` reads the solver's answer.
 //! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
 //!    `model`.
 
@@ -60,7 +62,6 @@
 mod access_paths;
 mod accessors;
 mod assumption;
-mod attempts;
 mod base_classes;
 mod candidates;
 mod claim;
@@ -76,7 +77,9 @@ mod execution;
 mod induction;
 mod instances;
 mod learn;
+mod method;
 mod model;
+mod obligation;
 mod postcondition;
 mod problem;
 mod process;

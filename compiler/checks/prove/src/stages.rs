@@ -11,16 +11,18 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use crate::attempts::{self, Method};
 use crate::candidates::{Candidate, Origin};
 use crate::claim::{Section, Source};
 use crate::induction::{Failure, Induction};
+use crate::method::Method;
+use crate::method::selection::SELECTION;
+use crate::method::triggers::{COMPARISON, TRIGGERS};
 use crate::problem::{Conjecture, Problem};
 
 /// The choice of a method for each candidate of a proof.
 struct Methods<'m> {
     conjectures: &'m [Conjecture],
-    /// Whether [`attempts::SELECTION`] proves the claims and the lemmas of the first section. It
+    /// Whether [`SELECTION`] proves the claims and the lemmas of the first section. It
     /// does unless the proof has stable predicates, and counts no comprehension before it uses one.
     selects: bool,
 }
@@ -37,11 +39,9 @@ impl<'m> Methods<'m> {
         let is_refinement =
             matches!(candidate.origin, Origin::Claim(at) if self.conjectures[at].is_refinement());
         match candidate.section {
-            Section::Plain | Section::Claims if self.selects && !is_refinement => {
-                &attempts::SELECTION
-            }
-            _ if self.conjectures.iter().any(Conjecture::is_refinement) => &attempts::COMPARISON,
-            _ => &attempts::TRIGGERS,
+            Section::Plain | Section::Claims if self.selects && !is_refinement => &SELECTION,
+            _ if self.conjectures.iter().any(Conjecture::is_refinement) => &COMPARISON,
+            _ => &TRIGGERS,
         }
     }
 }
@@ -147,7 +147,7 @@ fn try_paths(
     };
     let numbers = 0..induction.candidates.len();
     let wanted = numbers.filter(|number| is_wanted(&induction.candidates[*number])).collect();
-    induction.extend(&wanted, &|_| &attempts::TRIGGERS, false).map(drop)
+    induction.extend(&wanted, &|_| &TRIGGERS, false).map(drop)
 }
 
 /// Whether a candidate is a claim, in any view, whose conclusion has given this predicate.

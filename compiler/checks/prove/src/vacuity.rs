@@ -12,9 +12,10 @@ use std::io;
 
 use evc_ir::Direction;
 
-use crate::attempts;
 use crate::candidates::{Candidate, Origin};
-use crate::induction::{Condition, Discharged, Induction};
+use crate::induction::{Discharged, Induction};
+use crate::method::selection::SELECTION;
+use crate::obligation::Condition;
 use crate::query::{Answer, Effort, Query};
 use crate::state::Step;
 use crate::symbols::AxiomGroup;
@@ -58,7 +59,7 @@ impl Induction<'_, '_> {
                 |number: &usize| self.candidates[*number].origin == Origin::NeverSent;
             self.extend(
                 &(0..self.candidates.len()).filter(is_never_sent).collect(),
-                &|_| &attempts::SELECTION,
+                &|_| &SELECTION,
                 false,
             )?;
         }
@@ -119,7 +120,7 @@ impl Induction<'_, '_> {
     fn is_impossible(&mut self, step: usize, group: &ClaimGroup<'_>) -> io::Result<bool> {
         let handled = group.has_assumptions.then(|| group.handled[step].clone());
         let facts = match self.assumes_events() {
-            true => self.step(step),
+            true => self.assumptions.with_step(self.transitions, step),
             false => {
                 vec![self.assumptions.before.clone(), self.transitions.steps[step].guard.clone()]
             }
@@ -165,7 +166,7 @@ impl Induction<'_, '_> {
                 continue;
             }
             let query = self.query(number, condition, &core, attempt, true);
-            if self.is_refuted(&query, attempt.effort)? {
+            if self.is_refuted(&query, attempt.effort())? {
                 return Ok(true);
             }
         }

@@ -8,10 +8,10 @@ use evc_ir::Ty;
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
-use crate::attempts;
 use crate::candidates::{Candidate, CandidateGenerator};
 use crate::claim::Claim;
 use crate::induction::Induction;
+use crate::method::selection::SELECTION;
 use crate::problem::{Conjecture, Problem};
 use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
@@ -177,7 +177,7 @@ impl Abstraction {
         }
 
         let mut induction = Induction::new(theory, transitions, assumptions, guesses, solver);
-        induction.extend(&(0..guesses.len()).collect(), &|_| &attempts::SELECTION, false)?;
+        induction.extend(&(0..guesses.len()).collect(), &|_| &SELECTION, false)?;
         let known = induction.invariants.iter().map(|number| &guesses[*number]).chain(&proved);
         let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
