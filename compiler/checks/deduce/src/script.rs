@@ -141,6 +141,10 @@ impl<'o> Script<'o> {
             let sort = this.sort(term.sort());
             this.command(&format!("declare-const {name} {sort}"));
             this.command(&format!("assert (= {name} {text})"));
+            if is_quantified && *term.sort() == Sort::int() {
+                // The solver compares only those sums with each other that are arguments somewhere.
+                this.axioms.push(Term::predicate(Op::Using, &[term]));
+            }
             name
         })
     }
