@@ -54,6 +54,15 @@ pub trait Host: Sync {
         None
     }
 
+    /// Whether [`Self::refuted`] has received this query of a proof, perhaps in an earlier program.
+    /// The solver then does not get it again.
+    fn is_refuted(&self, _query: &str) -> bool {
+        false
+    }
+
+    /// Receives a query, in SMT-LIB, whose assertions the solver has shown to be contradictory.
+    fn refuted(&self, _query: &str) {}
+
     /// Builds and starts the generated program of a deployment, calls `step` with its processes,
     /// and stops the program.
     ///

@@ -15,4 +15,4 @@ mod verdicts;
 
 pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
 pub use report::{Learned, Report, Section};
-pub use steps::{Settings, prove, prove_each};
+pub use steps::{Settings, misplaced_word, prove, prove_each};

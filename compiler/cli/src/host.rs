@@ -5,6 +5,7 @@ pub mod disk;
 mod limits;
 mod memory;
 mod progress;
+mod refuted;
 mod status;
 
 use std::io::{self, Write};
@@ -24,6 +25,7 @@ pub use deadline::Deadline;
 use limits::Forced;
 pub use limits::end_for_lack_of_memory;
 use progress::Watch;
+use refuted::Refuted;
 use status::StatusLine;
 
 use crate::failure::Failure;
@@ -46,6 +48,8 @@ pub struct Local {
     pub deadline: Option<Deadline>,
     /// Shows the progress of many runs, or of a proof.
     pub status: StatusLine,
+    /// The queries of earlier proofs.
+    pub refuted: Refuted,
 }
 
 impl Local {
@@ -59,6 +63,7 @@ impl Local {
             rest: None,
             deadline: None,
             status: StatusLine::default(),
+            refuted: Refuted::default(),
         }
     }
 }
@@ -101,6 +106,14 @@ impl Host for Local {
 
     fn solver_seconds(&self) -> Option<u64> {
         self.deadline.as_ref().map(|deadline| deadline.seconds)
+    }
+
+    fn is_refuted(&self, query: &str) -> bool {
+        self.refuted.has(query)
+    }
+
+    fn refuted(&self, query: &str) {
+        self.refuted.add(query);
     }
 
     fn with_generated(

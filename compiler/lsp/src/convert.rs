@@ -233,7 +233,7 @@ fn publication(uri: Uri, diagnostics: Vec<lsp::Diagnostic>, version: Option<i32>
 
 /// The request to report changes of specifications on disk.
 pub fn watch() -> Request {
-    let watcher = json!({ "globPattern": "**/*.{evml,esh,eml,EVML,ESH,EML}" });
+    let watcher = json!({ "globPattern": "**/*.{evml,esh,eml,proof,EVML,ESH,EML}" });
     let registration = json!({
         "id": "specifications",
         "method": say::DidChangeWatchedFiles::METHOD,

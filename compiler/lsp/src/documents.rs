@@ -248,7 +248,7 @@ impl Documents {
     /// Analyses a text and everything that it includes, up to its types.
     fn check(&self, address: &Address) -> Result<Checked, LoadError> {
         let loader = Asking { documents: self, asked: RefCell::default() };
-        let analysis = evc_driver::analyse(&loader, address.as_str())?;
+        let analysis = evc_driver::analyse_text(&loader, address.as_str())?;
         let is_library = storage::is_library(&analysis.sources.source(analysis.file).text);
         let asked = loader.asked.into_inner();
         Ok(Checked { analysis, is_library, all: OnceLock::new(), asked, names: OnceLock::new() })

@@ -231,7 +231,7 @@ fn is_same_sort(old: &str, new: &str) -> bool {
 /// The first new error that a change would cause, or a conflict of names.
 fn clash(checked: &Checked, changed: &Changed<'_>) -> Option<String> {
     let uri = &checked.analysis.sources.source(checked.file()).name;
-    let after = evc_driver::analyse(changed, uri).ok()?;
+    let after = evc_driver::analyse_text(changed, uri).ok()?;
     if !checked.analysis.is_sound() {
         return None;
     }

@@ -9,7 +9,7 @@ use evc_driver::{Loader, library_files};
 use crate::address::{self, Address};
 
 /// The extensions of evml files.
-const ENDINGS: &[&str] = &["evml", "esh", "eml"];
+const ENDINGS: &[&str] = &["evml", "esh", "eml", "proof"];
 
 /// The greatest number of specifications that are read from the open folders, so that a server
 /// started in a home directory still responds.

@@ -13,7 +13,7 @@ let client: LanguageClient | undefined;
 async function start(log: vscode.LogOutputChannel): Promise<void> {
   const options: LanguageClientOptions = {
     documentSelector: [{ scheme: "file", language: "evml" }, { scheme: "untitled", language: "evml" }],
-    synchronize: { fileEvents: vscode.workspace.createFileSystemWatcher("**/*.{evml,esh,eml}") },
+    synchronize: { fileEvents: vscode.workspace.createFileSystemWatcher("**/*.{evml,esh,eml,proof}") },
     outputChannel: log,
   };
   const { command, args, env } = launcher();

@@ -74,6 +74,12 @@ impl Report {
         self.verdicts.as_ref().map(|verdicts| &verdicts.findings)
     }
 
+    /// The query, in SMT-LIB, on which the solver has given up, in a proof with ghost state or
+    /// contracts.
+    pub fn failed_query(&self) -> Option<&str> {
+        Some(&self.verdicts.as_ref()?.deduction.as_ref()?.failures.first()?.query)
+    }
+
     /// The search that has found a violation or a miscompilation, if one has.
     pub fn search(&self) -> Option<&Case> {
         let refuting = self.verdicts.as_ref().and_then(|verdicts| verdicts.trial.refuting());

@@ -3,8 +3,9 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use evc_base::Diagnostic;
 use evc_config::{Byzantine, Limits};
-use evc_deduce::Deduction;
+use evc_deduce::{Cache, Deduction};
 use evc_driver::{Analysis, Memory};
 use evc_prove::{Assumption, Findings, ProveError, Sameness, Solver, Task, Verdict};
 use evc_reference::Reference;
@@ -75,6 +76,29 @@ pub fn prove_each(
         }
         Ok(report)
     })
+}
+
+/// The error for the first word of a proof file that stands where the prover cannot use it.
+#[doc(hidden)]
+pub fn misplaced_word(analysis: &Analysis) -> Option<Diagnostic> {
+    let Analysis { hir, sources, .. } = analysis;
+    if !analysis.is_sound() || !evc_deduce::applies(hir, sources) {
+        return None;
+    }
+    evc_deduce::check(hir, sources).err().map(|error| *error)
+}
+
+/// The queries that a host remembers.
+struct Remembered<'h>(&'h dyn Host);
+
+impl Cache for Remembered<'_> {
+    fn has(&self, query: &str) -> bool {
+        self.0.is_refuted(query)
+    }
+
+    fn add(&self, query: &str) {
+        self.0.refuted(query);
+    }
 }
 
 /// Why a proof has no verdicts.
@@ -186,10 +210,8 @@ impl Prover<'_> {
             evc_driver::analyse_with_proof(files, self.specification.path(), path, text)?;
         let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
         Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
-        if evc_deduce::applies(&analysis.hir, &analysis.sources) {
-            let checked = evc_deduce::check(&analysis.hir, &analysis.sources);
-            checked.map_err(|error| Diagnostics::new(&analysis.sources, vec![*error]))?;
-        }
+        Diagnostics::new(&analysis.sources, misplaced_word(&analysis).into_iter().collect())
+            .into_warnings()?;
         Ok(analysis)
     }
 
@@ -211,7 +233,13 @@ impl Prover<'_> {
             return Ok(None);
         };
         let progress = |work: &str| self.host.proving(Some(work));
-        let deduction = evc_deduce::prove(&self.task(Some(proof)), solver, 0, &progress);
+        let deduction = evc_deduce::prove(
+            &self.task(Some(proof)),
+            solver,
+            0,
+            &Remembered(self.host),
+            &progress,
+        );
         self.host.proving(None);
         deduction.map(Some).map_err(|error| stop(error, proof))
     }

@@ -32,7 +32,27 @@ pub(crate) struct Failed {
     pub(crate) query: String,
 }
 
+/// The queries that a solver has refuted earlier. A query is a whole script, so a change of any of
+/// its premises gives another one.
+pub trait Cache {
+    /// Whether a query was added.
+    fn has(&self, query: &str) -> bool;
+
+    /// Adds a query whose assertions contradict each other.
+    fn add(&self, query: &str);
+}
+
+/// The cache that keeps nothing.
+impl Cache for () {
+    fn has(&self, _: &str) -> bool {
+        false
+    }
+
+    fn add(&self, _: &str) {}
+}
+
 pub(crate) struct Discharger<'s> {
+    cache: &'s dyn Cache,
     solver: &'s mut Solver,
     seed: u32,
     /// The instances of the lemmas so far, by the indices of the lemma and its conjunct, and the
@@ -41,8 +61,8 @@ pub(crate) struct Discharger<'s> {
 }
 
 impl<'s> Discharger<'s> {
-    pub(crate) fn new(solver: &'s mut Solver, seed: u32) -> Self {
-        Self { solver, seed, instances: BTreeMap::new() }
+    pub(crate) fn new(solver: &'s mut Solver, seed: u32, cache: &'s dyn Cache) -> Self {
+        Self { cache, solver, seed, instances: BTreeMap::new() }
     }
 
     /// The script that asserts all that is known at an obligation.
@@ -87,30 +107,24 @@ impl<'s> Discharger<'s> {
         let mut dialogue = Dialogue::new(self.solver, self.seed, context.text());
         for (at, goal) in obligation.goals.iter().enumerate() {
             for sequent in goal.sequent.clone().with_hints() {
-                if sequent.conclusion.is(true)
-                    || dialogue.refutes(&negated(&sequent), FIRST_WORK)?
-                {
+                if sequent.conclusion.is(true) {
                     continue;
                 }
-                for leaf in sequent.leaves() {
-                    let commands = negated(&leaf);
-                    let mut is_shown = false;
-                    for (work, attempt) in LATER_WORK.into_iter().zip(1..) {
-                        dialogue = Dialogue::new(
-                            self.solver,
-                            self.seed.wrapping_add(attempt),
-                            context.text(),
-                        );
-                        is_shown = is_shown || dialogue.refutes(&commands, work)?;
-                    }
-                    if !is_shown {
-                        return Ok(Some(Failed {
-                            goal: at,
-                            query: format!("{}{commands}", context.text()),
-                        }));
-                    }
+                let commands = negated(&sequent);
+                let query = format!("{}{commands}", context.text());
+                if self.cache.has(&query) {
+                    continue;
                 }
-                dialogue = Dialogue::new(self.solver, self.seed, context.text());
+                if !dialogue.refutes(&commands, FIRST_WORK)? {
+                    for commands in sequent.leaves().iter().map(negated) {
+                        if !retry(self.solver, self.seed, context.text(), &commands)? {
+                            let query = format!("{}{commands}", context.text());
+                            return Ok(Some(Failed { goal: at, query }));
+                        }
+                    }
+                    dialogue = Dialogue::new(self.solver, self.seed, context.text());
+                }
+                self.cache.add(&query);
             }
         }
         Ok(None)
@@ -125,4 +139,14 @@ impl<'s> Discharger<'s> {
         let context = self.context(theory, obligation);
         Dialogue::new(self.solver, self.seed, context.text()).refutes("", PROBE_WORK)
     }
+}
+
+/// Whether a solver that begins anew refutes some commands, with one of the next seeds.
+fn retry(solver: &mut Solver, seed: u32, context: &str, commands: &str) -> io::Result<bool> {
+    for (work, attempt) in LATER_WORK.into_iter().zip(1..) {
+        if Dialogue::new(solver, seed.wrapping_add(attempt), context).refutes(commands, work)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -64,4 +64,5 @@ mod value;
 mod venn;
 mod words;
 
+pub use discharge::Cache;
 pub use proof::{Deduction, Failure, applies, check, prove};

@@ -11,7 +11,7 @@ use evc_prove::{
     Assumption, Counterexample, Findings, Judgement, ProveError, Refusal, Solver, Task, Verdict,
 };
 
-use crate::discharge::Discharger;
+use crate::discharge::{Cache, Discharger};
 use crate::evaluation::{Evaluator, Unit};
 use crate::outline::{Form, Outline, definitions, is_in_proof, named, refusal};
 use crate::plan::Plan;
@@ -77,6 +77,7 @@ pub fn prove(
     task: &Task<'_>,
     solver: &mut Solver,
     seed: u32,
+    cache: &dyn Cache,
     progress: &dyn Fn(&str),
 ) -> Result<Deduction, ProveError> {
     let error = |refusal| ProveError::NotLowered(vec![*unusable(refusal)]);
@@ -96,7 +97,7 @@ pub fn prove(
         plan: Plan::new(&outline),
         tried: (0..outline.lemmas.len()).filter(is_tried).collect(),
         evaluator,
-        discharger: Discharger::new(solver, seed),
+        discharger: Discharger::new(solver, seed, cache),
         progress,
         deduction: Deduction {
             findings: Findings { assumed, ..Findings::default() },

@@ -14,7 +14,7 @@ use crate::loading::configure;
 /// Parse and type-check specifications, and report all errors
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The specifications; `-` is standard input
+    /// The specifications and proof files; `-` is standard input
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<String>,
     /// Print the type of every declaration
@@ -36,8 +36,10 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     refuse_without_program(frontend, &[("--from", arguments.from.is_some())])?;
     let mut worst = Answer::Yes;
     for path in &arguments.files {
-        let analysis = evc_driver::analyse(&frontend.files(), path)?;
-        let found = Diagnostics::new(&analysis.sources, evc_driver::check(&analysis));
+        let analysis = evc_driver::analyse_text(&frontend.files(), path)?;
+        let mut found = evc_driver::check(&analysis);
+        found.extend(evc_api::prove::misplaced_word(&analysis));
+        let found = Diagnostics::new(&analysis.sources, found);
         let answer = report(&found, frontend);
         worst = worst.max(answer);
         if arguments.types {
@@ -97,7 +99,11 @@ fn compare(
 }
 
 /// The line for a specification without errors.
-fn summary(path: &str, Analysis { hir, .. }: &Analysis) -> String {
+fn summary(path: &str, Analysis { hir, file, .. }: &Analysis) -> String {
+    if path.ends_with(".proof") {
+        let lemmas = hir.guarantees.iter().filter(|it| it.proposition.span.file == *file).count();
+        return format!("{path}: ok, {}\n", counted(lemmas as u64, "lemma"));
+    }
     let messages = counted(hir.messages.len() as u64, "message");
     let defs = hir.defs.iter().skip(hir.library);
     let defs = defs.filter(|def| def.kind != DefKind::ProcessState).count();

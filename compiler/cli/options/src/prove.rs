@@ -14,7 +14,8 @@ pub struct Arguments {
     /// The specification, or a folder with one. Its lemmas are in the file beside it that ends in
     /// `.proof`, which evc writes if it finds them itself
     file: String,
-    /// Prove only this property or guarantee; repeatable
+    /// Prove only this property or guarantee; repeatable. In a proof with ghost state or contracts, a
+    /// lemma is tried alone
     #[arg(long, value_name = "NAME")]
     check: Vec<String>,
     /// Only check that the compiled automaton does what the classes define
@@ -28,6 +29,10 @@ pub struct Arguments {
     /// query]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     time: Option<u64>,
+    /// In a proof with ghost state or contracts, write the query on which the solver gives up to this
+    /// file
+    #[arg(long, value_name = "FILE", conflicts_with = "same")]
+    query: Option<PathBuf>,
     /// Print the report as one line of JSON
     #[arg(long)]
     json: bool,
@@ -71,6 +76,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let report = prove::prove_each(&specification, &arguments.settings(), host, show)?;
     // Otherwise the time limit could add a second conclusion.
     drop(limited);
+    if let (Some(path), Some(query)) = (&arguments.query, report.failed_query()) {
+        frontend.write(path, &format!("{query}(check-sat)\n"))?;
+    }
     frontend.print_report(
         arguments.json,
         |style| report.section(Section::Conclusion, style),

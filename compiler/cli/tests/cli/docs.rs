@@ -27,6 +27,7 @@ evc_tests::test_each! {
     clients,
     configuration,
     conform,
+    contracts,
     declarations,
     deployment,
     expressions,

@@ -38,6 +38,23 @@ pub fn analyse_with_proof(
     })
 }
 
+/// Like [`analyse`], but also for a proof file, which is analysed with the specification beside it.
+/// The result then has the proof as its own text, and the specification as an included one. It has
+/// no warnings: they are about what runs.
+///
+/// # Errors
+/// As [`analyse`], also for the specification of a proof.
+pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
+    let Some(stem) = path.strip_suffix(".proof") else { return analyse(loader, path) };
+    let text = loader.load(path)?;
+    let mut analysis = analyse_with_proof(loader, &format!("{stem}.evml"), path, &text)?;
+    let proof = analysis.included.pop().expect("the proof is the last of the included files");
+    analysis.included.insert(0, std::mem::replace(&mut analysis.file, proof));
+    (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, &text);
+    analysis.diagnostics.retain(Diagnostic::is_error);
+    Ok(analysis)
+}
+
 /// Like [`analyse`], but with the whole library in the typed tree, for listings of the library.
 ///
 /// # Errors

@@ -23,7 +23,7 @@ pub mod toplevel;
 mod tests;
 
 pub use compile::{
-    analyse, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
+    analyse, analyse_text, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
 };
 pub use evc_spec::{Analysis, FewerPasses, Silent, constructors, lower, lower_observed, runnable};
 pub use files::Files;

@@ -182,7 +182,8 @@ impl<'h> Evaluator<'h> {
                 Term::raw(Op::State(machine), vec![self.packed(location)?], sort)
             }
             _ => {
-                return self.refuse("this word stands only at the top of a definition of the proof");
+                return self
+                    .refuse("this word stands only at the top of a definition of the proof");
             }
         };
         Ok(term.into())

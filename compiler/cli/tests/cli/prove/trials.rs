@@ -4,20 +4,33 @@ use crate::command::{Ended, root, run_in};
 use crate::solver::has_solver;
 
 /// The proofs that take a few seconds, without their endings.
-const SHORT: [&str; 4] = [
+const SHORT: [&str; 6] = [
     "byzantine-paxos/consensus",
     "byzantine-paxos/voting",
+    "four-fifths/four-fifths",
+    "pbft/pbft-paper",
     "ring-automaton/automaton",
     "ring-automaton/election",
 ];
 
-const LONG: [&str; 6] = [
+const LONG: [&str; 8] = [
     "aneris/aneris",
     "byzantine-paxos/byzantine",
     "byzantine-paxos/pcon",
     "leader-ring/leader-ring",
     "paxos/paxos",
+    "pbft/pbft",
+    "raft-server/raft-server",
     "two-thirds/two-thirds",
+];
+
+/// The guarantees of Raft that have a proof.
+const RAFT: [&str; 5] = [
+    "election_safety",
+    "log_matching",
+    "leader_completeness",
+    "state_machine_safety",
+    "same_state",
 ];
 
 /// Checks that some examples are proved, and that the line on each search has no remark. So the
@@ -32,6 +45,10 @@ fn check(examples: &[&str]) {
         // Proofs do not support its other claim, a distributed refinement.
         if *example == "ring-automaton/election" {
             words.extend(["--check", "one_leader"]);
+        }
+        // Its other guarantees are only searched.
+        if *example == "raft-server/raft-server" {
+            words.extend(RAFT.iter().flat_map(|claim| ["--check", claim]));
         }
         let Ended { status, out, err } = run_in(&root().join("examples"), &words);
         assert_eq!(status, Some(0), "{example}: {out}{err}");
