@@ -29,6 +29,8 @@ fn program() -> PathBuf {
 pub fn evc(arguments: &[&str]) -> Command {
     let mut command = Command::new(program());
     command.args(arguments).current_dir(root()).env(QUICK.0, QUICK.1);
+    // Proofs keep their results there, and tests leave the user's folder alone.
+    command.env("XDG_CACHE_HOME", built().with_file_name("tmp").join("cache"));
     for variable in ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "CI"] {
         command.env_remove(variable);
     }

@@ -43,8 +43,6 @@
 )]
 
 mod axioms;
-#[cfg(test)]
-mod dev;
 mod discharge;
 mod evaluation;
 mod obligation;

@@ -9,6 +9,7 @@ use expect_test::expect;
 use crate::command::{Ended, end_of, evc, folder, root, run_in};
 use crate::solver::has_solver;
 
+mod contracts;
 mod includes;
 mod mistakes;
 #[cfg(unix)]

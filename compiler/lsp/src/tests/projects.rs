@@ -87,6 +87,23 @@ fn texts_follow_what_they_include() {
 }
 
 #[test]
+fn a_proof_has_the_names_of_its_specification() {
+    let folder = Folder::new("proof", &[("echo.evml", ECHO)]);
+    for (claim, expected) in [
+        ("was-sent ask'base client n", 0),
+        ("was-sent asked'base client n", 1),
+        ("was-sent ask'base n client", 1),
+    ] {
+        let editor = Editor::ready(&["utf-8"]);
+        let proof = format!("let asked = forall n : Int. {claim} ;;\nguarantee asked\n");
+        editor.open_at(&folder.uri("echo.proof"), &proof);
+        let shown = editor.told("textDocument/publishDiagnostics");
+        assert_eq!(errors(&shown).min(1), expected, "{claim}: {shown}");
+        editor.leave();
+    }
+}
+
+#[test]
 fn names_are_followed_through_all_texts() {
     let files = [("both.evml", BOTH), ("echo.evml", ECHO)];
     let folder = Folder::new("names", &files);

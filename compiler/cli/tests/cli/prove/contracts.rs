@@ -1,0 +1,91 @@
+//! The work on a proof with ghost state and contracts: errors, failures, and results that are kept.
+
+use std::fs;
+
+use expect_test::expect;
+
+use super::Files;
+use crate::command::{Ended, end_of, evc};
+use crate::solver::has_solver;
+
+const FOUR_FIFTHS: &str = "examples/four-fifths/four-fifths";
+
+/// A copy of 4/5-consensus without its configuration, so that no search follows a proof.
+fn four_fifths(name: &str) -> Files {
+    let files = Files::new(name, FOUR_FIFTHS);
+    fs::remove_file(files.folder.join("p.toml")).unwrap();
+    files
+}
+
+/// Lets a voter vote twice in a round.
+fn plant_mistake(files: &Files) {
+    files.edit("evml", " & (slot_of slot s).round = 0 then", " then");
+}
+
+#[test]
+fn check_finds_the_errors_of_a_proof_without_a_solver() {
+    let files = four_fifths("checked");
+    files.text("check p.proof", 0);
+    files.edit("proof", "(slot_of slot s).votes", "(slot_at slot s).votes");
+    let text = files.text("check p.proof", 1);
+    assert!(text.contains("┌─ p.proof:") && text.contains("`slot_at`"), "{text}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lemma_that_is_tried_alone_is_not_called_proved() {
+    if !has_solver() {
+        return;
+    }
+    expect![[r#"
+        compiled as defined: proved
+        lemma one_vote: not proved: it holds if the other lemmas do
+        not proved
+    "#]]
+    .assert_eq(&four_fifths("alone").text("prove p.evml --check one_vote", 3));
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_first_failure_ends_a_proof_and_leaves_its_query() {
+    if !has_solver() {
+        return;
+    }
+    let files = four_fifths("failure");
+    plant_mistake(&files);
+    expect![[r#"
+        compiled as defined: proved
+        lemma rounds_rise: not proved: the solver cannot show it on `propose`
+          note: the test at p.evml:111:6 holds
+          help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise` tries this lemma alone
+        guarantee agreement: not proved: it may need `rounds_rise`
+        not proved: 2 of 2 claims
+    "#]]
+    .assert_eq(&files.text("prove p.evml --query p.smt2", 3));
+    assert!(files.read("smt2").contains("(assert "));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_query_is_asked_again_only_after_a_change() {
+    if !has_solver() {
+        return;
+    }
+    let files = four_fifths("kept");
+    let cache = files.folder.join("evc/refuted-queries");
+    // The solver adds a digest for each query that it refutes.
+    let prove = |expected| {
+        let mut command = evc(&["prove", "p.evml"]);
+        command.current_dir(&files.folder).env("XDG_CACHE_HOME", &files.folder);
+        let Ended { status, out, err } = end_of(&mut command, b"");
+        assert_eq!(status, Some(expected), "{out}{err}");
+        (out, fs::metadata(&cache).unwrap().len())
+    };
+    let first = prove(0);
+    assert!(first.1 > 0);
+    assert_eq!(prove(0), first);
+    fs::write(&cache, "damaged").unwrap();
+    assert_eq!(prove(0), first);
+    plant_mistake(&files);
+    prove(3);
+}
