@@ -33,11 +33,17 @@ const RAFT: Example = Example {
 const PBFT: Example =
     Example { path: "examples/pbft/pbft", claims: &["agreement"], mistakes: mistakes::PBFT };
 
-const PBFT_PAPER: Example =
-    Example { path: "examples/pbft/pbft-paper", claims: &["agreement"], mistakes: mistakes::PBFT_PAPER };
+const PBFT_PAPER: Example = Example {
+    path: "examples/pbft/pbft-paper",
+    claims: &["agreement"],
+    mistakes: mistakes::PBFT_PAPER,
+};
 
-const FOUR_FIFTHS: Example =
-    Example { path: "examples/four-fifths/four-fifths", claims: &["agreement"], mistakes: mistakes::FOUR_FIFTHS };
+const FOUR_FIFTHS: Example = Example {
+    path: "examples/four-fifths/four-fifths",
+    claims: &["agreement"],
+    mistakes: mistakes::FOUR_FIFTHS,
+};
 
 impl Example {
     fn read(&self, ending: &str) -> String {
@@ -45,9 +51,17 @@ impl Example {
     }
 
     /// The results for some claims or lemmas, with a text in place of the specification.
-    fn deduction(&self, text: &str, selected: &[&str], solver: &mut Solver, seed: u32) -> Deduction {
+    fn deduction(
+        &self,
+        text: &str,
+        selected: &[&str],
+        solver: &mut Solver,
+        seed: u32,
+    ) -> Deduction {
         let files: Memory = [("p.evml", text)].into_iter().collect();
-        let analysis = evc_driver::analyse_with_proof(&files, "p.evml", "p.proof", &self.read("proof")).unwrap();
+        let analysis =
+            evc_driver::analyse_with_proof(&files, "p.evml", "p.proof", &self.read("proof"))
+                .unwrap();
         assert!(analysis.is_sound(), "{}: {:?}", self.path, analysis.diagnostics);
         let task = Task {
             hir: &analysis.hir,
@@ -63,11 +77,15 @@ impl Example {
     fn check_proof(&self, seeds: Range<u32>) {
         let Some(solver) = &mut solver() else { return };
         for seed in seeds {
-            let Deduction { findings, failures, .. } = self.deduction(&self.read("evml"), self.claims, solver, seed);
+            let Deduction { findings, failures, .. } =
+                self.deduction(&self.read("evml"), self.claims, solver, seed);
             let failure = failures.first().map(|it| (&it.name, &it.place));
             let open = findings.judgements.iter().find(|it| !matches!(it.verdict, Verdict::Proved));
             assert!(open.is_none(), "{} with seed {seed}: {failure:?} {open:?}", self.path);
-            assert_eq!(findings.judgements.iter().filter(|it| !it.is_lemma).count(), self.claims.len());
+            assert_eq!(
+                findings.judgements.iter().filter(|it| !it.is_lemma).count(),
+                self.claims.len()
+            );
             assert!(findings.impossible.is_empty(), "{}: {:?}", self.path, findings.impossible);
         }
     }
@@ -79,7 +97,8 @@ impl Example {
         for Mistake { lemma, right, wrong } in self.mistakes {
             assert_eq!(text.matches(right).count(), 1, "{}: `{right}`", self.path);
             let deduction = self.deduction(&text.replace(right, wrong), &[lemma], solver, 0);
-            let failed: Vec<&str> = deduction.failures.iter().map(|failure| &*failure.name).collect();
+            let failed: Vec<&str> =
+                deduction.failures.iter().map(|failure| &*failure.name).collect();
             assert_eq!(failed, [*lemma], "{} with `{wrong}` for `{right}`", self.path);
         }
     }

@@ -23,7 +23,11 @@ pub const RAFT: &[Mistake] = &[
     // A vote of an earlier term counts.
     breaks("on_vote_keeps", "in_term m.term (on_vote slf m.voter) s", "on_vote slf m.voter s"),
     // A voter compares only lengths.
-    breaks("votes_fit", "m.last_term > last_term or m.last_term = last_term & m.last_index", "m.last_index"),
+    breaks(
+        "votes_fit",
+        "m.last_term > last_term or m.last_term = last_term & m.last_index",
+        "m.last_index",
+    ),
     // A pre-vote counts as a vote.
     breaks("on_vote_keeps", "m.voter s else (s, {})", "m.voter s else on_vote slf m.voter s"),
     // A timeout forgets the vote.
@@ -39,9 +43,17 @@ pub const RAFT: &[Mistake] = &[
     // A cut log keeps its rosters.
     breaks("without_removes", "{log with rosters := rosters_besides first last log}", "log"),
     // A snapshot deletes the entries after it.
-    breaks("keeps_confirmed", "s.machine.index or term_at index s.log = snapshot.term", "s.machine.index"),
+    breaks(
+        "keeps_confirmed",
+        "s.machine.index or term_at index s.log = snapshot.term",
+        "s.machine.index",
+    ),
     // A snapshot has the wrong index.
-    breaks("snapshots_sent", "snapshot := s.machine", "snapshot := {s.machine with index := s.log.discarded}"),
+    breaks(
+        "snapshots_sent",
+        "snapshot := s.machine",
+        "snapshot := {s.machine with index := s.log.discarded}",
+    ),
     // Data of an earlier term are installed.
     breaks("acks", "in_term m.term (on_install slf true m) s", "on_install slf true m s"),
     // Entries are discarded before they are applied.
@@ -53,14 +65,22 @@ pub const RAFT: &[Mistake] = &[
     // A change removes two voters.
     breaks("last_changes", "set-remove peer voters", "set-remove slf (set-remove peer voters)"),
     // A candidate counts the committed voters.
-    breaks("one_term", "set-has voter votes) (voters_of s)", "set-has voter votes) s.machine.members.voters"),
+    breaks(
+        "one_term",
+        "set-has voter votes) (voters_of s)",
+        "set-has voter votes) s.machine.members.voters",
+    ),
     // A leader names a commit of an earlier term to a reader.
     breaks("commits_sent", "is_Leader s.role & s.machine.term = s.term", "is_Leader s.role"),
 ];
 
 pub const PBFT_PAPER: &[Mistake] = &[
     // A certificate of commits may have signers that are no replicas.
-    breaks("committed_chosen", "is_quorum (\\i. has_vote i (content q) s.commits)", "set-size {| signer c | c in s.commits, content c = content q |} >= quorum"),
+    breaks(
+        "committed_chosen",
+        "is_quorum (\\i. has_vote i (content q) s.commits)",
+        "set-size {| signer c | c in s.commits, content c = content q |} >= quorum",
+    ),
     // 2f replicas are a quorum.
     breaks("quorums_meet", "let quorum = 2 * faults + 1", "let quorum = 2 * faults"),
     // A backup prepares a second request.
@@ -68,7 +88,11 @@ pub const PBFT_PAPER: &[Mistake] = &[
     // A replica prepares in a view that it has left.
     breaks("changes_complete", "& q.view = s.view & q.kind", "& q.view <= s.view & q.kind"),
     // A view change reports nothing.
-    breaks("changes_complete", "{pre_prepares := last; prepares := votes}", "{pre_prepares := {| |}; prepares := votes}"),
+    breaks(
+        "changes_complete",
+        "{pre_prepares := last; prepares := votes}",
+        "{pre_prepares := {| |}; prepares := votes}",
+    ),
     // A view begins with few view changes.
     breaks("alive_reported", "  & is_quorum (\\i. exists c in m.changes : signer c = i)\n", ""),
     // The first prepared request counts as the last.
@@ -79,29 +103,57 @@ pub const PBFT_PAPER: &[Mistake] = &[
 
 pub const PBFT: &[Mistake] = &[
     // A number before the checkpoint of a new view is free.
-    breaks("loyal", "(exists changes in s.begun : forall m in changes : number > m.stable)", "isl s.begun"),
+    breaks(
+        "loyal",
+        "(exists changes in s.begun : forall m in changes : number > m.stable)",
+        "isl s.begun",
+    ),
     // A new view drops what was prepared.
-    breaks("loyal", "let batch = last_prepared number changes", "let batch = if true then [] else last_prepared number changes"),
+    breaks(
+        "loyal",
+        "let batch = last_prepared number changes",
+        "let batch = if true then [] else last_prepared number changes",
+    ),
     // A new view takes the oldest prepared batch.
     breaks("last_reported", "other.view <= it.view]", "other.view >= it.view]"),
     // A view change reports nothing.
-    breaks("changes_complete", "in s.slots, it in slot.prepared}", "in s.slots, it in slot.prepared, false}"),
+    breaks(
+        "changes_complete",
+        "in s.slots, it in slot.prepared}",
+        "in s.slots, it in slot.prepared, false}",
+    ),
     // A number with a batch is free.
     breaks("votes_remembered", "  & !(isl (slot_of number s).accepted)\n", ""),
     // A checkpoint forgets one number too many.
     breaks("votes_remembered", "in s.slots, n > mark.number}", "in s.slots, n > mark.number + 1}"),
     // The window has no end.
-    breaks("accepted_voted", "  & number > s.stable\n  & number <= s.stable + window ;;", "  & number > s.stable ;;"),
+    breaks(
+        "accepted_voted",
+        "  & number > s.stable\n  & number <= s.stable + window ;;",
+        "  & number > s.stable ;;",
+    ),
     // A view may begin twice.
-    breaks("enter_keeps", "m.view = s.view & !(isl s.begun)) & is_beginning", "m.view = s.view) & is_beginning"),
+    breaks(
+        "enter_keeps",
+        "m.view = s.view & !(isl s.begun)) & is_beginning",
+        "m.view = s.view) & is_beginning",
+    ),
     // The votes of a view change are not checked.
     breaks("correct_backed", "\n       & is_certificate (\\one. one = vote) it.votes", ""),
     // A vote to commit needs no votes.
     breaks("commits_prepared", "if length those < quorum then", "if length those < 0 then"),
     // Votes to prepare commit a batch.
-    breaks("services_follow", "{kind := `commit`; view := s.view; number; digest := it.digest} slot.commits", "{kind := `prepare`; view := s.view; number; digest := it.digest} slot.prepares"),
+    breaks(
+        "services_follow",
+        "{kind := `commit`; view := s.view; number; digest := it.digest} slot.commits",
+        "{kind := `prepare`; view := s.view; number; digest := it.digest} slot.prepares",
+    ),
     // A service needs no checkpoints.
-    breaks("services_reached", "\n          & set-size {| q | (_, q) in s.marks, content q = mark |} >= quorum", ""),
+    breaks(
+        "services_reached",
+        "\n          & set-size {| q | (_, q) in s.marks, content q = mark |} >= quorum",
+        "",
+    ),
     // Two quorums may share only liars.
     breaks("quorums_meet", "let quorum = 2 * faults + 1", "let quorum = 2 * faults"),
 ];
@@ -110,11 +162,19 @@ pub const FOUR_FIFTHS: &[Mistake] = &[
     // A quarter may lie.
     breaks("casting", "(bag-size voters - 1) / 5", "(bag-size voters - 1) / 4"),
     // A voter takes any command.
-    breaks("most_is_most", "count other cmds > count best cmds", "count other cmds < count best cmds"),
+    breaks(
+        "most_is_most",
+        "count other cmds > count best cmds",
+        "count other cmds < count best cmds",
+    ),
     // A voter votes twice in a round.
     breaks("rounds_rise", " & (slot_of slot s).round = 0 then", " then"),
     // A voter echoes any command.
-    breaks("votes_signed", "{content signed with cmd})", "{content signed with cmd := signed.cmd})"),
+    breaks(
+        "votes_signed",
+        "{content signed with cmd})",
+        "{content signed with cmd := signed.cmd})",
+    ),
     // Few votes decide.
     breaks("decisions_founded", "count cmd cmds = quorum", "count cmd cmds = quorum - 1"),
     // One report of a decision suffices.
