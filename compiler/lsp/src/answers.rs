@@ -480,6 +480,10 @@ impl Session {
         let params: lsp::CodeLensParams = read(params)?;
         let uri = params.text_document.uri;
         let checked = self.checked(&uri)?;
+        // The commands run on a specification, and not on its lemmas.
+        if checked.specification().is_some() {
+            return Ok(json!([]));
+        }
         let lens = |lens: outline::Lens| {
             let arguments = [vec![uri.as_str().to_owned()], lens.claims].concat();
             json!({

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use evc_base::Span;
+use evc_base::{FileId, Span};
 use evc_driver::Analysis;
 use evc_driver::doc::{self, Entry};
 use evc_hir::ty::TyId;
@@ -342,6 +342,11 @@ fn in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
             scope.declared(item, &mut found);
         }
     }
+    for file in continued(checked) {
+        let text = &analysis.sources.source(file).text;
+        let (program, _) = evc_syntax::parse_including(&analysis.fields, file, text);
+        program.items.iter().rev().for_each(|item| scope.declared(item, &mut found));
+    }
     found.extend(KEYWORDS.iter().map(|word| Proposal::new(*word, Kind::Keyword, None)));
     found.extend(TYPES.iter().map(|word| Proposal::new(*word, Kind::Type, None)));
     found.extend(LIBRARY.values().map(|entry| {
@@ -352,6 +357,15 @@ fn in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
     let mut seen = std::collections::BTreeSet::new();
     found.retain(|proposal| seen.insert(proposal.label.clone()));
     found
+}
+
+/// The texts whose names a proof has from the start: the words of proofs, and its specification.
+fn continued(checked: &Checked) -> Vec<FileId> {
+    let Analysis { hir, sources, .. } = &checked.analysis;
+    let is_word =
+        |span: &Span| sources.is_library(*span) && sources.source(span.file).name == "proof.evml";
+    let word = hir.defs.iter().map(|def| def.span).find(is_word);
+    word.map(|span| span.file).into_iter().chain(checked.specification()).collect()
 }
 
 /// The names that the enclosing declaration contains before a place. If the declaration cannot be

@@ -31,6 +31,12 @@ impl Checked {
         self.analysis.file
     }
 
+    /// The specification that the text is about, if the text is a proof.
+    pub fn specification(&self) -> Option<FileId> {
+        let name = &self.analysis.sources.source(self.file()).name;
+        name.strip_suffix(".proof").and(self.analysis.included.first().copied())
+    }
+
     /// The text.
     pub fn text(&self) -> &str {
         &self.analysis.sources.source(self.file()).text

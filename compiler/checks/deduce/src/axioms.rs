@@ -1,4 +1,5 @@
-//! The axioms of the functions on maps, lists and ghost state. All are true of finite maps and lists.
+//! The axioms of the functions on maps, lists and ghost state. All are true of finite maps and
+//! lists.
 //!
 //! Most of them repeat a simplification of terms, for the case that the solver finds only later
 //! that an argument is, say, the result of a `map-put`.
@@ -100,8 +101,8 @@ fn of_map(map: &Term) -> Vec<Term> {
     axioms.into_iter().flatten().collect()
 }
 
-/// The hints that show the solver the keys that a map may have from its arguments. A lemma about all
-/// entries of the map then applies to them.
+/// The hints that show the solver the keys that a map may have from its arguments. A lemma about
+/// all entries of the map then applies to them.
 fn shown_keys(map: &Term) -> Vec<Term> {
     let (sort, _) = map.sort().entry().expect("it is a map");
     let shown = |key: &Term| Term::predicate(Op::Using, &[&Term::predicate(Op::Has, &[map, key])]);

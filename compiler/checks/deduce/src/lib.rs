@@ -5,9 +5,9 @@
 //! on symbolic values, one path at a time, and asks the solver many small questions. It guesses
 //! nothing: the proof file has all invariants, and its lemmas choose their own triggers.
 //!
-//! The theory over-approximates the runs of a specification. Any message that was sent can arrive at
-//! any time, and with liars any message that has no forged signature. So a proof may fail for a true
-//! claim, but never succeeds for a false one.
+//! The theory over-approximates the runs of a specification. Any message that was sent can arrive
+//! at any time, and with liars any message that has no forged signature. So a proof may fail for a
+//! true claim, but never succeeds for a false one.
 //!
 //! | term | is |
 //! |---|---|
@@ -17,7 +17,7 @@
 //! | hook | a `writes`: the change of the history by a call or a message |
 //! | machine | a `State`, a `Memory` or a `process` |
 //! | node | a location with the state of each machine |
-//! | invariant | a lemma about the history, or about the history and one node, proved by induction |
+//! | invariant | a lemma about the history and at most one node, proved by induction |
 //! | theorem | a lemma that follows from earlier lemmas |
 //! | hidden function | a function that is an atom, unless its `definition` is a premise |
 //! | cut | a place inside a step at which all invariants hold |

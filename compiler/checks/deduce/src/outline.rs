@@ -1,5 +1,5 @@
-//! The outline of a proof: its lemmas by their forms, its writes to ghost state, and the machines of
-//! its specification. Reading it evaluates nothing.
+//! The outline of a proof: its lemmas by their forms, its writes to ghost state, and the machines
+//! of its specification. Reading it evaluates nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;

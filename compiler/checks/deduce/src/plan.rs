@@ -26,8 +26,8 @@ impl<'h> Plan<'h> {
         Self { outline, is_rigid }
     }
 
-    /// Whether each later lemma assumes a lemma, without naming it. The solver uses it only for calls
-    /// of its function.
+    /// Whether each later lemma assumes a lemma, without naming it. The solver uses it only for
+    /// calls of its function.
     fn is_implicit(&self, lemma: usize) -> bool {
         let lemma = &self.outline.lemmas[lemma];
         match &lemma.form {

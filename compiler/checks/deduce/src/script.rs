@@ -128,8 +128,8 @@ impl<'o> Script<'o> {
         })
     }
 
-    /// An argument of an uninterpreted function. It becomes a constant if a trigger could not contain
-    /// it, or if the solver would not see it before it has instantiated a quantifier.
+    /// An argument of an uninterpreted function. It becomes a constant if a trigger could not
+    /// contain it, or if the solver would not see it before it has instantiated a quantifier.
     fn argument(&mut self, term: &Term, is_quantified: bool) -> Rc<str> {
         let is_hidden = is_quantified && !term.args().is_empty();
         if !term.is_closed() || !(is_hidden || triggers::is_interpreted(term.op())) {

@@ -16,8 +16,8 @@ impl Sequent {
         Self { hypotheses: Vec::new(), conclusion: conclusion.clone(), constants: 0 }
     }
 
-    /// The sequent that a formula stays true: it follows with the `after` values from itself with the
-    /// `before` values. `None` if these give the same formula.
+    /// The sequent that a formula stays true: it follows with the `after` values from itself with
+    /// the `before` values. `None` if these give the same formula.
     pub(crate) fn preserving(
         formula: &Term,
         before: &Substitution,
@@ -33,8 +33,8 @@ impl Sequent {
         })
     }
 
-    /// The sequent with constants for the variables of a universal conclusion. An induction gives its
-    /// hypothesis.
+    /// The sequent with constants for the variables of a universal conclusion. An induction gives
+    /// its hypothesis.
     pub(crate) fn skolemised(mut self) -> Self {
         if *self.conclusion.op() != Op::Forall {
             return self;

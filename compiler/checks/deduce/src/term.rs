@@ -122,8 +122,8 @@ pub(crate) enum Op {
 
     /// The list or map that this function of its arguments describes, as a sequence of clauses.
     Comprehension(Term),
-    /// The result of a fold whose step this function of its arguments describes. The solver knows only
-    /// that it is a function.
+    /// The result of a fold whose step this function of its arguments describes. The solver knows
+    /// only that it is a function.
     Fold(Term),
     /// Some terms, as a part of a comprehension or a trigger.
     Sequence,
@@ -276,9 +276,10 @@ impl Term {
     pub(crate) fn has_part(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
         let mut found = false;
         self.each(&mut |part| {
-            found = found
-                || is_it(part)
-                || matches!(part.op(), Op::Comprehension(template) | Op::Fold(template) if template.has_part(is_it));
+            found = found || is_it(part);
+            if let Op::Comprehension(template) | Op::Fold(template) = part.op() {
+                found = found || template.has_part(is_it);
+            }
         });
         found
     }

@@ -63,8 +63,8 @@ pub(crate) struct Send {
 pub(crate) struct Env<'h> {
     locals: Option<Rc<Link<'h>>>,
     pub(crate) generics: Rc<Generics>,
-    /// The call of the definition that has the expression. A function of the library has that of its
-    /// caller.
+    /// The call of the definition that has the expression. A function of the library has that of
+    /// its caller.
     pub(crate) call: Option<Rc<Call<'h>>>,
     pub(crate) is_library: bool,
 }

@@ -10,7 +10,8 @@ use crate::term::{Op, Term};
 /// The maximum number of sets in a diagram. Each doubles the number of regions.
 const SETS_MAX: usize = 6;
 
-/// The facts about the regions of the sets whose sizes stand together in a `using` of some formulas.
+/// The facts about the regions of the sets whose sizes stand together in a `using` of some
+/// formulas.
 pub(crate) fn regions(formulas: &[Term]) -> Vec<Term> {
     let mut diagrams: Vec<Vec<Term>> = Vec::new();
     for hint in formulas.iter().flat_map(Term::conjuncts).filter(|it| *it.op() == Op::Using) {

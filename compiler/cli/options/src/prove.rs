@@ -14,8 +14,8 @@ pub struct Arguments {
     /// The specification, or a folder with one. Its lemmas are in the file beside it that ends in
     /// `.proof`, which evc writes if it finds them itself
     file: String,
-    /// Prove only this property or guarantee; repeatable. In a proof with ghost state or contracts, a
-    /// lemma is tried alone
+    /// Prove only this property or guarantee; repeatable. In a proof with ghost state or contracts,
+    /// a lemma is tried alone
     #[arg(long, value_name = "NAME")]
     check: Vec<String>,
     /// Only check that the compiled automaton does what the classes define
@@ -29,8 +29,8 @@ pub struct Arguments {
     /// query]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     time: Option<u64>,
-    /// In a proof with ghost state or contracts, write the query on which the solver gives up to this
-    /// file
+    /// In a proof with ghost state or contracts, write the query on which the solver gives up to
+    /// this file
     #[arg(long, value_name = "FILE", conflicts_with = "same")]
     query: Option<PathBuf>,
     /// Print the report as one line of JSON
@@ -56,7 +56,9 @@ impl Arguments {
 pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let options = [("--json", arguments.json), ("--time", arguments.time.is_some())];
     refuse_without_program(frontend, &options)?;
-    let file = discovery::specification(&frontend.files(), Path::new(&arguments.file))?;
+    let named = arguments.file.strip_suffix(".proof").map(|stem| format!("{stem}.evml"));
+    let named = Path::new(named.as_ref().unwrap_or(&arguments.file));
+    let file = discovery::specification(&frontend.files(), named)?;
     let file = &file.display().to_string();
     let limited = match (arguments.time, frontend.program()) {
         (Some(seconds), Some(program)) => {

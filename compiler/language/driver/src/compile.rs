@@ -6,6 +6,7 @@
 use evc_base::{Diagnostic, FileId, Severity, SourceMap, codes};
 use evc_sema::Others;
 use evc_spec::{Analysis, lower};
+use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 use crate::include::{self, Included};
@@ -50,6 +51,9 @@ pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadErr
     let mut analysis = analyse_with_proof(loader, &format!("{stem}.evml"), path, &text)?;
     let proof = analysis.included.pop().expect("the proof is the last of the included files");
     analysis.included.insert(0, std::mem::replace(&mut analysis.file, proof));
+    let parsed = |file: &FileId| evc_syntax::parse(*file, &analysis.sources.source(*file).text).0;
+    let included: Vec<Program> = analysis.included.iter().map(parsed).collect();
+    analysis.fields = Fields::of(&included);
     (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, &text);
     analysis.diagnostics.retain(Diagnostic::is_error);
     Ok(analysis)

@@ -104,6 +104,27 @@ fn a_proof_has_the_names_of_its_specification() {
 }
 
 #[test]
+fn a_proof_is_formatted_and_completed_with_its_specification() {
+    let specification = ECHO.replace("main", "type Point = {across : Int; down : Int}\nmain");
+    let folder = Folder::new("edited proof", &[("echo.evml", &specification)]);
+    let mut editor = Editor::ready(&["utf-8"]);
+    let uri = folder.uri("echo.proof");
+    let proof = "let  left p = p.across ;;\nlet it = left ;;\n";
+    editor.open_at(&uri, proof);
+    let options = json!({ "tabSize": 2, "insertSpaces": true });
+    let params = json!({ "textDocument": { "uri": uri }, "options": options });
+    let edits = editor.answer("textDocument/formatting", params);
+    assert!(edited(proof, &edits).starts_with("let left p = p.across ;;\n"), "{edits}");
+    let position = json!({ "line": 1, "character": 9 });
+    let params = json!({ "textDocument": { "uri": uri }, "position": position });
+    let proposals = editor.answer("textDocument/completion", params).to_string();
+    for name in ["left", "reply", "ask'base", "ghost", "was-sent"] {
+        assert!(proposals.contains(&format!("\"label\":\"{name}\"")), "{name}");
+    }
+    editor.leave();
+}
+
+#[test]
 fn names_are_followed_through_all_texts() {
     let files = [("both.evml", BOTH), ("echo.evml", ECHO)];
     let folder = Folder::new("names", &files);

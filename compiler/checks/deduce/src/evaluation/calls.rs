@@ -236,8 +236,8 @@ impl<'h> Evaluator<'h> {
         Ok(atom.into())
     }
 
-    /// The term for a call that is not evaluated: a function of its arguments, and of the ghost state
-    /// that it reads.
+    /// The term for a call that is not evaluated: a function of its arguments, and of the ghost
+    /// state that it reads.
     pub(super) fn atom(
         &mut self,
         id: DefId,

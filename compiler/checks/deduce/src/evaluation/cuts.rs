@@ -167,8 +167,8 @@ impl<'h> Evaluator<'h> {
         self.path.base = World { history, nodes: vec![self.path.node.clone()] };
     }
 
-    /// Requires all invariants for the current history and node, and further goals. The invariants of
-    /// each other node have to survive the change of the history.
+    /// Requires all invariants for the current history and node, and further goals. The invariants
+    /// of each other node have to survive the change of the history.
     pub(super) fn keep_invariants(&mut self, place: &str, mut more: Vec<Goal>) {
         let base =
             self.path.base.nodes.first().cloned().expect("a step begins with the invariants");
@@ -186,8 +186,8 @@ impl<'h> Evaluator<'h> {
         self.require(&format!("{place}, for another node"), goals, &[other], &facts);
     }
 
-    /// The hints that show the solver each call of a hidden function both for the history of the base
-    /// and for the current one. Lemmas are about the first, and goals about the second.
+    /// The hints that show the solver each call of a hidden function both for the history of the
+    /// base and for the current one. Lemmas are about the first, and goals about the second.
     fn counterparts(&self) -> Vec<Term> {
         let histories = [&self.path.base.history, &self.path.effects.history];
         let substitutions = histories.map(|history| self.theory.substitution(history, None));

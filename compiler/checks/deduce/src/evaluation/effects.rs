@@ -61,7 +61,8 @@ impl<'h> Evaluator<'h> {
         self.path.effects.history[ghost] = new;
     }
 
-    /// The result of `m'send` and its relatives. A delay makes no difference: any message may be late.
+    /// The result of `m'send` and its relatives. A delay makes no difference: any message may be
+    /// late.
     pub(super) fn instructions(
         &mut self,
         message: MessageId,
@@ -374,7 +375,8 @@ impl<'h> Evaluator<'h> {
                 // In a generic function, it may sign anything.
                 let signed = self.sorts.of(self.result_type(part.ty, 2), &BTreeMap::new()).ok();
                 for (at, ghost) in self.theory.ghosts.iter().enumerate() {
-                    if matches!(&ghost.origin, Origin::Signed(own) if signed.as_ref().is_none_or(|it| it == own))
+                    if let Origin::Signed(own) = &ghost.origin
+                        && signed.as_ref().is_none_or(|it| it == own)
                     {
                         footprint.insert(at);
                     }

@@ -182,8 +182,10 @@ impl<'h> Evaluator<'h> {
                 Term::raw(Op::State(machine), vec![self.packed(location)?], sort)
             }
             _ => {
-                return self
-                    .refuse("this word stands only at the top of a definition of the proof");
+                return self.refuse(
+                    "this word stands only at the top of a definition of the proof, and the type \
+                     of a ghost is `Bool` or another type of data",
+                );
             }
         };
         Ok(term.into())
@@ -218,7 +220,8 @@ impl<'h> Evaluator<'h> {
         let def = &self.hir[id];
         if !def.scheme.generics.is_empty() {
             self.span = def.span;
-            return self.refuse("this definition has a generic type: annotate its parameters");
+            return self
+                .refuse("this ghost has a generic type: annotate its parameters and result");
         }
         let keys = self
             .parameter_variables(id, def.scheme.ty)?

@@ -1,7 +1,7 @@
 //! Folds with an invariant, by the rule of Hoare.
 //!
-//! The invariant has to hold before the fold. One path then takes any iteration, shows the invariant
-//! after it, and ends. Another path goes on after the fold, and knows only the invariant.
+//! The invariant has to hold before the fold. One path then takes any iteration, shows the
+//! invariant after it, and ends. Another path goes on after the fold, and knows only the invariant.
 
 use super::{Evaluated, Evaluator, Stop};
 use crate::outline::{Contract, Form};

@@ -322,8 +322,8 @@ impl<'h> Evaluator<'h> {
         inputs
     }
 
-    /// Records the values of a class, as a step of the history alone. That step comes after the real
-    /// one if the class reads a new state, and otherwise before it.
+    /// Records the values of a class, as a step of the history alone. That step comes after the
+    /// real one if the class reads a new state, and otherwise before it.
     fn observation(&mut self, ghost: usize, message: Option<MessageId>) -> Evaluated<'h, ()> {
         let inputs = self.inputs(ghost);
         if inputs.new_state {

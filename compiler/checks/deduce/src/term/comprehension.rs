@@ -239,8 +239,8 @@ impl Term {
         Self::raw(Op::Fold(template), args, start.sort().clone())
     }
 
-    /// A function, and the arguments for which it gives this term: the largest parts that none of its
-    /// binders affects.
+    /// A function, and the arguments for which it gives this term: the largest parts that none of
+    /// its binders affects.
     fn lifted(&self) -> (Self, Vec<Self>) {
         let mut args: Vec<Self> = Vec::new();
         let mut params = Vec::new();

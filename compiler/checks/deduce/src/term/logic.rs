@@ -150,8 +150,8 @@ impl Term {
         Self::all([other.test(variant)].into_iter().chain(equal))
     }
 
-    /// Whether this constructor term is a variant of a sum, or has a map that the solver can compare
-    /// only by its entries.
+    /// Whether this constructor term is a variant of a sum, or has a map that the solver can
+    /// compare only by its entries.
     fn is_compared_by_fields(&self) -> bool {
         self.sort().shape() == Some(Shape::Sum)
             || self.args().iter().any(|field| {

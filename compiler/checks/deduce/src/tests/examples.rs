@@ -73,7 +73,8 @@ impl Example {
         evc_runtime::stack::ample_once(|| crate::prove(&task, solver, seed, &(), &|_| ())).unwrap()
     }
 
-    /// Checks that the claims are proved with some seeds of the solver, and that each step is possible.
+    /// Checks that the claims are proved with some seeds of the solver, and that each step is
+    /// possible.
     fn check_proof(&self, seeds: Range<u32>) {
         let Some(solver) = &mut solver() else { return };
         for seed in seeds {

@@ -42,7 +42,7 @@ fn a_lemma_that_is_tried_alone_is_not_called_proved() {
         lemma one_vote: not proved: it holds if the other lemmas do
         not proved
     "#]]
-    .assert_eq(&four_fifths("alone").text("prove p.evml --check one_vote", 3));
+    .assert_eq(&four_fifths("alone").text("prove p.proof --check one_vote", 3));
 }
 
 #[test]
