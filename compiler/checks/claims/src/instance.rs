@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir::semantics::without_conclusion;
-use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, Property, PropertyId, Quantifier};
 use evc_reference::datum::{Datum, Universe};
 use evc_reference::{Claim, Reference};
@@ -15,11 +14,14 @@ use evc_runtime::Value;
 
 use crate::decision::Samples;
 use crate::formula::Formulas;
-use crate::keys::{Compared, Scope, as_key};
+use crate::keys::{Choice, Compared, Composed, KeyValues, Scope, TooMany, all_values, as_key};
 use crate::normal::Translation;
-use crate::refused::Refused;
+use crate::refused::{BOUND_IT, Refused};
 use crate::statement::Statement;
 use crate::step::Observed;
+
+/// The factor by which combinations with unused parts may exceed the limit on instances.
+const UNUSED_FACTOR: usize = 4;
 
 /// The variables in the arguments of the classes that a claim observes.
 #[derive(Clone, Debug, Default)]
@@ -33,6 +35,8 @@ pub struct Arguments {
     pub compared: Vec<Observed>,
     /// The values that matter for each general variable.
     relevant: Vec<Relevant>,
+    /// The types whose keys take the combinations of the values of their parts.
+    composed: Composed,
 }
 
 /// The values of a general variable that can violate its claim.
@@ -53,15 +57,30 @@ enum Relevant {
 pub struct Candidates {
     /// The values of each variable.
     pub values: Vec<Vec<Value>>,
-    /// For each variable, if it is a key, values that occur nowhere and stand for all such values.
+    /// For each variable, if it is a key, values that occur nowhere or have such a part. They
+    /// stand for all such values.
     pub unused: Vec<Vec<Value>>,
     /// The types of which only the values that occur are included.
     pub samples: Samples,
-    /// Whether one of these types is that of a variable that is more than a key, so that other
-    /// values could matter.
+    /// Whether other values could matter, as they do for a variable that is more than a key.
     pub is_open: bool,
     /// Whether the text or the types list all values, so that none depends on what occurs.
     pub is_listed: bool,
+    /// Why keys take only the values that occur whole, if their parts have too many combinations.
+    pub excess: Option<Refused>,
+}
+
+impl Candidates {
+    /// The number of instances without unused values.
+    pub fn count(&self) -> usize {
+        self.values.iter().map(Vec::len).fold(1, usize::saturating_mul)
+    }
+
+    /// The number of all instances.
+    fn total(&self) -> usize {
+        let both = self.values.iter().zip(&self.unused);
+        both.map(|(values, unused)| values.len() + unused.len()).fold(1, usize::saturating_mul)
+    }
 }
 
 impl Arguments {
@@ -98,26 +117,31 @@ impl Arguments {
             Some((*variable, relevant.listed(reference, *variable)?))
         };
         let listed = general.iter().zip(&relevant).filter_map(listed).collect();
+        let (quantified, exprs) = match claim {
+            _ if general.is_empty() => (&leading, Vec::new()),
+            Claim::Property(id) => (&hir[id].variables, expressions(&hir[id])),
+            _ => (&leading, vec![body()]),
+        };
         let mut compared = BTreeSet::new();
+        let mut carriers = BTreeSet::new();
         for (variable, relevant) in general.iter().zip(&mut relevant) {
-            if !matches!(relevant, Relevant::Any) || all_values(reference, *variable).is_some() {
+            let ty = hir[*variable].scheme.ty;
+            if !matches!(relevant, Relevant::Any) || all_values(reference, ty).is_some() {
                 continue;
             }
-            let (quantified, exprs) = match claim {
-                Claim::Property(id) => (&hir[id].variables, expressions(&hir[id])),
-                _ => (&leading, vec![body()]),
-            };
             let scope = Scope { quantified, listed: &listed };
             if let Some(key) = as_key(hir, *variable, &scope, &exprs) {
                 compared.extend(key.classes.iter().cloned());
+                carriers.extend(&key.carriers);
                 *relevant = Relevant::Keys(key);
             }
         }
-        Self { general, has_others, compared: compared.into_iter().collect(), relevant }
+        let composed = Composed::of(hir, &exprs, &carriers);
+        Self { general, has_others, compared: compared.into_iter().collect(), relevant, composed }
     }
 
     /// The values of the general variables: all that matter if they are known, otherwise those that
-    /// occur.
+    /// occur. The parts of keys are combined unless that gives more than `most` instances.
     ///
     /// # Errors
     /// If no value of a type occurs, or its values cannot be compared.
@@ -125,49 +149,100 @@ impl Arguments {
         &self,
         reference: &Reference,
         universe: &Universe,
+        most: usize,
+    ) -> Result<Candidates, Refused> {
+        let universe = &self.with_literals(reference, universe);
+        let total_max = most.saturating_mul(UNUSED_FACTOR);
+        let mut keys = KeyValues::new(reference, universe, &self.composed, total_max);
+        if let Ok(choices) = self.choices(reference, &mut keys) {
+            let mut candidates = self.with_choices(reference, universe, choices)?;
+            candidates.samples.extend(keys.samples);
+            candidates.is_open |= keys.is_open;
+            if !keys.has_combined || candidates.count() <= most && candidates.total() <= total_max {
+                return Ok(candidates);
+            }
+        }
+        // A value that occurs whole may still violate the claim.
+        let excess = Refused::new(format!(
+            "the parts of its arguments have more than {most} combinations to check: {BOUND_IT}"
+        ));
+        match self.with_choices(reference, universe, BTreeMap::new()) {
+            Ok(candidates) => Ok(Candidates { excess: Some(excess), ..candidates }),
+            Err(_) => Err(excess),
+        }
+    }
+
+    /// The values of the variables that are keys.
+    fn choices(
+        &self,
+        reference: &Reference,
+        keys: &mut KeyValues<'_>,
+    ) -> Result<BTreeMap<LocalId, Vec<Choice>>, TooMany> {
+        let mut choices = BTreeMap::new();
+        for (variable, relevant) in self.general.iter().zip(&self.relevant) {
+            if let Relevant::Keys(_) = relevant {
+                let local = &reference.hir()[*variable];
+                choices.insert(*variable, keys.of(local.scheme.ty, local.span)?);
+            }
+        }
+        Ok(choices)
+    }
+
+    /// The values of the general variables, given those of some keys. Other keys count as variables
+    /// for which any value may matter.
+    fn with_choices(
+        &self,
+        reference: &Reference,
+        universe: &Universe,
+        mut choices: BTreeMap<LocalId, Vec<Choice>>,
     ) -> Result<Candidates, Refused> {
         let hir = reference.hir();
-        let universe = &self.with_literals(reference, universe);
         let mut candidates = Candidates {
             values: Vec::new(),
             unused: Vec::new(),
             samples: Samples::new(),
             is_open: false,
             is_listed: true,
+            excess: None,
         };
         for (variable, relevant) in self.general.iter().zip(&self.relevant) {
             let span = hir[*variable].span;
             let ty = hir[*variable].scheme.ty;
-            let all = all_values(reference, *variable);
+            let all = all_values(reference, ty);
             candidates.is_listed &= all.is_some() || matches!(relevant, Relevant::Listed(_));
-            let is_key = all.is_none() && matches!(relevant, Relevant::Keys(_));
-            // Each earlier key may have the same unused value, or another one.
-            let keys = candidates.unused.iter().filter(|unused| !unused.is_empty()).count();
-            let unused = (0..=keys).filter(|_| is_key).filter_map(|number| {
-                reference.exported(&universe.unused(reference, ty, number)?, ty, span)
-            });
-            candidates.unused.push(unused.collect());
-            let values = all.or_else(|| match relevant {
-                Relevant::Listed(values) => Some(values.iter().cloned().collect()),
-                Relevant::Occurring(listed) => {
+            let mut unused = Vec::new();
+            let values = all.or_else(|| match (relevant, choices.remove(variable)) {
+                (Relevant::Listed(values), _) => Some(values.iter().cloned().collect()),
+                (Relevant::Occurring(listed), _) => {
                     let mut values = listed.clone();
                     values.extend(universe.values(reference, ty).into_iter().flatten());
                     // Only an instance observes classes, so there has to be one.
                     (!values.is_empty()).then(|| values.into_iter().collect())
                 }
-                Relevant::Keys(_) | Relevant::Any => {
+                (Relevant::Keys(_), Some(choices)) => {
+                    let mut values = Vec::new();
+                    for Choice { value, is_unused } in choices {
+                        if is_unused { unused.push(value) } else { values.push(value) }
+                    }
+                    (!values.is_empty()).then_some(values)
+                }
+                (Relevant::Keys(_) | Relevant::Any, _) => {
                     let values = universe.values(reference, ty)?;
                     candidates.samples.insert(hir.types.show(ty), values.len());
-                    candidates.is_open |= matches!(relevant, Relevant::Any);
+                    candidates.is_open = true;
                     Some(values)
                 }
             });
-            let values = values.and_then(|values| {
+            let exported = |values: Vec<Datum>| -> Option<Vec<Value>> {
                 values.iter().map(|value| reference.exported(value, ty, span)).collect()
-            });
-            let reason =
-                || format!("it quantifies over all values of the type `{}`", hir.types.show(ty));
-            candidates.values.push(values.ok_or_else(|| Refused::at(reference, span, reason()))?);
+            };
+            let refused = || {
+                let shown = hir.types.show(ty);
+                let reason = format!("it quantifies over all values of the type `{shown}`");
+                Refused::at(reference, span, reason)
+            };
+            candidates.values.push(values.and_then(exported).ok_or_else(refused)?);
+            candidates.unused.push(exported(unused).ok_or_else(refused)?);
         }
         Ok(candidates)
     }
@@ -185,16 +260,6 @@ impl Arguments {
             }
         }
         universe
-    }
-}
-
-/// All values of a variable, if its type has few.
-fn all_values(reference: &Reference, variable: LocalId) -> Option<Vec<Datum>> {
-    let hir = reference.hir();
-    let ty = hir[variable].scheme.ty;
-    match hir.types.view(ty) {
-        View::Con(Con::Loc, _) => reference.locations(),
-        _ => reference.all_values(ty),
     }
 }
 
@@ -225,10 +290,10 @@ impl Relevant {
     /// The values that the text lists for a variable, unless its type has few.
     fn listed(&self, reference: &Reference, variable: LocalId) -> Option<Vec<Value>> {
         let (Self::Listed(values) | Self::Occurring(values)) = self else { return None };
-        if all_values(reference, variable).is_some() {
+        let local = &reference.hir()[variable];
+        if all_values(reference, local.scheme.ty).is_some() {
             return None;
         }
-        let local = &reference.hir()[variable];
         // `candidates` refuses the claim if a value cannot be exported.
         values.iter().map(|value| reference.exported(value, local.scheme.ty, local.span)).collect()
     }

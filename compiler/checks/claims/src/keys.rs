@@ -9,9 +9,15 @@
 //! compared with a literal, such as the first value of a state, needs an instance for it. A class
 //! that computes, such as a counter, has yet other values. If a key is compared with them, searches
 //! have to observe that class, too. `interpretation` finds which parts of a value are which.
+//!
+//! A key with parts may equal a value that occurs nowhere although all its parts do. `composition`
+//! finds the types for which that is so, and `values` lists what is tried for a key.
 
+mod composition;
 mod interpretation;
 mod origin;
+mod unused;
+mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
@@ -21,8 +27,10 @@ use evc_hir::{Builtin, ClassForm, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
 use evc_reference::constructor::{Constructor, Instruction};
 use evc_runtime::Value;
 
+pub(crate) use self::composition::Composed;
 use self::interpretation::{Interpreter, Variables, fields, primitive};
 use self::origin::{Origin, Part};
+pub(crate) use self::values::{Choice, KeyValues, TooMany, all_values};
 use crate::step::Observed;
 
 /// The primitives of the library that only compare their first argument.
@@ -34,6 +42,8 @@ pub(crate) struct Compared {
     pub(crate) literals: BTreeSet<Value>,
     /// The classes that compute the others.
     pub(crate) classes: Vec<Observed>,
+    /// The variables whose values contain the key, or a part of it.
+    pub(crate) carriers: BTreeSet<LocalId>,
 }
 
 /// The variables around a key.
@@ -48,13 +58,15 @@ pub(crate) struct Scope<'a> {
 struct Flow<'h> {
     hir: &'h Hir,
     interpreter: Interpreter<'h>,
-    /// Whether the key is an integer, a string or a token. Any other key may equal a value that
-    /// occurs nowhere although all its parts do.
+    /// Whether the key is an integer, a string or a token. For any other key, a literal counts as
+    /// computed.
     is_atom: bool,
     /// The variables whose values contain the key, or a part of it.
     carriers: BTreeSet<LocalId>,
     /// The variables of quantifiers and of predicates. An equation passes the key on to them.
     quantified: BTreeSet<LocalId>,
+    /// The variables whose values depend on an argument, such as a class that a helper gets.
+    dependent: BTreeSet<LocalId>,
     /// The origins of the values of variables.
     origins: Variables<'h>,
     /// The literals with which the key is compared.
@@ -94,6 +106,7 @@ pub(crate) fn as_key<'h>(
             ),
             carriers: [variable].into(),
             quantified: scope.quantified.iter().copied().collect(),
+            dependent: BTreeSet::new(),
             origins: scope.listed.iter().map(listed).collect(),
             literals: BTreeSet::new(),
             definitions: BTreeMap::new(),
@@ -104,7 +117,7 @@ pub(crate) fn as_key<'h>(
         };
         let is_key = flow.is_key(exprs) && !(flow.observed.is_some() && flow.has_late_classes);
         let classes = flow.observed.into_iter().flatten().collect();
-        is_key.then_some(Compared { literals: flow.literals, classes })
+        is_key.then_some(Compared { literals: flow.literals, classes, carriers: flow.carriers })
     };
     compared(None).or_else(|| compared(Some(BTreeSet::new())))
 }
@@ -129,7 +142,7 @@ impl<'h> Flow<'h> {
     /// How much is known of the variables.
     fn size(&self) -> usize {
         let sources: usize = self.origins.values().map(Origin::size).sum();
-        self.carriers.len() + self.quantified.len() + sources
+        self.carriers.len() + self.quantified.len() + self.dependent.len() + sources
     }
 
     /// Whether an expression does nothing with the key but to compare it.
@@ -391,14 +404,20 @@ impl<'h> Flow<'h> {
     /// Whether an observation compares the key only with values that searches see. They do not
     /// count the values of a class that has the arguments of an instance.
     fn observation(&mut self, class: &'h Expr, value: &Expr) -> bool {
-        let is_argument = |id: LocalId| {
-            !matches!(self.hir.types.view(self.hir[id].scheme.ty), View::Con(Con::Class, _))
-        };
-        if !class.free_variables().into_iter().any(is_argument) {
+        if !self.has_argument(class) {
             return true;
         }
         let origin = self.origin(class);
         self.compare(value, origin)
+    }
+
+    /// Whether an expression has a variable that stands for anything but a class without arguments.
+    fn has_argument(&self, expr: &Expr) -> bool {
+        let is_argument = |id: LocalId| {
+            self.dependent.contains(&id)
+                || !matches!(self.hir.types.view(self.hir[id].scheme.ty), View::Con(Con::Class, _))
+        };
+        expr.free_variables().into_iter().any(is_argument)
     }
 
     fn application(&mut self, expr: &'h Expr) -> bool {
@@ -473,6 +492,9 @@ impl<'h> Flow<'h> {
         }
         let origin = self.origin(value);
         self.mark(pat, origin);
+        if self.has_argument(value) {
+            pat.each_variable(&mut |id| self.dependent.extend([id]));
+        }
         if !self.carries(value) {
             return self.only_compares(value);
         }

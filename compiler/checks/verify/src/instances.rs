@@ -100,16 +100,12 @@ impl Instances {
         }
         let most = whole.bounds.instances_max;
         let candidates = |(claim, arguments): &(Claim, Arguments)| {
-            let mut candidates = arguments.candidates(reference, &universe)?;
+            let mut candidates = arguments.candidates(reference, &universe, most)?;
             if self.open.contains(claim) {
                 candidates.is_open = true;
                 candidates.unused.iter_mut().for_each(Vec::clear);
             }
-            match candidates
-                .values
-                .iter()
-                .fold(1, |count: usize, values| count.saturating_mul(values.len()))
-            {
+            match candidates.count() {
                 count if count <= most => Ok(candidates),
                 count => Err(Refused::new(format!(
                     "it has {count} instances to check, and at most {most} are checked"
@@ -289,12 +285,16 @@ impl Instances {
                 samples
                     .extend(parts.filter_map(|part| part.status.samples()).flat_map(Clone::clone));
                 let mut is_open = !samples.is_empty();
+                let mut excess = None;
                 if let Some(Ok(tried)) = self.tried.get(claim) {
+                    excess = tried.excess.as_ref().map(Refused::to_string);
                     samples.extend(tried.samples.clone());
                     is_open |= tried.is_open;
                 }
                 if is_open {
-                    status = Status::NotEvaluated(other_values_matter(samples));
+                    status = Status::NotEvaluated(
+                        excess.unwrap_or_else(|| other_values_matter(samples)),
+                    );
                 }
             }
             Judgement {
@@ -332,6 +332,9 @@ impl Instances {
 
 /// Why a claim is not evaluated although it holds for all values that were tried.
 fn other_values_matter(samples: &Samples) -> String {
+    if samples.is_empty() {
+        return format!("it depends on values that do not occur: {BOUND_IT}");
+    }
     let tried = samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values });
     let tried: Vec<String> = tried.map(|sample| sample.to_string()).collect();
     let occur = if samples.values().sum::<usize>() == 1 { "occurs" } else { "occur" };

@@ -50,6 +50,8 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     class_arguments,
     clients,
+    #[ignore = "slow"]
+    compound_keys,
     convergence,
     convergence_events,
     #[ignore = "slow"]
