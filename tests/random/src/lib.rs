@@ -24,7 +24,7 @@ pub use lemmas::{lemmas, refinement};
 pub use proofs::{Proof, proof};
 pub use protocols::additions::{add_keyed_calls, add_local};
 pub use protocols::bare::bare;
-pub use protocols::keyed::{KEY_OF_DATA, keyed};
+pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{Size, near_copies, specification, specification_of, substitutions};

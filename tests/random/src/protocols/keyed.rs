@@ -1,5 +1,6 @@
 //! Random protocols whose claims have class arguments, and are false for values that are hard to
-//! find: each occurs only in a state, and only after some orders of messages that commute.
+//! find: each occurs only in a state, and only after some orders of messages that commute. Or it
+//! occurs nowhere, and only its parts do.
 
 use evc_runtime::rng::Rng;
 
@@ -8,6 +9,10 @@ use super::{Protocol, pick};
 /// The name of the claim whose key is compared only with data and literals, so that a search has to
 /// evaluate it.
 pub const KEY_OF_DATA: &str = "kept";
+
+/// The name of the claim whose key has parts with few combinations, so that a search has to
+/// evaluate it.
+pub const KEY_OF_PARTS: &str = "combined";
 
 /// A node that adds up some powers of two, so that each set of them has its own sum.
 pub fn keyed(rng: &mut Rng) -> Protocol {
@@ -20,8 +25,11 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
     let output = pick(&["{ok'send user ()}", "{}"], rng);
     let part = PartClaim::draw(count, rng);
     let PartClaim { text, name, .. } = &part;
+    let compound = CompoundClaim::draw(count, rng);
+    let CompoundClaim { text: compound_text, name: compound_name, .. } = &compound;
     let specification = format!(
         "specification f\n\
+         import identical\n\
          parameter node : Loc\n\
          parameter user : Loc\n\
          input add : Int\n\
@@ -37,13 +45,15 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
          Marked observes k @ e1 => exists e2 : Event. (Small k) observes () @ e2 ;;\n\
          let early = forall k n : Int. forall e : Event. (After k) observes n @ e => n <> {last} ;;\n\
          {text}\
-         guarantee now later early {name}\n\
+         {compound_text}\
+         guarantee now later early {name} {compound_name}\n\
          main Sum @ {{node}}\n"
     );
     let mut configuration = "boot = false\n[locations]\na = '127.0.0.1:7001'\n\
                              user = '127.0.0.1:7002'\n[groups]\nexternal = ['user']\n\
                              [parameters]\nnode = 'a'\nuser = 'user'\n"
         .to_owned();
+    configuration += &compound.parameters;
     for power in 0..count {
         let value = 1 << power;
         configuration += &format!("[[messages]]\nto = 'a'\nheader = 'add'\nvalue = '{value}'\n");
@@ -54,7 +64,7 @@ pub fn keyed(rng: &mut Rng) -> Protocol {
         refined: None,
         configuration,
         options: Vec::new(),
-        truths: Some(vec![is_small, is_small, total - last <= least, part.holds]),
+        truths: Some(vec![is_small, is_small, total - last <= least, part.holds, compound.holds]),
         proofs: Vec::new(),
     }
 }
@@ -118,5 +128,78 @@ impl PartClaim {
              (Chosen k) observes n @ e => n <> {excluded} ;;\n"
         );
         Self { text, name, holds: !is_reached }
+    }
+}
+
+/// A claim whose key holds two numbers, which come from two messages or from a parameter.
+struct CompoundClaim {
+    text: String,
+    /// The lines of the configuration for its parameters.
+    parameters: String,
+    name: &'static str,
+    holds: bool,
+}
+
+/// A type of key, and an expression that builds it from `ONE` and `TWO`.
+struct Shape {
+    ty: &'static str,
+    value: &'static str,
+    /// Whether the expression is also a pattern that matches all values.
+    is_pattern: bool,
+}
+
+const SHAPES: [Shape; 10] = [
+    Shape { ty: "Int * Int", value: "(ONE, TWO)", is_pattern: true },
+    Shape { ty: "Int * Int", value: "(TWO, ONE)", is_pattern: true },
+    Shape { ty: "Unit * Int * Int", value: "((), ONE, TWO)", is_pattern: true },
+    Shape { ty: "(Int * Unit) * Int", value: "((ONE, ()), TWO)", is_pattern: true },
+    Shape { ty: "Two", value: "{one := ONE; two := TWO}", is_pattern: true },
+    Shape { ty: "Two * Unit", value: "({one := ONE; two := TWO}, ())", is_pattern: true },
+    Shape { ty: "(Int * Int) + Unit", value: "inl (ONE, TWO)", is_pattern: false },
+    Shape { ty: "Int * (Unit + Int)", value: "(ONE, inr TWO)", is_pattern: false },
+    Shape { ty: "Wrapped", value: "Full (ONE, TWO)", is_pattern: false },
+    Shape { ty: "Int List", value: "[ONE; TWO]", is_pattern: false },
+];
+
+impl CompoundClaim {
+    /// Draws a claim for a node that receives `count` powers of two.
+    fn draw(count: u64, rng: &mut Rng) -> Self {
+        let Shape { ty, value, is_pattern } = SHAPES[rng.below(SHAPES.len() as u64) as usize];
+        let shape = |one: &str, two: &str| value.replace("ONE", one).replace("TWO", two);
+        let is_given = rng.below(3) == 0;
+        let powers = if is_given { 2 } else { count };
+        let first = 1 << rng.below(powers);
+        let second = 1 << rng.below(powers);
+        let is_reached = if is_given { (first, second) == (1, 2) } else { first != second };
+        let excluded = 10 * first + second;
+
+        let built = shape("x", "y");
+        let test = match rng.below(if is_pattern { 4 } else { 2 }) {
+            // A data type has no `=`.
+            0 if ty != "Wrapped" => format!("({built}) = k"),
+            0 | 1 => "same k (build x y)".to_owned(),
+            _ => format!("(let {} = k in one = x & two = y)", shape("one", "two")),
+        };
+        let result = format!("{{10 * x + y | {test}}}");
+        let picked = if is_given {
+            format!("(\\slf. \\n. let (x, y) = given in {result}) o add'base")
+        } else {
+            format!("(\\slf. \\y. \\x. {result}) o (add'base, Prior(add'base))")
+        };
+        let name = if ty.ends_with("List") { "chained" } else { KEY_OF_PARTS };
+        let text = format!(
+            "type Two = {{one : Int; two : Int}}\n\
+             data Wrapped = Empty of Unit | Full of Int * Int\n\
+             parameter given : Int * Int\n\
+             parameter whole : {ty}\n\
+             let same a b = identical a b ;;\n\
+             let build x y : {ty} = {built} ;;\n\
+             class Picked (k : {ty}) = {picked} ;;\n\
+             let {name} = forall k : {ty}. forall n : Int. forall e : Event.\n\
+             (Picked k) observes n @ e => n <> {excluded} ;;\n"
+        );
+        // A search that tries only whole values has one, and it does not violate the claim.
+        let parameters = format!("given = '(1, 2)'\nwhole = '{}'\n", shape("1", "1"));
+        Self { text, parameters, name, holds: !is_reached }
     }
 }

@@ -260,7 +260,7 @@ fn laws_hold_for_each_pair_of_features() {
 fn verdicts_on_claims_with_class_arguments_are_true() {
     let tally = compare(0..PROTOCOLS / 2, "arguments", ARGUMENTS);
     assert_eq!(tally.differences, 0, "see above");
-    for claim in ["now", "later", "early", evc_random::KEY_OF_DATA] {
+    for claim in ["now", "later", "early", evc_random::KEY_OF_DATA, evc_random::KEY_OF_PARTS] {
         for verdict in [relations::VERIFIED, relations::VIOLATED] {
             assert!(tally.verdicts.contains_key(&format!("{claim}: {verdict}")), "{tally:?}");
         }

@@ -1,7 +1,7 @@
 //! Claims with class arguments whose truth is known, with and without reductions, and with a
 //! supervisor that ends the work.
 
-use evc_random::KEY_OF_DATA;
+use evc_random::{KEY_OF_DATA, KEY_OF_PARTS};
 use evc_verify::Status;
 
 use super::case::{Case, Compared};
@@ -27,7 +27,7 @@ pub fn truths(case: &Case) -> Compared<Vec<String>> {
             ));
         }
         if let Status::NotEvaluated(reason) = &all[0].claims[0].status
-            && name == KEY_OF_DATA
+            && (name == KEY_OF_DATA || name == KEY_OF_PARTS)
         {
             return Err(format!("{name} is not evaluated: {reason}"));
         }
