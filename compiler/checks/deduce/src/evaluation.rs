@@ -251,14 +251,13 @@ impl<'h> Evaluator<'h> {
             }
             ExprKind::Elements(collection) => self.generated(expr, collection, env),
             ExprKind::Let(pat, value, body) => {
-                let env = match pat.kind {
-                    PatKind::Var(id) if !self.hir[id].scheme.generics.is_empty() => {
-                        env.with(id, Binding::Generic(value, env.clone()))
-                    }
-                    _ => {
-                        let value = self.value(value, env)?;
-                        self.bind(pat, &value, env)?
-                    }
+                let env = if let PatKind::Var(id) = pat.kind
+                    && !self.hir[id].scheme.generics.is_empty()
+                {
+                    env.with(id, Binding::Generic(value, env.clone()))
+                } else {
+                    let value = self.value(value, env)?;
+                    self.bind(pat, &value, env)?
                 };
                 self.value(body, &env)
             }
