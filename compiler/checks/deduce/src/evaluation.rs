@@ -39,6 +39,9 @@ use crate::words::Word;
 /// The greatest nesting of calls. Only a chain of definitions without an end in sight has more.
 const DEPTH_MAX: usize = 400;
 
+/// The greatest number of calls inside one call. A chain of definitions can double it at each link.
+const CALLS_MAX: usize = 100_000;
+
 /// Why an evaluation has no value.
 pub(crate) enum Stop {
     Refused(Refusal),
@@ -73,6 +76,8 @@ pub(crate) struct Evaluator<'h> {
     /// The place in the user's text that is being evaluated.
     span: Span,
     depth: usize,
+    /// The number of the calls inside the outermost one so far.
+    calls: usize,
     /// The number of the unknown values so far, which gives the next one its name.
     unknowns: usize,
     scope: Scope,
@@ -104,6 +109,7 @@ impl<'h> Evaluator<'h> {
             has_counted: false,
             span,
             depth: 0,
+            calls: 0,
             unknowns: 0,
             scope: Scope::default(),
             path: Path::new(node),

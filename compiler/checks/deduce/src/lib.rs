@@ -34,7 +34,8 @@
 //! 3. `evaluation` states the lemmas of the `theory`, and finds each `obligation` of a unit.
 //! 4. `sequent` takes a goal apart. `script` writes it, with `axioms`, `triggers` and `venn`, and
 //!    `discharge` asks the solver.
-//! 5. `plan` chooses units and premises, and `proof` makes the verdicts.
+//! 5. `plan` chooses units and premises, `clients` checks that the theory covers external
+//!    locations, and `proof` makes the verdicts.
 
 #![expect(
     clippy::indexing_slicing,
@@ -43,6 +44,7 @@
 )]
 
 mod axioms;
+mod clients;
 #[cfg(test)]
 mod dev;
 mod discharge;

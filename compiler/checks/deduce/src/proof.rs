@@ -11,6 +11,7 @@ use evc_prove::{
     Assumption, Counterexample, Findings, Judgement, ProveError, Refusal, Solver, Task, Verdict,
 };
 
+use crate::clients::needs_internal_to_nodes;
 use crate::discharge::Discharger;
 use crate::evaluation::{Evaluator, Unit};
 use crate::outline::{Form, Outline, definitions, is_in_proof, named, refusal};
@@ -63,6 +64,9 @@ pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
 ///
 /// # Errors
 /// The first part that has not.
+///
+/// # Panics
+/// If the proof has no definition, so that this prover does not [apply](applies).
 pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
     let outline = Outline::read(hir, sources).map_err(unusable)?;
     stated(&outline, sources).map(drop).map_err(unusable)
@@ -73,6 +77,9 @@ pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
 ///
 /// # Errors
 /// If a lemma has no valid form, there is no such claim, or the solver fails.
+///
+/// # Panics
+/// Like [`check`].
 pub fn prove(
     task: &Task<'_>,
     solver: &mut Solver,
@@ -147,6 +154,9 @@ fn stated<'h>(
             name: name(hir, proposition),
             proposition: proposition.clone(),
         });
+    }
+    if needs_internal_to_nodes(outline, &evaluator.theory)? {
+        assumed.push(Assumption::InternalToNodes);
     }
     Ok((evaluator, assumed))
 }

@@ -3,7 +3,7 @@
 use evc_hir::{DefId, MessageId};
 
 use crate::sort::{Kind, Shape, Sort};
-use crate::term::{Clause, Substitution, Term};
+use crate::term::{Clause, Op, Substitution, Term};
 
 /// A relation that only grows, or a function, which the proof keeps beside the states of the nodes.
 pub(crate) struct Ghost {
@@ -108,6 +108,32 @@ impl Ghost {
 /// Whether a location lies.
 pub(crate) fn lies(location: &Term) -> Term {
     Term::function("lies", vec![location.clone()], &Sort::bool())
+}
+
+/// Whether an assumption may forbid a liar that is in no parameter.
+///
+/// The theory needs such a location. It is the signer of the values that replace a fault, in a
+/// machine that runs only in the theory.
+pub(crate) fn forbids_other_liars(assumption: &Term) -> bool {
+    assumption.has_part(&|quantifier| {
+        if !matches!(quantifier.op(), Op::Forall | Op::Exists) {
+            return false;
+        }
+        let (variables, body) = quantifier.open();
+        variables.iter().filter(|it| *it.sort() == Sort::loc()).any(|other| {
+            let is_liar = lies(other);
+            let for_other = body.rewritten(&mut |part, _| match (part.op(), part.args()) {
+                _ if *part == is_liar => Some(Term::bool(true)),
+                (Op::Member | Op::Has | Op::Equal, [a, b] | [b, a])
+                    if a == other && b.is_closed() =>
+                {
+                    Some(Term::bool(false))
+                }
+                _ => None,
+            });
+            body.has_part(&|part| *part == is_liar) && !for_other.is(*quantifier.op() == Op::Forall)
+        })
+    })
 }
 
 impl Theory {

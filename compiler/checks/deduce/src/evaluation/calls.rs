@@ -6,7 +6,7 @@ use std::rc::Rc;
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{Builtin, Component, DataFunction, DefId, Expr, ExprKind, ParamId};
 
-use super::{DEPTH_MAX, Evaluated, Evaluator};
+use super::{CALLS_MAX, DEPTH_MAX, Evaluated, Evaluator};
 use crate::outline::{Cause, Instance};
 use crate::sort::{Shape, Sort};
 use crate::term::{Op, Term};
@@ -320,6 +320,12 @@ impl<'h> Evaluator<'h> {
     ) -> Evaluated<'h> {
         if self.depth == DEPTH_MAX {
             return self.refuse(format!("more than {DEPTH_MAX} calls are nested here"));
+        }
+        self.calls = if self.depth == 0 { 0 } else { self.calls + 1 };
+        if self.calls > CALLS_MAX {
+            return self.refuse(format!(
+                "this takes more than {CALLS_MAX} calls: hide a function with `definition`"
+            ));
         }
         let is_library = (id.0 as usize) < self.hir.library;
         let call = if is_library {

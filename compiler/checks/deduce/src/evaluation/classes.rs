@@ -1,7 +1,8 @@
 //! The values of classes at the event of a step.
 //!
 //! Each machine runs at each location, also where `main` has none. The supported forms only lose
-//! values if their inputs do, so the system has no value that the theory lacks.
+//! values if their inputs do, so the system has no value that the theory lacks. The exception is a
+//! state at a client, with which `clients` deals.
 
 use evc_hir::{Builtin, ClassForm, Component, Expr, ExprKind, StateKind};
 

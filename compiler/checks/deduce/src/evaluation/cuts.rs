@@ -227,7 +227,7 @@ impl<'h> Evaluator<'h> {
     /// A node with an unknown location and unknown states.
     pub(super) fn any_node(&self, name: &str) -> Node {
         let state = |(at, state): (usize, &Term)| {
-            Term::function(&format!("{name}_state {at}"), Vec::new(), state.sort())
+            Term::function(&format!("{name}_state #{at}"), Vec::new(), state.sort())
         };
         let states = self.theory.node.states.iter().enumerate().map(state).collect();
         Node { location: Term::function(name, Vec::new(), &Sort::loc()), states }

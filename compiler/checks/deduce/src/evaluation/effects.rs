@@ -123,13 +123,13 @@ impl<'h> Evaluator<'h> {
         })
     }
 
-    /// Notes that the process has made a signed value. For another signer, the step would fault.
+    /// Notes that the process has made a signed value. For another signer a real step would fault,
+    /// but the theory also runs machines where `main` has none. Their states are authentic, too.
     pub(super) fn sign(&mut self, signed: &Term) {
         if !self.scope.is_stating
             && self.theory.ghost(&Origin::Signed(signed.sort().clone())).is_some()
         {
-            let is_own = signed.field(0).equals(&self.path.node.location);
-            let clause = self.whenever(Term::sequence(vec![signed.clone()])).guarded(&is_own);
+            let clause = self.whenever(Term::sequence(vec![signed.clone()]));
             self.path.effects.signed.push(clause);
         }
     }
@@ -191,8 +191,9 @@ impl<'h> Evaluator<'h> {
             }
             let Outcome { updates, hints } = self.updates(hook, args)?;
             for hint in hints {
-                // The obligations of a branch cannot be taken back.
-                if self.scope.is_merging {
+                // The obligations of a branch cannot be taken back. A message is always an element
+                // of a bag, so its hints are proved under their guards.
+                if self.scope.is_merging && matches!(cause, Cause::Call(_)) {
                     return Err(Stop::Split);
                 }
                 self.require("", Goal::each(hook.lemma, &hint), &[], &[]);

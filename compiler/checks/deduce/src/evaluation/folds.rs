@@ -43,10 +43,7 @@ impl<'h> Evaluator<'h> {
         }
         let start = self.send(start)?;
         let mut variables = Vec::new();
-        let state = self.arbitrary(&sort, &mut |_, sort| {
-            variables.push(Term::variable("state", sort));
-            variables[variables.len() - 1].clone()
-        })?;
+        let state = self.any_value(&sort, &mut variables)?;
         let mut clauses = Vec::new();
         for clause in &elements.clauses {
             let around = [clause.variables(), variables.clone()].concat();
@@ -65,6 +62,14 @@ impl<'h> Evaluator<'h> {
         }
         self.path.effects.may_hide_signed = true;
         self.uninterpreted(step, &start, list)
+    }
+
+    /// A value of a sort that consists of new variables, which are added to `variables`.
+    fn any_value(&mut self, sort: &Sort, variables: &mut Vec<Term>) -> Evaluated<'h> {
+        self.arbitrary(sort, &mut |_, sort| {
+            variables.push(Term::variable("state", sort));
+            variables[variables.len() - 1].clone()
+        })
     }
 
     /// The result of a fold as a function of its step, its start and its list. So two folds that do
@@ -128,12 +133,13 @@ impl<'h> Evaluator<'h> {
         let effects = self.path.effects.clone();
         let mut attempt = || -> Evaluated<'h, Option<Value<'h>>> {
             self.send(sent)?;
-            let state = Value::Parts(
-                sort.clone(),
-                [kept.clone().into(), self.unknown_value("sent", &sent.sort())?].into(),
-            );
+            let with_sent = |sent| Value::Parts(sort.clone(), [kept.clone().into(), sent].into());
+            // Each step has other messages so far, and may read them.
+            let mut variables = Vec::new();
+            let state = with_sent(self.any_value(&sent.sort(), &mut variables)?);
             for clause in &elements.clauses {
-                let next = self.within(&clause.variables(), &clause.guard, |this| {
+                let around = [clause.variables(), variables.clone()].concat();
+                let next = self.within(&around, &clause.guard, |this| {
                     let next = this.apply_all(step, &[state.clone(), clause.element.clone()])?;
                     this.send(&next)
                 })?;
@@ -141,7 +147,7 @@ impl<'h> Evaluator<'h> {
                     return Ok(None);
                 }
             }
-            Ok(Some(state))
+            Ok(Some(with_sent(self.unknown_value("sent", &sent.sort())?)))
         };
         // The other rules for folds meet the same refusal, if it is one of the step.
         let result = attempt().unwrap_or(None);

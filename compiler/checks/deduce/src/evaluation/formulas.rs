@@ -63,7 +63,15 @@ impl<'h> Evaluator<'h> {
             return Ok(if is_all { Term::all(formulas) } else { Term::any(formulas) });
         }
         let body = formula(self, body)?;
-        Ok(if is_all { Term::forall(&variables, &body) } else { Term::exists(&variables, &body) })
+        // A run may have no event, so a quantifier over events stays even if its body ignores them.
+        let events = variables.iter().filter(|it| it.sort().any(&|sort| *sort == Sort::event()));
+        let happen =
+            Term::all(events.map(|it| Term::function("happens", vec![it.clone()], &Sort::bool())));
+        Ok(if is_all {
+            Term::forall(&variables, &happen.implies(&body))
+        } else {
+            Term::exists(&variables, &happen.and(&body))
+        })
     }
 
     fn members(&mut self, list: &'h Expr, env: &Env<'h>) -> Evaluated<'h, Vec<Clause>> {
@@ -182,7 +190,8 @@ impl<'h> Evaluator<'h> {
                 Term::raw(Op::State(machine), vec![self.packed(location)?], sort)
             }
             _ => {
-                return self.refuse("this word stands only at the top of a definition of the proof");
+                return self
+                    .refuse("this word stands only at the top of a definition of the proof");
             }
         };
         Ok(term.into())

@@ -64,6 +64,12 @@ impl<'h> Evaluator<'h> {
         if self.scope.is_merging {
             return Err(Stop::Split);
         }
+        if contract.is_cut && self.path.contract.is_some() {
+            return self.refuse(
+                "the invariant of this loop uses `invariants`, so the contract around it needs \
+                 that too",
+            );
+        }
         self.loops.insert(lemma);
         let name = &self.hir[contract.function.id].name;
         let params = self.with_params(&contract.params, &call.args);
@@ -96,7 +102,10 @@ impl<'h> Evaluator<'h> {
         let condition = invariant(self, &state, &before)?;
         self.resume(&condition);
         let history = self.path.effects.history.clone();
+        let node = self.path.node.clone();
         let next = self.apply_all(step, &[state, element])?;
+        // The next iteration does not learn the states that inner cuts gave to other machines.
+        self.path.node = node;
         let next = self.send(&next)?;
         self.record_signed();
         self.check_footprint(&history, &footprint)?;
@@ -161,7 +170,7 @@ impl<'h> Evaluator<'h> {
             done.clauses.push(Clause { guard: clause.guard.and(&is_visited), ..clause.clone() });
             visited.push(is_visited);
         }
-        let last = elements.clauses.len() - 1;
+        let Some(last) = elements.clauses.len().checked_sub(1) else { return Err(Stop::End) };
         let chosen = (0..last).find(|_| self.decide(None)).unwrap_or(last);
         let clause = &elements.clauses[chosen];
         let variables = clause.variables();

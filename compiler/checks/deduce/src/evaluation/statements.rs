@@ -11,7 +11,7 @@ use crate::outline::{Contract, Form, Instance};
 use crate::sequent::without_hints;
 use crate::sort::Sort;
 use crate::term::{Op, Term};
-use crate::theory::Part;
+use crate::theory::{Part, forbids_other_liars};
 use crate::value::{Env, Value};
 
 impl<'h> Evaluator<'h> {
@@ -199,6 +199,11 @@ impl<'h> Evaluator<'h> {
                 || fact.has_part(&|it| matches!(it.op(), Op::State(_) | Op::Invariants))
             {
                 return this.refuse("such proofs assume only facts about parameters and liars");
+            }
+            if this.theory.has_signatures() && forbids_other_liars(&fact) {
+                return this.refuse(
+                    "any location outside the parameters may lie: write `forall a in nodes : …`",
+                );
             }
             Ok(without_hints(&fact))
         });

@@ -1,19 +1,17 @@
 //! The units of a proof, and the obligations of each.
 
-use std::slice::from_ref;
-
 use evc_hir::{Component, Direction, Expr, ExprKind, MessageId, StateKind};
 use evc_prove::Refusal;
 
 use super::paths::Event;
 use super::{Evaluated, Evaluator, Stop};
 use crate::obligation::{Goal, Obligation};
-use crate::outline::{Contract, Form, Instance};
+use crate::outline::{Contract, Form};
 use crate::sequent::Sequent;
 use crate::sort::{Kind, Sort};
 use crate::term::{Clause, Term};
 use crate::theory::{Observed, Origin, Part, lies};
-use crate::value::{Env, Value};
+use crate::value::{Elements, Env, Value};
 use crate::words::{Word, each_outside_states};
 
 /// A part of a proof that is explored by itself.
@@ -113,13 +111,23 @@ impl<'h> Evaluator<'h> {
 
     fn theorem(&mut self, lemma: usize, parts: &[Part]) {
         self.begin();
-        let goals = self.conjuncts(lemma, parts);
-        let (of_node, others) =
-            goals.into_iter().partition(|goal| parts[goal.conjunct.unwrap_or(0)].is_about_node);
+        self.require_lemmas(&[(lemma, parts)]);
+    }
+
+    /// Requires some lemmas, each with its index, directly after [`Self::begin`].
+    fn require_lemmas(&mut self, lemmas: &[(usize, &[Part])]) {
+        let mut of_node = Vec::new();
+        let mut others = Vec::new();
+        for (lemma, parts) in lemmas {
+            for (goal, part) in self.conjuncts(*lemma, parts).into_iter().zip(*parts) {
+                if part.is_about_node { &mut of_node } else { &mut others }.push(goal);
+            }
+        }
         self.require("", of_node, &[], &[]);
         // There may be no node that does not lie.
+        let is_honest = lies(&self.path.node.location).not();
         self.path.base.nodes.clear();
-        self.path.effects.facts.clear();
+        self.path.effects.facts.retain(|fact| *fact != is_honest);
         self.require("", others, &[], &[]);
     }
 
@@ -148,13 +156,10 @@ impl<'h> Evaluator<'h> {
             }
         }
         self.rebase();
-        let mut goals = Vec::new();
-        for (at, lemma) in outline.lemmas.iter().enumerate() {
-            if let Form::Invariant(_) = lemma.form {
-                goals.extend(self.conjuncts(at, &self.theory.parts[at]));
-            }
-        }
-        self.require("", goals, &[], &[]);
+        let parts = self.theory.parts.clone();
+        let is_invariant = |at: &usize| matches!(outline.lemmas[*at].form, Form::Invariant(_));
+        let invariants = (0..parts.len()).filter(is_invariant).map(|at| (at, &parts[at][..]));
+        self.require_lemmas(&invariants.collect::<Vec<_>>());
         Ok(())
     }
 
@@ -205,19 +210,20 @@ impl<'h> Evaluator<'h> {
             }
         }
         self.resume(&condition);
-        if !contract.is_cut && self.is_recursive(function.id) {
-            let default = self.default_result(&args, function)?;
-            let condition =
-                self.condition(contract, contract.ensures, &params, from_ref(&default))?;
-            self.require(
-                ", for a call that never returns",
-                Goal::each(lemma, &condition.rest),
-                &[],
-                &[],
-            );
+        // A real step would fault there. But the theory also runs machines where `main` has none,
+        // and they must not stop the others.
+        if self.is_recursive(function.id) && self.decide(None) {
+            let sort = self.returned_sort(function)?;
+            let default = default_result(&args, &sort);
+            let condition = self.condition(contract, contract.ensures, &params, &[default])?;
+            self.establish(", for a call that never returns", lemma, &condition);
+            return Ok(());
         }
         let history = self.path.effects.history.clone();
+        let node = self.path.node.clone();
         let result = self.run(function, args)?;
+        // The caller does not learn the states that inner cuts have given to other machines.
+        self.path.node = node;
         let result = self.send(&result)?;
         self.record_signed();
         let footprint = self.footprint(function.id);
@@ -225,17 +231,6 @@ impl<'h> Evaluator<'h> {
         let condition = self.condition(contract, contract.ensures, &params, &[result])?;
         self.establish(", at its end", lemma, &condition);
         Ok(())
-    }
-
-    /// The value that stands for the result of a call that never returns: the first argument of the
-    /// result's sort, or else an empty value. If it meets the contract, some total function does.
-    fn default_result(&mut self, args: &[Value<'h>], function: Instance<'h>) -> Evaluated<'h> {
-        let sort = self.returned_sort(function)?;
-        Ok(args
-            .iter()
-            .find(|arg| arg.sort() == sort)
-            .cloned()
-            .unwrap_or_else(|| empty(&sort).into()))
     }
 
     /// Begins a step with any message that can arrive.
@@ -296,7 +291,14 @@ impl<'h> Evaluator<'h> {
             }
         }
         let machines = 0..self.outline.machines.len();
-        let states: Vec<Term> = machines.map(|at| self.next_state(at)).collect::<Result<_, _>>()?;
+        let mut states: Vec<Term> =
+            machines.map(|at| self.next_state(at)).collect::<Result<_, _>>()?;
+        // Without a boot message, `Output` sends at another event, and no state counts one more.
+        let before = self.path.event.before.clone();
+        let has_changed = |at: usize| self.theory.is_tracked[at] && states[at] != before[at];
+        if message.is_none() && (0..states.len()).any(has_changed) && !self.decide(None) {
+            states = before;
+        }
         if let Some(main) = &self.hir.main {
             self.run_main(main, &Env::default())?;
         }
@@ -365,6 +367,23 @@ impl<'h> Evaluator<'h> {
         };
         Ok(values.iter().map(tuple).collect())
     }
+}
+
+/// The value that stands for the result of a call that never returns: the first argument of the
+/// result's sort, or else an empty value, and no messages. If it meets the contract, some total
+/// function does.
+fn default_result<'h>(args: &[Value<'h>], sort: &Sort) -> Value<'h> {
+    if let Some(arg) = args.iter().find(|arg| arg.sort() == *sort) {
+        return arg.clone();
+    }
+    if sort.is_data() {
+        return empty(sort).into();
+    }
+    if sort.is_sends() {
+        return Elements::new(sort.clone(), Vec::new()).into();
+    }
+    let fields = sort.fields().expect("the contract was stated for an unknown result");
+    Value::Parts(sort.clone(), fields.iter().map(|(_, sort)| default_result(args, sort)).collect())
 }
 
 fn empty(sort: &Sort) -> Term {
