@@ -1,4 +1,6 @@
 //! Tests.
 
+mod announcers;
 mod forms;
 mod kit;
+mod random;
