@@ -1,1 +1,8 @@
 //! Tests.
+
+mod announcers;
+mod examples;
+mod forms;
+mod kit;
+mod mistakes;
+mod random;

@@ -6,7 +6,7 @@ use std::ops::Range;
 use evc_driver::Memory;
 use evc_prove::{Solver, Task, Verdict};
 
-use super::kit::{root, solver};
+use super::kit::solver;
 use super::mistakes::{self, Mistake};
 use crate::Deduction;
 
@@ -47,7 +47,8 @@ const FOUR_FIFTHS: Example = Example {
 
 impl Example {
     fn read(&self, ending: &str) -> String {
-        fs::read_to_string(root().join(format!("{}.{ending}", self.path))).unwrap()
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+        fs::read_to_string(format!("{root}/{}.{ending}", self.path)).unwrap()
     }
 
     /// The results for some claims or lemmas, with a text in place of the specification.
