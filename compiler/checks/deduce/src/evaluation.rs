@@ -14,6 +14,8 @@ mod library;
 mod loops;
 mod paths;
 mod patterns;
+#[cfg(test)]
+pub(crate) mod probes;
 mod statements;
 mod steps;
 
@@ -78,6 +80,9 @@ pub(crate) struct Evaluator<'h> {
     scope: Scope,
     path: Path<'h>,
     obligations: Vec<Obligation>,
+    /// The recursive functions that were called, if a test follows such calls.
+    #[cfg(test)]
+    callees: Option<Vec<probes::Callee>>,
 }
 
 impl<'h> Evaluator<'h> {
@@ -108,6 +113,8 @@ impl<'h> Evaluator<'h> {
             scope: Scope::default(),
             path: Path::new(node),
             obligations: Vec::new(),
+            #[cfg(test)]
+            callees: None,
         };
         evaluator.stating(Self::state_lemmas).map_err(Stop::refusal)?;
         evaluator.is_complete = true;

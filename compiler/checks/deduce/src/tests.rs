@@ -1,1 +1,6 @@
 //! Tests.
+
+mod axioms;
+mod expressions;
+mod model;
+mod simulated;

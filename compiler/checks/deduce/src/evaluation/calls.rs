@@ -204,6 +204,10 @@ impl<'h> Evaluator<'h> {
             None => false,
         };
         let is_recursive = self.is_recursive(id);
+        #[cfg(test)]
+        if is_recursive && self.callees.is_some() {
+            return self.recursive_call(id, head, env, &args);
+        }
         match contract {
             Some((lemma, contract)) if contract.is_cut && !self.scope.is_stating => {
                 let sort = self.result_sort(head, args.len(), env)?;
@@ -311,7 +315,7 @@ impl<'h> Evaluator<'h> {
     }
 
     /// The value of the body of a definition with its arguments.
-    fn body(
+    pub(super) fn body(
         &mut self,
         id: DefId,
         generics: Generics,

@@ -45,6 +45,9 @@ pub(super) struct Effects {
     pub(super) bodies: Vec<Term>,
     /// The indices of the hooks that have run, with their arguments and guards.
     pub(super) fired: BTreeSet<(usize, Vec<Term>)>,
+    /// The calls of recursive functions that send or sign, if a test follows them.
+    #[cfg(test)]
+    pub(super) calls: Vec<Clause>,
 }
 
 /// The state of one path.

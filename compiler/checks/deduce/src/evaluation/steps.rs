@@ -90,7 +90,7 @@ impl<'h> Evaluator<'h> {
     }
 
     /// Begins a path with any history, and any node that does not lie.
-    fn begin(&mut self) {
+    pub(super) fn begin(&mut self) {
         self.path.effects.history =
             (0..self.theory.ghosts.len()).map(|at| self.new_version(at)).collect();
         self.path.node = self.any_node("slf");
@@ -284,7 +284,7 @@ impl<'h> Evaluator<'h> {
             .collect()
     }
 
-    fn step(&mut self, message: Option<MessageId>) -> Evaluated<'h, ()> {
+    pub(super) fn step(&mut self, message: Option<MessageId>) -> Evaluated<'h, ()> {
         self.receive(message)?;
         for ghost in 0..self.theory.ghosts.len() {
             if matches!(self.theory.ghosts[ghost].origin, Origin::Observed(_))

@@ -1,0 +1,121 @@
+//! The values of sorts. They are those of the engines, so the tests compare them directly.
+
+use evc_runtime::record::Fields;
+use evc_runtime::rng::Rng;
+use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
+
+use crate::sort::{Kind, Shape, Sort};
+
+pub(crate) fn int(value: &Value) -> i64 {
+    let Value::Int(number) = value else { panic!("{value:?} is no integer") };
+    *number
+}
+
+pub(crate) fn elements(value: &Value) -> &[Value] {
+    let (Value::List(all) | Value::Bag(all)) = value else { panic!("{value:?} is no list") };
+    all
+}
+
+pub(crate) fn entries(value: &Value) -> &Map<Value, Value> {
+    let Value::Map(map) = value else { panic!("{value:?} is no map") };
+    map
+}
+
+pub(crate) fn list(sort: &Sort, elements: Vec<Value>) -> Value {
+    if matches!(sort.kind(), Kind::Bag(_)) { Value::bag(elements) } else { Value::list(elements) }
+}
+
+pub(crate) fn construct(sort: &Sort, variant: usize, fields: &[Value]) -> Value {
+    let own = &sort.variants()[variant];
+    match (sort.shape().expect("only a datatype has constructors"), fields) {
+        (Shape::Record, []) => Value::Unit,
+        (Shape::Record, _) => {
+            Fields::new(own.fields.iter().map(|(name, _)| name)).with(fields.to_vec())
+        }
+        (Shape::Pair, [first, Value::Tuple(rest)]) => {
+            Value::tuple([first].into_iter().chain(rest.iter()).cloned())
+        }
+        (Shape::Pair, _) => Value::tuple(fields.to_vec()),
+        (Shape::Signed, [Value::Loc(signer), content]) => {
+            Value::Signed(Signed::new(*signer, content.clone()))
+        }
+        (Shape::Sum, [inner]) => match own.name.as_str() {
+            "inl" => Value::Inl(inner.clone().into()),
+            "inr" => Value::Inr(inner.clone().into()),
+            name => Value::Data(Tok::new(name), inner.clone().into()),
+        },
+        _ => panic!("{fields:?} are not the fields of {sort:?}"),
+    }
+}
+
+/// The index of the constructor that has made a value.
+pub(crate) fn variant(sort: &Sort, value: &Value) -> usize {
+    match value {
+        Value::Inr(_) => 1,
+        Value::Data(name, _) => {
+            sort.variants().iter().position(|it| it.name == name.as_str()).unwrap()
+        }
+        _ => 0,
+    }
+}
+
+pub(crate) fn select(sort: &Sort, whole: &Value, own: usize, field: usize) -> Value {
+    let (name, inner) = &sort.variants()[own].fields[field];
+    match whole {
+        _ if variant(sort, whole) != own => missing(inner),
+        Value::Inl(part) | Value::Inr(part) | Value::Data(_, part) => (**part).clone(),
+        Value::Record(record) => record.get(name).unwrap().clone(),
+        Value::Tuple(parts) if field == 0 || parts.len() == 2 => parts[field].clone(),
+        Value::Tuple(parts) => Value::tuple(parts[1..].to_vec()),
+        Value::Signed(signed) if field == 0 => Value::Loc(*signed.signer()),
+        Value::Signed(signed) => signed.content().clone(),
+        _ => panic!("{whole:?} is no value of {sort:?}"),
+    }
+}
+
+/// The value of `Op::Missing`. It is one that also occurs, so no rule can take it for a special one.
+pub(crate) fn missing(sort: &Sort) -> Value {
+    match sort.kind() {
+        Kind::Datatype(_, variants) => {
+            let fields: Vec<Value> = variants[0].fields.iter().map(|(_, it)| missing(it)).collect();
+            construct(sort, 0, &fields)
+        }
+        _ => sample(sort, &mut Rng::new(1)),
+    }
+}
+
+/// Any index below a bound.
+pub(crate) fn below(rng: &mut Rng, bound: usize) -> usize {
+    rng.below(bound as u64) as usize
+}
+
+/// A random value from a small domain, so that two of them are often equal.
+pub(crate) fn sample(sort: &Sort, rng: &mut Rng) -> Value {
+    match sort.kind() {
+        Kind::Bool => Value::Bool(below(rng, 2) == 0),
+        Kind::Int => Value::Int([-3, -1, 0, 0, 1, 1, 2, 2, 3][below(rng, 9)]),
+        Kind::Atom => {
+            let name = ["a", "b", "c", "d"][below(rng, 4)];
+            match sort.label() {
+                "Loc" => Value::Loc(Loc::new(name)),
+                "String" => Value::Str(name.into()),
+                "Tok" => Value::Tok(Tok::new(name)),
+                "Digest" => Value::Digest(Digest::of(&sample(&Sort::int(), rng))),
+                // All configurations of these tests have integers for their types.
+                _ => sample(&Sort::int(), rng),
+            }
+        }
+        Kind::Datatype(_, variants) => {
+            let own = below(rng, variants.len());
+            let fields = variants[own].fields.iter().map(|(_, it)| sample(it, rng));
+            construct(sort, own, &fields.collect::<Vec<_>>())
+        }
+        Kind::Map(key, value) => {
+            Value::Map((0..below(rng, 5)).map(|_| (sample(key, rng), sample(value, rng))).collect())
+        }
+        Kind::List(element) | Kind::Bag(element) => {
+            list(sort, (0..below(rng, 5)).map(|_| sample(element, rng)).collect())
+        }
+        Kind::Instruction | Kind::Code => panic!("the model has no values of {sort:?}"),
+    }
+}
