@@ -314,9 +314,14 @@ impl Term {
     /// The list from which a comprehension only leaves out some values.
     pub(super) fn filtered(&self) -> Option<Self> {
         let (clauses, is_ordered) = self.clauses();
-        let [Clause { generators, element, .. }] = &clauses[..] else { return None };
+        let [Clause { generators, guard, element }] = &clauses[..] else { return None };
         let [Generator { variable, source }] = &generators[..] else { return None };
-        (is_ordered && element == variable && source.sort().element().is_some())
-            .then(|| source.clone())
+        if !is_ordered || element != variable || source.sort().element().is_none() {
+            return None;
+        }
+        // An axiom is about all arguments, and the guard may have other ones than the source.
+        let guards = guard.conjuncts();
+        let is_inside = source.contains(variable).conjuncts().iter().all(|it| guards.contains(it));
+        is_inside.then(|| source.clone())
     }
 }

@@ -11,7 +11,7 @@ use super::expressions::{Drawn, name, symbols};
 use super::model::values::{below, elements, entries, sample};
 use super::model::{Found, Model, Symbols, search};
 use crate::sort::Sort;
-use crate::term::{Clause, Op, Term};
+use crate::term::{Clause, Generator, Op, Term};
 use crate::theory::{Ghost, Origin};
 use crate::{axioms, venn};
 
@@ -97,6 +97,20 @@ fn the_axioms_are_true() {
         27540 true instances, 0 undecided
     "#]]
     .assert_eq(&check(terms(0, &mut rng), 6, &mut rng));
+}
+
+/// The source and the guard of this comprehension become different arguments of its function.
+#[test]
+fn the_axioms_of_a_filter_are_true_if_its_guard_does_not_name_its_source() {
+    let rest = Term::variable("rest", &Sort::list(Sort::int()));
+    let source = rest.cons(&Term::variable("first", &Sort::int()));
+    let variable = Term::variable("member", &Sort::int());
+    let clause = Clause {
+        guard: source.contains(&variable),
+        element: variable.clone(),
+        generators: vec![Generator { variable, source }],
+    };
+    check(vec![Term::comprehension(rest.sort(), &[clause], &Term::unit())], 6, &mut Rng::new(1));
 }
 
 #[test]
