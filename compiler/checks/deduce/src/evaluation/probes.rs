@@ -90,7 +90,7 @@ impl<'h> Evaluator<'h> {
             let effects = std::mem::take(&mut this.path.effects);
             let base = this.path.base.history.clone();
             let is_new = |it: &Term| *it.op() == Op::Read && !base.contains(&it.args()[0]);
-            let (extensions, conditions) =
+            let (extensions, conditions): (_, Vec<Term>) =
                 effects.facts.into_iter().partition(|fact| fact.has_part(&is_new));
             let mut endings = endings.borrow_mut();
             // A model evaluates a condition once if the paths share its term.
@@ -98,7 +98,7 @@ impl<'h> Evaluator<'h> {
                 let earlier = endings.last().and_then(|last: &Ending| last.conditions.get(at));
                 earlier.filter(|earlier| **earlier == own).cloned().unwrap_or(own)
             };
-            let conditions = Vec::into_iter(conditions).enumerate().map(shared).collect();
+            let conditions = conditions.into_iter().enumerate().map(shared).collect();
             endings.push(Ending {
                 conditions,
                 extensions,

@@ -1,4 +1,4 @@
-//! Tests that the axioms, and the facts about relations and regions, are true in the intended model.
+//! Tests the axioms, and the facts about relations and regions, in the intended model.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::slice::from_ref;
@@ -15,8 +15,8 @@ use crate::term::{Clause, Generator, Op, Term};
 use crate::theory::{Ghost, Origin};
 use crate::{axioms, venn};
 
-/// Checks the axioms of the functions in some terms, as a script states them. The variables in front
-/// of each take so many random values. Returns the names of the functions that have axioms.
+/// Checks the axioms of the functions in some terms, as a script states them. The variables in
+/// front of each take so many random values. Returns the names of the functions that have axioms.
 fn check(mut waiting: Vec<Term>, count: usize, rng: &mut Rng) -> String {
     let symbols = symbols(rng);
     let mut seen = BTreeSet::new();
@@ -52,7 +52,7 @@ fn check(mut waiting: Vec<Term>, count: usize, rng: &mut Rng) -> String {
     format!("{lines}{} true instances, {} undecided\n", found[&true], found[&false])
 }
 
-/// Checks a random instance of an axiom, with random orders. Returns whether the model can decide it.
+/// Checks a random instance of an axiom, with random orders. Returns whether it is decided.
 fn holds(axiom: &Term, symbols: &Symbols, rng: &mut Rng) -> bool {
     let (variables, body) = match axiom.op() {
         Op::Forall => (axiom.bound(), axiom.body()),
@@ -94,7 +94,7 @@ fn the_axioms_are_true() {
     expect![[r#"
         At Comprehension Cons Digest Empty Find Greatest Least Length Member Nil Precedes
         Put Range Remove SameMap Size Tail Union Using Write
-        27540 true instances, 0 undecided
+        27522 true instances, 0 undecided
     "#]]
     .assert_eq(&check(terms(0, &mut rng), 6, &mut rng));
 }
@@ -118,7 +118,12 @@ fn the_axioms_of_a_filter_are_true_if_its_guard_does_not_name_its_source() {
 fn the_axioms_of_deep_expressions_are_true() {
     let mut rng = Rng::new(2);
     let terms = [0, 1, 1].into_iter().flat_map(|depth| terms(depth, &mut rng)).collect();
-    expect![[""]].assert_eq(&check(terms, 20, &mut rng));
+    expect![[r#"
+        At Comprehension Cons Digest Empty Find Greatest Least Length Member Nil Precedes
+        Put Range Remove SameMap Size Tail Union Using Write
+        115400 true instances, 0 undecided
+    "#]]
+    .assert_eq(&check(terms, 20, &mut rng));
 }
 
 #[test]

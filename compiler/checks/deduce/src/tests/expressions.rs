@@ -326,11 +326,11 @@ fn compare(seed: u64, depths: impl IntoIterator<Item = usize>, count: usize) -> 
 
 #[test]
 fn the_term_of_an_expression_has_its_value() {
-    expect!["8314 equal values, 0 undecided"].assert_eq(&compare(1, [0, 1], 6));
+    expect!["8383 equal values, 0 undecided"].assert_eq(&compare(1, [0, 1], 6));
 }
 
 #[test]
 #[ignore = "long"]
 fn the_term_of_a_deep_expression_has_its_value() {
-    expect![[""]].assert_eq(&compare(2, [0, 1, 1, 1, 2, 2], 8));
+    expect!["32439 equal values, 2 undecided"].assert_eq(&compare(2, [0, 1, 1, 1, 2, 2], 8));
 }

@@ -28,8 +28,8 @@ pub(super) struct Symbols {
     pub(super) recursions: BTreeMap<Op, Recursion>,
 }
 
-/// The values of terms that were evaluated, by the addresses of their arguments. Each entry keeps its
-/// term, so that no other one gets that address.
+/// The values of terms that were evaluated, by the addresses of their arguments. Each entry keeps
+/// its term, so that no other one gets that address.
 type Known = BTreeMap<*const Term, (Term, Value)>;
 
 /// A variable with its value, and the terms for which it is the innermost one.
@@ -44,7 +44,7 @@ pub(super) struct Model<'s> {
     symbols: &'s Symbols,
     frames: Vec<Frame>,
     closed: Known,
-    /// The versions of relations that a fact defines, each with the keys and the formula of that fact.
+    /// The versions of relations that a fact defines, each with its keys and its formula.
     pub(super) versions: BTreeMap<Term, (Vec<Term>, Term)>,
     digested: BTreeMap<Digest, Value>,
     /// The comprehensions whose order was chosen, by their arguments.
@@ -154,10 +154,8 @@ impl<'s> Model<'s> {
     }
 
     pub(super) fn value(&mut self, term: &Term) -> Value {
-        let frame = match term.is_closed() {
-            true => None,
-            false => self.frames.iter().rposition(|frame| term.mentions(&frame.variable)),
-        };
+        let frames = if term.is_closed() { &[][..] } else { &self.frames };
+        let frame = frames.iter().rposition(|frame| term.mentions(&frame.variable));
         if let Op::Variable(..) = term.op() {
             return match frame {
                 Some(at) => self.frames[at].value.clone(),

@@ -4,8 +4,8 @@
 //! has each message and each signature of the step. Those facts say that the state and the message
 //! are authentic for the signatures so far, and that an action was enabled.
 //!
-//! The interpreter makes the runs, and the definition of the language gives the states. No proof file
-//! takes part: a fold is evaluated, and a recursive call follows a path through its function.
+//! The interpreter makes the runs, and the definition of the language gives the states. No proof
+//! file takes part: a fold is evaluated, and a recursive call follows a path through its function.
 
 mod runs;
 
@@ -21,7 +21,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Map, Value};
 use expect_test::expect;
-use runs::{Run, Step};
+use runs::{Liar, Run, Step};
 
 use super::model::values::{elements, entries, select, variant};
 use super::model::{Found, Model, Symbols, search};
@@ -50,8 +50,8 @@ fn deployment(path: &str, config: &str) -> Deployment {
     Deployment::prepare(analysis, configuration, sources, found).deployment.expect("they match")
 }
 
-/// Gives a theory a ghost for each message, with the index of that message, and one for each sort of
-/// signed values.
+/// Gives a theory a ghost for each message, with the index of that message, and one for each sort
+/// of signed values.
 fn add_ghosts(hir: &Hir, theory: &mut Theory) {
     let mut ghosts = Vec::new();
     let mut sorts: Vec<Sort> = theory.node.states.iter().map(|it| it.sort().clone()).collect();
@@ -268,8 +268,8 @@ impl Comparison<'_> {
 struct Example {
     path: &'static str,
     config: &'static str,
-    /// The locations that lie, one in each run.
-    liars: &'static [&'static str],
+    /// The nodes that lie, one in each run.
+    liars: &'static [Liar],
 }
 
 /// Compares so many runs of some length.
@@ -300,10 +300,10 @@ fn compare(example: &Example, runs: usize, length: usize) -> String {
     let program = deployment.program(&system).expect("the parameters fit");
     let reference = deployment.reference().expect("the parameters fit");
     let mut rng = Rng::new(1);
-    let mut liars = example.liars.iter().cycle().map(|name| Loc::new(name));
+    let mut liars = example.liars.iter().copied().cycle();
     for _ in 0..runs {
         let liar = liars.next();
-        comparison.symbols.liars = liar.map(Value::Loc).into_iter().collect();
+        comparison.symbols.liars = liar.iter().map(|it| Value::Loc(Loc::new(it.name))).collect();
         comparison.history = vec![Map::default(); comparison.theory.ghosts.len()];
         let mut run = Run::new(&deployment, &program, liar, &mut rng);
         let mut nodes = BTreeMap::new();
@@ -336,16 +336,22 @@ fn compare(example: &Example, runs: usize, length: usize) -> String {
     )
 }
 
+const fn talking(name: &'static str) -> Liar {
+    Liar { name, is_silent: false }
+}
+
+/// A backup, and the first primary.
+const REPLICAS: &[Liar] = &[talking("r2"), talking("r1"), Liar { name: "r1", is_silent: true }];
+
 const RAFT: Example =
     Example { path: "raft-server/raft-server.evml", config: "full.toml", liars: &[] };
 const PAPER: Example =
-    Example { path: "pbft/pbft-paper.evml", config: "pbft-paper-full.toml", liars: &["r2", "r1"] };
-const PBFT: Example =
-    Example { path: "pbft/pbft.evml", config: "pbft-full.toml", liars: &["r2", "r1"] };
+    Example { path: "pbft/pbft-paper.evml", config: "pbft-paper-full.toml", liars: REPLICAS };
+const PBFT: Example = Example { path: "pbft/pbft.evml", config: "pbft-full.toml", liars: REPLICAS };
 const FOUR_FIFTHS: Example = Example {
     path: "four-fifths/four-fifths.evml",
     config: "four-fifths-full.toml",
-    liars: &["p1", "p6"],
+    liars: &[talking("p1"), talking("p6")],
 };
 
 #[test]
@@ -395,23 +401,59 @@ fn the_theory_allows_the_steps_of_four_fifths() {
 #[test]
 #[ignore = "long"]
 fn the_theory_allows_10_000_steps_of_raft() {
-    expect![[""]].assert_eq(&compare(&RAFT, 20, 500));
+    expect![[r#"
+        10000 steps, 0 with lies
+        7988 messages and signatures
+        81 of 176 paths
+        never received: inspect
+    "#]]
+    .assert_eq(&compare(&RAFT, 20, 500));
 }
 
 #[test]
 #[ignore = "long"]
 fn the_theory_allows_10_000_steps_of_the_paper_on_pbft() {
-    expect![[""]].assert_eq(&compare(&PAPER, 40, 250));
+    expect![[r#"
+        10000 steps, 1371 with lies
+        9241 messages and signatures
+        23 of 26 paths
+        never received: none
+    "#]]
+    .assert_eq(&compare(&PAPER, 40, 250));
 }
 
 #[test]
 #[ignore = "long"]
 fn the_theory_allows_10_000_steps_of_pbft() {
-    expect![[""]].assert_eq(&compare(&PBFT, 20, 500));
+    expect![[r#"
+        10000 steps, 1363 with lies
+        9857 messages and signatures
+        52 of 115 paths
+        never received: give_up
+    "#]]
+    .assert_eq(&compare(&PBFT, 20, 500));
+}
+
+#[test]
+#[ignore = "long"]
+fn the_theory_allows_the_steps_of_pbft_without_timers() {
+    expect![[r#"
+        900 steps, 109 with lies
+        522 messages and signatures
+        30 of 115 paths
+        never received: read checkpoint fetch service tick retry
+    "#]]
+    .assert_eq(&compare(&Example { config: "pbft-change.toml", ..PBFT }, 9, 100));
 }
 
 #[test]
 #[ignore = "long"]
 fn the_theory_allows_10_000_steps_of_four_fifths() {
-    expect![[""]].assert_eq(&compare(&FOUR_FIFTHS, 20, 500));
+    expect![[r#"
+        10000 steps, 1264 with lies
+        8467 messages and signatures
+        17 of 17 paths
+        never received: none
+    "#]]
+    .assert_eq(&compare(&FOUR_FIFTHS, 20, 500));
 }

@@ -1,7 +1,7 @@
 //! The grammar of random expressions.
 //!
-//! `$I` in a rule stands for any expression of the type with that letter. A rule binds only names of
-//! inputs, with the same types, so each part of it may use the bound variable.
+//! `$I` in a rule stands for any expression of the type with that letter. A rule binds only names
+//! of inputs, with the same types, so each part of it may use the bound variable.
 
 use evc_runtime::rng::Rng;
 
@@ -164,6 +164,7 @@ pub(super) const TYPES: &[Type] = &[
             exists a in $W : a <> $A /\ $F
             bag-member ::Int $I $K
             l-ordered ::Int (\i. \j. assert (i < j)) $L
+            l-ordered ::Int (\i. \j. assert (i < j)) (from-upto (0 - 1) $I)
             l-ordered ::Int (\i. \j. assert (i >= j or $B)) $L
             l-ordered ::Int (\i. \j. assert (i <= j)) [i | i in $L, i <> $I]
             l-ordered ::Int (\i. \j. assert (i < j + $I)) ($I . from-upto $I $I)",
@@ -314,6 +315,7 @@ pub(super) const TYPES: &[Type] = &[
             [i | i in map-get [] 0 {0 -> [j | j in $L, j <> $I]}, i > $I]
             [i | i in map-get [] (j . ys) {xs -> [j | j in xs, j <> 0] | xs in $Z}, i <> $I]
             [i + 1 | i in from-upto $I $I]
+            [i + 1 | i in from-upto (0 - 2) $I, i <> $I]
             [i - j | i in $L, j in $L, i <> j or $B]
             [j | i in $S, j in from-upto i $I]
             [j | i in $L, j in [i; $I]]

@@ -73,7 +73,7 @@ pub(crate) fn select(sort: &Sort, whole: &Value, own: usize, field: usize) -> Va
     }
 }
 
-/// The value of `Op::Missing`. It is one that also occurs, so no rule can take it for a special one.
+/// The value of `Op::Missing`. It is an ordinary one, so no rule can rely on its being special.
 pub(crate) fn missing(sort: &Sort) -> Value {
     match sort.kind() {
         Kind::Datatype(_, variants) => {

@@ -21,15 +21,24 @@ pub(super) struct Step {
     pub(super) sent: Vec<Letter>,
 }
 
+/// A node that lies.
+#[derive(Clone, Copy)]
+pub(super) struct Liar {
+    pub(super) name: &'static str,
+    /// Whether it sends only forgeries. The others replace such a primary.
+    pub(super) is_silent: bool,
+}
+
 struct Node {
     machine: Machine,
     offers: Vec<Letter>,
 }
 
-/// A run. Its liar follows the protocol, and also sends forgeries of all messages so far.
+/// A run. Its liar follows the protocol or is silent, and also forges earlier messages.
 pub(super) struct Run<'d> {
     deployment: &'d Deployment,
     liar: Option<Loc>,
+    is_silent: bool,
     nodes: BTreeMap<Loc, Node>,
     /// The boot messages, which come first: the theory sends the values of `Output` in their steps.
     boots: Vec<Letter>,
@@ -37,8 +46,8 @@ pub(super) struct Run<'d> {
     flight: Vec<(Letter, usize)>,
     /// The internal messages that were sent.
     heard: Vec<Letter>,
-    /// A factor for the weight of each kind of action. Some are rare in each run, so that others get
-    /// far (Groce et al. 2012, "Swarm testing").
+    /// A factor for the weight of each kind of action. Some are rare in each run, so that others
+    /// get far (Groce et al. 2012, "Swarm testing").
     eagerness: Vec<usize>,
 }
 
@@ -57,7 +66,7 @@ impl<'d> Run<'d> {
     pub(super) fn new(
         deployment: &'d Deployment,
         program: &Program,
-        liar: Option<Loc>,
+        liar: Option<Liar>,
         rng: &mut Rng,
     ) -> Self {
         let node = |loc| Some((loc, Node::new(program.at(loc).expect("no first state faults")?)));
@@ -68,10 +77,12 @@ impl<'d> Run<'d> {
         let boots = nodes.keys().map(|loc| (*loc, boot.clone())).collect();
         let messages = deployment.analysis.hir.messages.iter();
         let eagerness = messages.map(|_| [1, 4, 20][below(rng, 3)]).collect();
-        Self { deployment, liar, nodes, boots, flight, heard: Vec::new(), eagerness }
+        let is_silent = liar.is_some_and(|liar| liar.is_silent);
+        let liar = liar.map(|liar| Loc::new(liar.name));
+        Self { deployment, liar, is_silent, nodes, boots, flight, heard: Vec::new(), eagerness }
     }
 
-    /// The next step of a node that does not lie. A step that faults has no effect, and is left out.
+    /// The next step of a node that does not lie. It leaves out the steps that fault.
     pub(super) fn step(&mut self, rng: &mut Rng) -> Step {
         loop {
             let may_lie = self.liar.is_some() && self.boots.is_empty() && !self.heard.is_empty();
@@ -83,6 +94,9 @@ impl<'d> Run<'d> {
                 continue;
             }
             *node = Node::new(node.machine.clone());
+            if self.is_silent && Some(loc) == self.liar {
+                continue;
+            }
             let mut sent = Vec::new();
             for send in effects.drain() {
                 let letter = (send.to, send.msg);
