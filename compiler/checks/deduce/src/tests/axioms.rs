@@ -121,7 +121,7 @@ fn the_axioms_of_deep_expressions_are_true() {
     expect![[r#"
         At Comprehension Cons Digest Empty Find Greatest Least Length Member Nil Precedes
         Put Range Remove SameMap Size Tail Union Using Write
-        115400 true instances, 0 undecided
+        114640 true instances, 0 undecided
     "#]]
     .assert_eq(&check(terms, 20, &mut rng));
 }

@@ -332,5 +332,5 @@ fn the_term_of_an_expression_has_its_value() {
 #[test]
 #[ignore = "long"]
 fn the_term_of_a_deep_expression_has_its_value() {
-    expect!["32439 equal values, 2 undecided"].assert_eq(&compare(2, [0, 1, 1, 1, 2, 2], 8));
+    expect!["32422 equal values, 2 undecided"].assert_eq(&compare(2, [0, 1, 1, 1, 2, 2], 8));
 }

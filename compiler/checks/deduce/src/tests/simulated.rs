@@ -147,7 +147,8 @@ impl Machines {
     fn new(reference: &Reference, outline: &Outline<'_>, loc: Loc) -> Self {
         let machine = |own: &Machine<'_>| {
             let is_it = |id: &DefId| {
-                matches!(&outline.hir[*id].body.kind, ExprKind::State(StateKind::State, initial, all)
+                let class = &outline.hir[*id].body;
+                matches!(&class.kind, ExprKind::State(StateKind::State, initial, all)
                     if **initial == *own.initial && all == own.transitions)
             };
             let mut ids = (0..outline.hir.defs.len() as u32).map(DefId);

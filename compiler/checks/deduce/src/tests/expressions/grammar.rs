@@ -315,7 +315,7 @@ pub(super) const TYPES: &[Type] = &[
             [i | i in map-get [] 0 {0 -> [j | j in $L, j <> $I]}, i > $I]
             [i | i in map-get [] (j . ys) {xs -> [j | j in xs, j <> 0] | xs in $Z}, i <> $I]
             [i + 1 | i in from-upto $I $I]
-            [i + 1 | i in from-upto (0 - 2) $I, i <> $I]
+            [i + 1 | i in from-upto (0 - 2) $I, i <> $I - 1]
             [i - j | i in $L, j in $L, i <> j or $B]
             [j | i in $S, j in from-upto i $I]
             [j | i in $L, j in [i; $I]]
