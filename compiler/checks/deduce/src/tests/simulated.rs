@@ -219,7 +219,7 @@ impl Comparison<'_> {
         constants.insert("slf".to_owned(), Value::Loc(*loc));
         constants.insert("body".to_owned(), message.body.clone());
         for (at, state) in before.iter().enumerate() {
-            constants.insert(format!("slf_state {at}"), state.clone());
+            constants.insert(format!("slf_state #{at}"), state.clone());
         }
         for (at, version) in endings[0].base.iter().enumerate() {
             let Op::Function(name) = version.op() else { panic!("{version:?} is no constant") };
