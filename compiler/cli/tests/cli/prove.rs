@@ -212,7 +212,6 @@ fn mistakes_in_a_proof_have_their_places() {
         compiled as defined: proved
         error: there is no claim `single_us`
           help: did you mean `single_use`?
-        compiled as defined: proved
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system
           ┌─ p.proof:1:1
           │

@@ -131,8 +131,8 @@ impl Case {
     /// The case for a seed. Any 24 consecutive seeds have each mistake.
     pub fn new(seed: u64) -> Self {
         let rng = &mut Rng::new(seed);
-        let mistake =
-            (seed % 3 != 0).then(|| MISTAKES[(seed - seed / 3) as usize % MISTAKES.len()]);
+        let mistake = (!seed.is_multiple_of(3))
+            .then(|| MISTAKES[(seed - seed / 3) as usize % MISTAKES.len()]);
         let over = |rng: &mut Rng| pick(rng, &[Over::Range, Over::List, Over::Map]);
         let folds = [Gain::Fold(over(rng)); 3];
         let gains = [[Gain::Plain, Gain::Hidden, Gain::Recursive], folds].concat();

@@ -13,7 +13,7 @@ const FOUR_FIFTHS: &str = "examples/four-fifths/four-fifths";
 /// A copy of 4/5-consensus without its configuration, so that no search follows a proof.
 fn four_fifths(name: &str) -> Files {
     let files = Files::new(name, FOUR_FIFTHS);
-    fs::remove_file(files.folder.join("p.toml")).unwrap();
+    fs::remove_file(files.folder.join("p.toml")).expect("the example has one");
     files
 }
 

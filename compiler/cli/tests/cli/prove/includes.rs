@@ -77,7 +77,6 @@ fn mistakes_in_includes_have_their_places() {
     files.write("proof", "include relay\n");
     text += &files.text("prove p.evml", 1);
     expect![[r#"
-        compiled as defined: proved
         error[EV0110]: the specification does not include `delay`
           ┌─ p.proof:1:9
           │
@@ -102,7 +101,6 @@ fn mistakes_in_includes_have_their_places() {
           │
           = help: declare `relay_postive` above, as a `parameter` or with `let`
 
-        compiled as defined: proved
         error[EV0110]: cannot read `relay.proof`: No such file or directory (os error 2)
           ┌─ p.proof:1:9
           │
