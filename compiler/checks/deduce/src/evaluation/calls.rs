@@ -260,11 +260,14 @@ impl<'h> Evaluator<'h> {
             None => Vec::new(),
         };
         terms.extend(self.all_packed(args)?);
-        Ok(Term::function(
-            &format!("{} definition {}", def.name, id.0),
-            terms,
-            &self.data_sort(ty, env)?,
-        ))
+        if self.sort(ty, env)?.any(&Sort::is_sends) {
+            let name = &def.name;
+            return self.refuse(format!(
+                "`{name}` returns messages: it needs a contract with `invariants`"
+            ));
+        }
+        let sort = self.data_sort(ty, env)?;
+        Ok(Term::function(&format!("{} definition {}", def.name, id.0), terms, &sort))
     }
 
     /// The sorts for the type variables of a scheme.
