@@ -340,7 +340,7 @@ fn without_a_solver_it_says_what_to_install() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn learned_lemmas_are_kept() {
     if !has_solver() {
         return;

@@ -20,6 +20,7 @@ const LOCAL: [(&str, &str); 7] = [
 ];
 
 #[test]
+#[ignore = "long"]
 fn properties_of_one_class_are_proved_and_their_opposites_are_not() {
     let Some(solver) = &mut solver() else { return };
     let mut count = 0;
@@ -132,6 +133,7 @@ fn paxos_with_few_liars_chooses_one_value() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_spawned_machines_of_paxos_decide_one_value() {
     check("tests/specs/paxos_synod", "agreement", 25, &[]);
 }

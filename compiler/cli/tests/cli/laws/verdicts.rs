@@ -361,7 +361,7 @@ fn no_run_violates_a_proved_claim() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_run_violates_a_proved_lemma() {
     if !has_solver() {
         return;

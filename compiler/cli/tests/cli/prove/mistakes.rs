@@ -153,7 +153,7 @@ fn no_mistake_in_ricart_agrawala_is_proved() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_mistake_in_token_ring_is_proved() {
     let mistakes = [
         ("tickets_rise", "ticket > last", "ticket < last"),
