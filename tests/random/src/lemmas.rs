@@ -108,7 +108,7 @@ pub fn refinement(rng: &mut Rng) -> Protocol {
     let specification = format!(
         "specification f\n{WRAP}parameter nodes : Loc Bag\nparameter members : Loc List\n\
          input go : Int\n\
-         let takes n s = 0 <= n & n < 3 & {own_offer} ;;\n\
+         let takes n (s : Int) = 0 <= n & n < 3 & {own_offer} ;;\n\
          class S = Memory (\\slf. 0, \\slf. \\n. \\s. if takes n s then {own_update} else s, go'base) ;;\n\
          class Choice = (\\slf. \\n. \\s. if takes n s then {{{value}}} else {{}}) o (go'base, S) ;;\n\
          refines g with step from Choice ;;\nmain Null\n"

@@ -61,7 +61,10 @@ fn included(Instance { first, second, relation }: &mut Instance, rng: &mut Rng) 
 /// Lets the nodes of each verification turn from its text to the same one.
 fn upgraded(Instance { first, second, .. }: &mut Instance, _: &mut Rng) {
     let allows = |input: &Input| {
-        input.old.is_none() && !input.is_timed() && input.option("--byzantine").is_none()
+        let excludes = |option| input.option(option).is_some();
+        input.old.is_none()
+            && !input.is_timed()
+            && !["--byzantine", "--part"].into_iter().any(excludes)
     };
     if allows(first) && allows(second) {
         for input in [first, second] {
