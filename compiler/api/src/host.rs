@@ -54,15 +54,6 @@ pub trait Host: Sync {
         None
     }
 
-    /// Whether [`Self::refuted`] has received this query of a proof, perhaps in an earlier program.
-    /// The solver then does not get it again.
-    fn is_refuted(&self, _query: &str) -> bool {
-        false
-    }
-
-    /// Receives a query, in SMT-LIB, whose assertions the solver has shown to be contradictory.
-    fn refuted(&self, _query: &str) {}
-
     /// Builds and starts the generated program of a deployment, calls `step` with its processes,
     /// and stops the program.
     ///
@@ -89,6 +80,9 @@ pub trait Host: Sync {
 
     /// Receives what the prover is working on, in a few words; `None` before it reports.
     fn proving(&self, _work: Option<&str>) {}
+
+    /// Receives a line with a result of the prover that still rests on other lemmas.
+    fn proving_result(&self, _line: &str) {}
 }
 
 /// A host with one thread and 1 GiB of memory for a search. It has no clock, disk, solver or Rust

@@ -3,11 +3,14 @@
 //! [`prove`] compares the automaton with its classes, proves the claims by induction, and learns
 //! lemmas if the specification has no proof. A short search, the `trial`, then looks for a run that
 //! violates a proved claim, and another one for a run that violates a claim without a proof.
+//! [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a proof.
 
 mod breach;
 mod chart;
+mod interim;
 mod json;
 mod report;
+mod runs;
 mod steps;
 mod text;
 mod trial;
@@ -15,4 +18,4 @@ mod verdicts;
 
 pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
 pub use report::{Learned, Report, Section};
-pub use steps::{Settings, misplaced_word, prove, prove_each};
+pub use steps::{Draft, Settings, misplaced_word, prove, prove_draft, prove_each};

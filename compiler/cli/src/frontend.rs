@@ -9,7 +9,7 @@ mod tail;
 use std::path::{Path, PathBuf};
 
 use evc_api::{Deployment, Disk, Files, Host, Result, Style, conform, sim, verify};
-use evc_options::frontend::{Contents, Frontend, Program, SearchOptions};
+use evc_options::frontend::{Contents, Frontend, Program, SearchOptions, TimeLimit};
 
 use crate::failure::{Failure, write, write_with};
 use crate::host::{Deadline, Local, disk};
@@ -68,9 +68,10 @@ impl Program for Local {
         Ok(Box::new(Self { threads, disk, tells_progress, rest, ..Self::new(&self.output) }))
     }
 
-    fn proof_host(&self, seconds: u64, last_words: String) -> Result<Box<dyn Host>> {
-        let deadline = Deadline::after(seconds, last_words).map_err(Failure::into_error)?;
-        Ok(Box::new(Self { deadline: Some(deadline), ..Self::new(&self.output) }))
+    fn proof_host(&self, limit: Option<TimeLimit>, tells_progress: bool) -> Result<Box<dyn Host>> {
+        let deadline = limit.map(|limit| Deadline::after(limit.seconds, limit.last_words));
+        let deadline = deadline.transpose().map_err(Failure::into_error)?;
+        Ok(Box::new(Self { deadline, tells_progress, ..Self::new(&self.output) }))
     }
 
     fn play(

@@ -1,11 +1,11 @@
 //! The host of the library on this machine: its threads, memory, files, clock and terminal.
 
+mod answers;
 mod deadline;
 pub mod disk;
 mod limits;
 mod memory;
 mod progress;
-mod refuted;
 mod status;
 
 use std::io::{self, Write};
@@ -21,16 +21,16 @@ use evc_runtime::remote::Remote;
 use evc_search::Disk;
 use evc_verify::{Bounds, Supervisor};
 
+use answers::Answers;
 pub use deadline::Deadline;
 use limits::Forced;
 pub use limits::end_for_lack_of_memory;
 use progress::Watch;
-use refuted::Refuted;
 use status::StatusLine;
 
 use crate::failure::Failure;
-use crate::generated;
 use crate::output::{Output, print};
+use crate::{generated, terminal};
 
 /// The services of this machine, as the options of a command limit them.
 pub struct Local {
@@ -40,7 +40,7 @@ pub struct Local {
     pub threads: Option<NonZeroUsize>,
     /// Where states and long traces go.
     pub disk: Option<Arc<dyn Disk>>,
-    /// Whether to print the progress of searches even if standard error is not a terminal.
+    /// Whether to print the progress of searches and proofs even if standard error is not a terminal.
     pub tells_progress: bool,
     /// What the program prints if it has to end a search by force. Without it, the program waits.
     pub rest: Option<Rest>,
@@ -48,8 +48,6 @@ pub struct Local {
     pub deadline: Option<Deadline>,
     /// Shows the progress of many runs, or of a proof.
     pub status: StatusLine,
-    /// The queries of earlier proofs.
-    pub refuted: Refuted,
 }
 
 impl Local {
@@ -63,7 +61,6 @@ impl Local {
             rest: None,
             deadline: None,
             status: StatusLine::default(),
-            refuted: Refuted::default(),
         }
     }
 }
@@ -101,19 +98,16 @@ impl Host for Local {
     }
 
     fn solver(&self) -> io::Result<Solver> {
-        Solver::on_path(self.deadline.as_ref().and_then(|deadline| deadline.end))
+        let mut solver = Solver::on_path(self.deadline.as_ref().and_then(|deadline| deadline.end))?;
+        if let Some(Ok(answers)) = evc_lsp::cache_folder().map(|it| Answers::open(&it.join("evc")))
+        {
+            solver.remember(Arc::new(answers));
+        }
+        Ok(solver)
     }
 
     fn solver_seconds(&self) -> Option<u64> {
         self.deadline.as_ref().map(|deadline| deadline.seconds)
-    }
-
-    fn is_refuted(&self, query: &str) -> bool {
-        self.refuted.has(query)
-    }
-
-    fn refuted(&self, query: &str) {
-        self.refuted.add(query);
     }
 
     fn with_generated(
@@ -144,6 +138,14 @@ impl Host for Local {
         match work {
             Some(work) => self.status.show(format_args!("{work}")),
             None => self.status.clear(),
+        }
+    }
+
+    fn proving_result(&self, line: &str) {
+        if self.tells_progress || terminal::rewrites_lines() {
+            self.status.clear();
+            // If standard error is closed, progress is not shown, but the work continues.
+            let _ = writeln!(io::stderr(), "so far: {line}");
         }
     }
 }

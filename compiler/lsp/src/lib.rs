@@ -42,6 +42,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 
+pub use disk::cache_folder;
 pub use embedded::Embedded;
 use lsp_server::Connection;
 pub use storage::{Entry, Stamp, Storage};

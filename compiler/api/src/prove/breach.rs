@@ -70,7 +70,7 @@ pub fn breach(
 
 /// The truth of a proposition on a run. It has none if it needs a parameter or a word that only
 /// proofs have, or values that do not occur.
-fn truth(
+pub fn truth(
     proposition: &Expr,
     with_proof: &Analysis,
     files: &dyn Files,

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::interim::Outcome;
 use super::report::{Report, Section};
 use super::text;
 use super::verdicts::Verdicts;
@@ -57,7 +58,10 @@ impl Report {
     /// The report as one line of JSON.
     pub fn json(&self) -> String {
         let compiled = self.sameness.as_ref().map(|it| text::sameness(it, &self.sources).1);
-        let conclusion = self.section(Section::Conclusion, &Style::PLAIN);
+        let conclusion = match &self.given_up {
+            Some(reason) => text::given_up(reason, &[], &Style::PLAIN.palette),
+            None => self.section(Section::Conclusion, &Style::PLAIN),
+        };
         let last = compiled.as_ref().filter(|_| conclusion.is_empty()).unwrap_or(&conclusion);
         let assumed = self.findings().into_iter().flat_map(|findings| &findings.assumed);
         let details = Proof {
@@ -66,7 +70,12 @@ impl Report {
             compiled: compiled.as_deref().map(Words::of),
             learned: self.learned.as_ref().map(|learned| &*learned.path),
             guessed: self.guessed.as_ref().map(|guessed| &*guessed.text),
-            claims: self.verdicts.iter().flat_map(claims).collect(),
+            claims: self
+                .verdicts
+                .iter()
+                .flat_map(claims)
+                .chain(self.interim.iter().filter_map(interim))
+                .collect(),
             assumptions: assumed.map(ToString::to_string).collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),
             trial: self.verdicts.as_ref().map(text::search),
@@ -83,4 +92,10 @@ fn claims(verdicts: &Verdicts) -> impl Iterator<Item = Claim<'_>> {
         words: Words::of(&text::claim(verdicts, index).1),
         assumptions: &judgement.assumed,
     })
+}
+
+/// The result for a lemma or a claim when the time was up. That for a step is none.
+fn interim(Outcome { subject, words }: &Outcome) -> Option<Claim<'_>> {
+    let (kind, claim) = subject.split_once(' ').filter(|(kind, _)| *kind != "step")?;
+    Some(Claim { claim, kind, words: Words::of(&format!("not proved: {words}")), assumptions: &[] })
 }

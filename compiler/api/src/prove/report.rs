@@ -7,6 +7,8 @@ use evc_chart::sequence::Chart;
 use evc_prove::{Findings, Sameness};
 use evc_runtime::trace::Trace;
 
+use super::interim::Outcome;
+use super::runs::FalseLemma;
 use super::text;
 use super::verdicts::Verdicts;
 use crate::answer::Answer;
@@ -30,6 +32,8 @@ pub struct Report {
     pub(super) violation: Option<Case>,
     /// Why the proof has given up, if it has.
     pub(super) given_up: Option<String>,
+    /// The results up to that moment, unless the verdicts were known.
+    pub(super) interim: Vec<Outcome>,
 }
 
 /// Lemmas that evc has found.
@@ -74,10 +78,17 @@ impl Report {
         self.verdicts.as_ref().map(|verdicts| &verdicts.findings)
     }
 
-    /// The query, in SMT-LIB, on which the solver has given up, in a proof with ghost state or
-    /// contracts.
+    /// The first query that the solver has not refuted, in SMT-LIB.
     pub fn failed_query(&self) -> Option<&str> {
-        Some(&self.verdicts.as_ref()?.deduction.as_ref()?.failures.first()?.query)
+        let Verdicts { deduction, failed, .. } = self.verdicts.as_ref()?;
+        match deduction {
+            Some(deduction) => Some(&deduction.failures.first()?.query),
+            None => Some(&failed.first()?.query),
+        }
+    }
+
+    fn false_lemma(&self) -> Option<&FalseLemma> {
+        self.verdicts.as_ref()?.false_lemma.as_ref()
     }
 
     /// The search that has found a violation or a miscompilation, if one has.
@@ -86,14 +97,14 @@ impl Report {
         refuting.or(self.violation.as_ref())
     }
 
-    /// The run that violates a claim.
+    /// The run that violates a claim, or else a lemma.
     pub fn trace(&self) -> Option<&Trace> {
-        self.search()?.trace()
+        self.search().map_or_else(|| Some(&self.false_lemma()?.trace), Case::trace)
     }
 
     /// The chart of that run.
     pub fn chart(&self) -> Option<Chart> {
-        self.search()?.chart()
+        self.search().map_or_else(|| Some(self.false_lemma()?.chart.clone()), Case::chart)
     }
 
     /// The text of all sections.
@@ -121,7 +132,7 @@ impl Report {
                 .as_ref()
                 .map(|learned| format!("learned lemmas: written to `{}`\n", learned.path)),
             Section::Verdicts => {
-                self.verdicts.as_ref().map(|verdicts| text::verdicts(verdicts, palette))
+                self.verdicts.as_ref().map(|verdicts| text::verdicts(verdicts, style))
             }
             Section::Guessed => self.guessed.as_ref().map(|Learned { path, text }| {
                 format!(
@@ -129,7 +140,7 @@ impl Report {
                 )
             }),
             Section::Conclusion => match (&self.given_up, self.search()) {
-                (Some(reason), _) => Some(text::given_up(reason, palette)),
+                (Some(reason), _) => Some(text::given_up(reason, &self.interim, palette)),
                 (None, Some(search)) => Some(format!("\n{}", search.text(style))),
                 (None, None) => self.findings().map(|findings| {
                     let (answer, words) = text::conclusion(findings);
@@ -151,6 +162,7 @@ impl Report {
             verdicts: None,
             violation: None,
             given_up: None,
+            interim: Vec::new(),
         }
     }
 

@@ -5,16 +5,21 @@ use std::path::{Path, PathBuf};
 
 use evc_base::Diagnostic;
 use evc_config::{Byzantine, Limits};
-use evc_deduce::{Cache, Deduction};
+use evc_deduce::Deduction;
 use evc_driver::{Analysis, Memory};
-use evc_prove::{Assumption, Findings, ProveError, Sameness, Solver, Task, Verdict};
+use evc_ir::System;
+use evc_prove::{
+    Assumption, Control, Findings, Progress, ProveError, Sameness, Solver, Task, Verdict,
+};
 use evc_reference::Reference;
 use evc_runtime::stack;
 
+use super::interim::Interim;
 use super::report::{Learned, Report, Section};
+use super::runs::{FalseLemma, RUNS, Runs};
 use super::text;
 use super::trial::{Subject, Trial};
-use super::verdicts::Verdicts;
+use super::verdicts::{Verdicts, withdraw};
 use crate::discovery;
 use crate::error::{Diagnostics, Error, Result, suggestion};
 use crate::host::Host;
@@ -39,6 +44,25 @@ pub struct Settings {
     pub configuration: Option<PathBuf>,
 }
 
+/// The choices of a user who is writing a proof.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Draft {
+    /// The number of the simulated runs on which the lemmas are checked before the solver starts.
+    pub runs: u64,
+    /// Whether the lemmas and claims that the settings name are tried alone, with all others taken
+    /// for granted. Nothing is then proved.
+    pub is_alone: bool,
+    /// Whether the first lemma or claim that fails ends the proof, without any search.
+    pub stops_at_failure: bool,
+}
+
+impl Default for Draft {
+    fn default() -> Self {
+        Self { runs: RUNS, is_alone: false, stops_at_failure: false }
+    }
+}
+
 /// Proves the claims of a specification for any number of processes, with the host's solver. The
 /// lemmas are in the file beside the specification that ends in `.proof`.
 ///
@@ -61,17 +85,35 @@ pub fn prove_each(
     specification: &Specification,
     settings: &Settings,
     host: &dyn Host,
+    show: impl FnMut(&Report, Section) -> Result + Send,
+) -> Result<Report> {
+    prove_draft(specification, settings, &Draft { runs: 0, ..Draft::default() }, host, show)
+}
+
+/// Like [`prove_each`], for a proof that may still have false lemmas.
+///
+/// # Errors
+/// Those of [`prove_each`].
+pub fn prove_draft(
+    specification: &Specification,
+    settings: &Settings,
+    draft: &Draft,
+    host: &dyn Host,
     mut show: impl FnMut(&Report, Section) -> Result + Send,
 ) -> Result<Report> {
     stack::ample_once(|| {
         let mut report = Report::new(specification.path(), specification.analysis.sources.clone());
-        let prover = Prover { specification, settings, host };
+        let interim = &Interim::new(host);
+        let prover = Prover { specification, settings, draft, host, interim };
         match prover.fill(&mut report, &mut show) {
             Ok(()) => {}
             Err(Stop::Failed(error)) => return Err(error),
             Err(Stop::Late(error)) => {
                 let usual = || format!("{error}; `--time` allows more time");
                 report.given_up = Some(host.solver_seconds().map_or_else(usual, text::limit));
+                if report.verdicts.is_none() {
+                    report.interim = interim.results.take();
+                }
             }
         }
         Ok(report)
@@ -86,19 +128,6 @@ pub fn misplaced_word(analysis: &Analysis) -> Option<Diagnostic> {
         return None;
     }
     evc_deduce::check(hir, sources).err().map(|error| *error)
-}
-
-/// The queries that a host remembers.
-struct Remembered<'h>(&'h dyn Host);
-
-impl Cache for Remembered<'_> {
-    fn has(&self, query: &str) -> bool {
-        self.0.is_refuted(query)
-    }
-
-    fn add(&self, query: &str) {
-        self.0.refuted(query);
-    }
 }
 
 /// Why a proof has no verdicts.
@@ -118,7 +147,9 @@ impl<E: Into<Error>> From<E> for Stop {
 struct Prover<'a> {
     specification: &'a Specification,
     settings: &'a Settings,
+    draft: &'a Draft,
     host: &'a dyn Host,
+    interim: &'a Interim<'a>,
 }
 
 impl Prover<'_> {
@@ -128,7 +159,7 @@ impl Prover<'_> {
         report: &mut Report,
         show: &mut dyn FnMut(&Report, Section) -> Result,
     ) -> Result<(), Stop> {
-        let Self { specification, settings, host } = *self;
+        let Self { specification, settings, draft, host, interim } = *self;
         let analysis = &specification.analysis;
         let system = lower(analysis)?;
         // The errors in the proof come before all that takes time.
@@ -140,14 +171,34 @@ impl Prover<'_> {
             Err(error) => return Err(error.into()),
         };
         let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
+        let searches = !draft.is_alone && !draft.stops_at_failure;
+        let mut false_lemma = None;
+        if let Some(proof) = &proof
+            && let Some(lemma) = self.false_lemma(proof, &system)?
+        {
+            // In a plain proof, the other lemmas and claims may not need this one.
+            let goes_on = searches && !evc_deduce::applies(&proof.hir, &proof.sources);
+            let claims = if goes_on { Vec::new() } else { self.claims() };
+            let verdicts = Verdicts::refuted(lemma, claims, specification.path(), proof, &path);
+            let unproved = unproved(&verdicts.findings);
+            report.verdicts = Some(verdicts);
+            show(report, Section::Verdicts)?;
+            if !goes_on {
+                if searches && !unproved.is_empty() {
+                    report.violation = self.violation(&unproved)?;
+                }
+                return Ok(());
+            }
+            false_lemma = report.verdicts.take().and_then(|verdicts| verdicts.false_lemma);
+        }
+
         let mut solver = self.start()?;
-        let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver)
-            .map_err(|error| stop(error, analysis))?;
-        let is_equal = matches!(sameness, Sameness::Equal);
-        let differs = matches!(sameness, Sameness::Differs(_));
-        report.sameness = Some(sameness);
-        show(report, Section::Sameness)?;
-        if settings.only_same || differs {
+        if !draft.is_alone || settings.only_same {
+            let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver);
+            report.sameness = Some(sameness.map_err(|error| stop(error, analysis))?);
+            show(report, Section::Sameness)?;
+        }
+        if settings.only_same || matches!(report.sameness, Some(Sameness::Differs(_))) {
             return Ok(());
         }
 
@@ -157,6 +208,7 @@ impl Prover<'_> {
             None => self.induction(proof.as_ref(), &mut solver)?,
         };
         if proof.is_none()
+            && searches
             && let Some(text) = self.learn(&path, &findings, &mut solver)?
         {
             report.learned = Some(Learned { path: path.clone(), text: text.clone() });
@@ -164,9 +216,11 @@ impl Prover<'_> {
             proof = Some(self.with_proof(&path, &text)?);
             findings = self.induction(proof.as_ref(), &mut solver)?;
         }
-        if !is_equal {
+        if report.sameness.as_ref().is_some_and(|sameness| !matches!(sameness, Sameness::Equal)) {
             findings.assumed.push(Assumption::CompiledAsDefined);
         }
+
+        false_lemma.iter().for_each(|lemma| withdraw(&mut findings, lemma));
 
         let files = &*specification.files;
         let subject = Subject { files, analysis, proof: proof.as_ref(), findings: &findings };
@@ -174,18 +228,28 @@ impl Prover<'_> {
         let trial = Trial::of(subject, file, settings.configuration.as_deref(), host)?;
         let unproved = unproved(&findings);
         let sources = proof.as_ref().unwrap_or(analysis).sources.clone();
-        let is_deduced = deduction.is_some();
-        let verdicts =
-            Verdicts { findings: findings.clone(), deduction, trial, sources, proof: path.clone() };
+        let may_lack_lemmas = deduction.is_none() && false_lemma.is_none();
+        let verdicts = Verdicts {
+            findings: findings.clone(),
+            deduction,
+            false_lemma,
+            shows_run: false,
+            failed: interim.failed.take(),
+            trial,
+            path: specification.path().to_owned(),
+            sources,
+            proof: path.clone(),
+        };
         report.verdicts = Some(verdicts);
         show(report, Section::Verdicts)?;
-        if report.search().is_none() && !unproved.is_empty() {
+        if searches && report.search().is_none() && !unproved.is_empty() {
             report.violation = self.violation(&unproved)?;
         }
         // The search takes seconds, which a user who works on one claim would not want to wait.
-        if report.search().is_none()
+        if searches
+            && report.search().is_none()
             && settings.check.is_empty()
-            && !is_deduced
+            && may_lack_lemmas
             && let Some((written, proof)) = written.zip(proof)
         {
             let text = self.complete(&path, &written, &proof, &findings, &mut solver)?;
@@ -193,6 +257,52 @@ impl Prover<'_> {
             show(report, Section::Guessed)?;
         }
         Ok(())
+    }
+
+    /// The lemma that a simulated run shows to be false, if there is one.
+    fn false_lemma(&self, proof: &Analysis, system: &System) -> Result<Option<FalseLemma>> {
+        let Self { specification, settings, draft, host, .. } = *self;
+        if draft.runs == 0 {
+            return Ok(None);
+        }
+        let mut task = self.task(Some(proof));
+        // With ghost state or contracts, each claim needs all lemmas.
+        if !draft.is_alone && evc_deduce::applies(&proof.hir, &proof.sources) {
+            task.selected = &[];
+        }
+        let runs = Runs {
+            files: &*specification.files,
+            host,
+            analysis: &specification.analysis,
+            file: Path::new(specification.path()),
+            system,
+            proof,
+            task,
+        };
+        let lemma = runs.false_lemma(settings.configuration.as_deref(), draft.runs);
+        host.proving(None);
+        lemma
+    }
+
+    /// The keyword and the name of each selected claim of the specification.
+    fn claims(&self) -> Vec<(&'static str, String)> {
+        let Analysis { hir, sources, .. } = &self.specification.analysis;
+        let names = Reference::definitions(hir, sources, &vec![None; hir.params.len()]);
+        let names = names.expect("no parameter has a wrong value");
+        let check = &self.settings.check;
+        let all = names.claims().into_iter().map(|claim| (names.kind(claim), names.name(claim)));
+        all.filter(|(_, name)| check.is_empty() || check.contains(name)).collect()
+    }
+
+    /// Calls a prover with the choices of the draft.
+    fn controlled<T>(&self, prove: impl FnOnce(&Control<'_>) -> T) -> T {
+        let Draft { is_alone, stops_at_failure, .. } = *self.draft;
+        let progress = &|progress: Progress<'_>| self.interim.receive(progress);
+        // A second induction replaces the first one.
+        self.interim.failed.take();
+        let result = prove(&Control { is_alone, stops_at_failure, progress });
+        self.host.proving(None);
+        result
     }
 
     fn start(&self) -> Result<Solver, Stop> {
@@ -232,15 +342,8 @@ impl Prover<'_> {
         let Some(proof) = proof.filter(|it| evc_deduce::applies(&it.hir, &it.sources)) else {
             return Ok(None);
         };
-        let progress = |work: &str| self.host.proving(Some(work));
-        let deduction = evc_deduce::prove(
-            &self.task(Some(proof)),
-            solver,
-            0,
-            &Remembered(self.host),
-            &progress,
-        );
-        self.host.proving(None);
+        let task = self.task(Some(proof));
+        let deduction = self.controlled(|control| evc_deduce::prove(&task, solver, 0, control));
         deduction.map(Some).map_err(|error| stop(error, proof))
     }
 
@@ -250,9 +353,8 @@ impl Prover<'_> {
         with_proof: Option<&Analysis>,
         solver: &mut Solver,
     ) -> Result<Findings, Stop> {
-        let progress = |work: &str| self.host.proving(Some(work));
-        let findings = evc_prove::prove(&self.task(with_proof), solver, &progress);
-        self.host.proving(None);
+        let task = self.task(with_proof);
+        let findings = self.controlled(|control| evc_prove::prove(&task, solver, control));
         findings.map_err(|error| stop(error, with_proof.unwrap_or(&self.specification.analysis)))
     }
 
@@ -319,7 +421,7 @@ impl Prover<'_> {
 
     /// Searches a few states for a run that violates one of some claims.
     fn violation(&self, names: &[String]) -> Result<Option<Case>> {
-        let Self { specification, settings, host } = *self;
+        let Self { specification, settings, host, .. } = *self;
         let file = Path::new(specification.path());
         let named = settings.configuration.as_deref();
         // Without a configuration there is no run to look for.

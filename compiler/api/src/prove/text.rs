@@ -1,19 +1,27 @@
 //! The text of the verdicts of the prover.
 
 use evc_base::{SourceMap, Span, counted, listed};
-use evc_chart::Palette;
+use evc_chart::{Palette, sequence};
 use evc_deduce::Failure;
-use evc_prove::{Assumption, Counterexample, Findings, Judgement, Refusal, Sameness, Verdict};
+use evc_prove::{
+    Assumption, Counterexample, Findings, Judgement, OTHER_LEMMAS, Refusal, Sameness, Verdict,
+};
 use evc_verify::Status;
 
 use super::breach::Breach;
 use super::chart::chart;
+use super::interim::{Failed, HOLDS, Outcome};
+use super::runs::FalseLemma;
 use super::trial::{Refutation, Searched, Trial};
 use super::verdicts::Verdicts;
 use crate::answer::Answer;
+use crate::style::Style;
 
 /// The maximum number of unknown values whose places are listed.
 const UNKNOWN_MAX: usize = 3;
+
+/// The maximum number of the events of a run that are shown for a false lemma.
+const SHOWN_EVENTS_MAX: u64 = 40;
 
 /// The links and the nodes of a proof without liars.
 const HONEST: &str = "\
@@ -48,13 +56,17 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
 }
 
 /// The verdicts, and the conditions under which they hold.
-pub fn verdicts(verdicts: &Verdicts, palette: &Palette) -> String {
+pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
+    let palette = &style.palette;
     let Findings { judgements, assumed, impossible } = &verdicts.findings;
     let mut text = String::new();
     for (index, judgement) in judgements.iter().enumerate() {
         let (answer, words) = claim(verdicts, index);
         let words = styled(answer, &words, palette);
         text += &format!("{} {}: {words}\n", kind(judgement), judgement.name);
+        if let Some(lemma) = verdicts.falsity(judgement).filter(|_| verdicts.shows_run) {
+            text += &run(lemma, style);
+        }
     }
     let is_inductive = |judgement: &Judgement| {
         matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
@@ -83,6 +95,27 @@ pub fn verdicts(verdicts: &Verdicts, palette: &Palette) -> String {
     text
 }
 
+/// The last events of the run in which a lemma is false.
+fn run(FalseLemma { trace, chart, .. }: &FalseLemma, style: &Style) -> String {
+    let Some(last) = trace.records().last() else { return String::new() };
+    let shown = chart.window(&(last.event.saturating_sub(SHOWN_EVENTS_MAX - 1)..=last.event));
+    format!("\n{}\n", sequence::painted(&shown, style.columns, &style.palette))
+}
+
+/// The reason why a lemma is false, and how to repeat its run.
+fn falsity(
+    FalseLemma { words, facts, trace, config, options, .. }: &FalseLemma,
+    path: &str,
+) -> String {
+    let mut text = words.clone();
+    text.extend(facts.iter().map(|fact| format!("\n  note: {fact}")));
+    let config = config.display();
+    text + &match trace.records() {
+        [] => format!("\n  note: the parameters are those of `{config}`"),
+        _ => format!("\n  help: `evc sim {path} --config {config} {options}` repeats the run"),
+    }
+}
+
 /// The verdict on the claim with an index after the trial, as an answer and in words.
 pub fn claim(verdicts: &Verdicts, index: usize) -> (Answer, String) {
     let judgements = &verdicts.findings.judgements;
@@ -109,9 +142,11 @@ pub fn conclusion(findings: &Findings) -> (Answer, String) {
     (answers.max().unwrap_or(Answer::Unknown), text)
 }
 
-/// The last line of a proof that has ended early.
-pub fn given_up(reason: &str, palette: &Palette) -> String {
-    styled(Answer::Unknown, &format!("not proved: {reason}\n"), palette)
+/// The last lines of a proof that has ended early: its results so far, and the reason.
+pub fn given_up(reason: &str, interim: &[Outcome], palette: &Palette) -> String {
+    let open = |words: &str| styled(Answer::Unknown, &format!("not proved: {words}\n"), palette);
+    let line = |Outcome { subject, words }: &Outcome| format!("{subject}: {}", open(words));
+    interim.iter().map(line).chain([open(reason)]).collect()
 }
 
 /// The reason for giving up at a time limit.
@@ -152,9 +187,7 @@ fn verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
             )
         }
         Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
-        Verdict::Dependent(_) if deduction.as_ref().is_some_and(|it| it.is_partial) => {
-            "not proved: it holds if the other lemmas do".to_owned()
-        }
+        Verdict::Dependent(lemma) if lemma == OTHER_LEMMAS => format!("not proved: {HOLDS}"),
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
         Verdict::NotEnsured(None) => {
             "not proved: the solver cannot show it by induction on the list".to_owned()
@@ -164,10 +197,16 @@ fn verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
              note: it also has to hold of the first argument of the result's type, or else of \
              an empty value"
         ),
+        Verdict::NotProved(_) if let Some(lemma) = verdicts.falsity(judgement) => {
+            format!("not proved: {}", falsity(lemma, &verdicts.path))
+        }
         Verdict::NotProved(_) if let Some(goal) = failures.find(|it| it.name == judgement.name) => {
             format!("not proved: {}", open_goal(goal, judgement, verdicts))
         }
-        Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
+        Verdict::NotProved(reason) => {
+            let failed = verdicts.failed.iter().find(|it| it.name == judgement.name);
+            format!("not proved: {}", failure(reason, failed, sources, proof))
+        }
         Verdict::NotEvaluated(refusal) => refused(refusal, sources),
     }
 }
@@ -265,9 +304,18 @@ pub fn search(verdicts: &Verdicts) -> String {
 }
 
 /// The step at which an induction fails, and what to try.
-fn failure(counterexample: &Counterexample, sources: &SourceMap, proof: &str) -> String {
+fn failure(
+    counterexample: &Counterexample,
+    failed: Option<&Failed>,
+    sources: &SourceMap,
+    proof: &str,
+) -> String {
     let Counterexample { message, change, unknown } = counterexample;
     let mut text = match (message, change) {
+        (None, _) if failed.is_some_and(|it| it.is_rigid) => format!(
+            "no step changes it, and the solver cannot derive it from the earlier lemmas\n  \
+             help: if it is true, claim smaller steps of the argument in `{proof}`"
+        ),
         (None, _) => "it may be false before any event".to_owned(),
         (Some(message), None) => format!(
             "the solver cannot show that `{message}` preserves it\n  \
@@ -282,6 +330,10 @@ fn failure(counterexample: &Counterexample, sources: &SourceMap, proof: &str) ->
     for span in unknown.iter().take(UNKNOWN_MAX) {
         text +=
             &format!("\n  note: the solver does not know the value at {}", place(*span, sources));
+    }
+    if unknown.is_empty() && failed.is_some_and(|it| it.is_vague) {
+        text += "\n  note: the solver knows only the members of a computed list, and little about the \
+                 size of a map; a proof with contracts knows more";
     }
     text
 }
@@ -299,7 +351,7 @@ fn open_goal(failure: &Failure, judgement: &Judgement, verdicts: &Verdicts) -> S
         "\n  help: if it is true, claim the missing fact in `{proof}`, or add a hint with `have`"
     );
     if judgement.is_lemma {
-        text += &format!("; `--check {}` tries this lemma alone", judgement.name);
+        text += &format!("; `--check {} --alone` tries only this lemma", judgement.name);
     }
     text
 }

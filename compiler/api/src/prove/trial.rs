@@ -126,7 +126,7 @@ impl Trial {
 }
 
 /// The configuration for the trial of a specification, if the user names none.
-fn beside(files: &dyn Files, file: &Path) -> Option<PathBuf> {
+pub fn beside(files: &dyn Files, file: &Path) -> Option<PathBuf> {
     let mut name = file.file_stem()?.to_owned();
     name.push("-trial.toml");
     let own = file.with_file_name(name);
@@ -203,7 +203,7 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
 }
 
 /// Whether `evc verify` lets a node of a deployment restart without its state.
-fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
+pub fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
     deployment.allow(deployment.configuration.verify.failures.clone())?;
     let environment = &deployment.environment;
     let mut crashing =
@@ -212,7 +212,7 @@ fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
 }
 
 /// Removes the messages from outside that are no inputs, and returns their names.
-fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
+pub fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
     let Configuration { hir, messages, clients, .. } = configuration;
     let mut removed = Vec::new();
     for list in clients.iter_mut().map(|client| &mut client.requests).chain([messages]) {

@@ -32,27 +32,10 @@ pub(crate) struct Failed {
     pub(crate) query: String,
 }
 
-/// The queries that a solver has refuted earlier. A query is a whole script, so a change of any of
-/// its premises gives another one.
-pub trait Cache {
-    /// Whether a query was added.
-    fn has(&self, query: &str) -> bool;
-
-    /// Adds a query whose assertions contradict each other.
-    fn add(&self, query: &str);
-}
-
-/// The cache that keeps nothing.
-impl Cache for () {
-    fn has(&self, _: &str) -> bool {
-        false
-    }
-
-    fn add(&self, _: &str) {}
-}
+/// The line of the cache for a goal that was shown.
+const SHOWN: &str = "shown";
 
 pub(crate) struct Discharger<'s> {
-    cache: &'s dyn Cache,
     solver: &'s mut Solver,
     seed: u32,
     /// The instances of the lemmas so far, by the indices of the lemma and its conjunct, and the
@@ -61,8 +44,8 @@ pub(crate) struct Discharger<'s> {
 }
 
 impl<'s> Discharger<'s> {
-    pub(crate) fn new(solver: &'s mut Solver, seed: u32, cache: &'s dyn Cache) -> Self {
-        Self { cache, solver, seed, instances: BTreeMap::new() }
+    pub(crate) fn new(solver: &'s mut Solver, seed: u32) -> Self {
+        Self { solver, seed, instances: BTreeMap::new() }
     }
 
     /// The script that asserts all that is known at an obligation.
@@ -111,8 +94,8 @@ impl<'s> Discharger<'s> {
                     continue;
                 }
                 let commands = negated(&sequent);
-                let query = format!("{}{commands}", context.text());
-                if self.cache.has(&query) {
+                let query = [context.text(), &commands];
+                if dialogue.solver().recall(query).is_some_and(|line| line == SHOWN) {
                     continue;
                 }
                 if !dialogue.refutes(&commands, FIRST_WORK)? {
@@ -124,7 +107,7 @@ impl<'s> Discharger<'s> {
                     }
                     dialogue = Dialogue::new(self.solver, self.seed, context.text());
                 }
-                self.cache.add(&query);
+                dialogue.solver().keep(query, SHOWN);
             }
         }
         Ok(None)

@@ -18,9 +18,11 @@ mod patterns;
 pub(crate) mod probes;
 mod statements;
 mod steps;
+pub(crate) mod templates;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use effects::Update;
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Component, Connective, DefId, Expr, ExprKind, Hir, PatKind};
@@ -65,6 +67,8 @@ pub(crate) struct Evaluator<'h> {
     is_complete: bool,
     /// The ghosts that each hidden function reads.
     hidden: BTreeMap<DefId, Vec<usize>>,
+    /// The variables of each hidden function, those for its ghosts first, with its body.
+    pub(crate) equations: BTreeMap<DefId, (Vec<Term>, Term)>,
     /// The call of each hidden function that reads a ghost, with the variables for its arguments.
     atoms: Vec<(Term, Vec<Term>)>,
     /// The ghosts that each hook writes.
@@ -107,6 +111,7 @@ impl<'h> Evaluator<'h> {
             },
             is_complete: false,
             hidden: BTreeMap::new(),
+            equations: BTreeMap::new(),
             atoms: Vec::new(),
             written: Vec::new(),
             footprints: BTreeMap::new(),

@@ -36,6 +36,8 @@
 //!    `discharge` asks the solver.
 //! 5. `plan` chooses units and premises, `clients` checks that the theory covers external
 //!    locations, and `proof` makes the verdicts.
+//! 6. `refutation` checks lemmas on simulated runs, with the `model` of terms. It also serves the
+//!    proofs of `evc-prove`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -47,10 +49,12 @@ mod axioms;
 mod clients;
 mod discharge;
 mod evaluation;
+mod model;
 mod obligation;
 mod outline;
 mod plan;
 mod proof;
+mod refutation;
 mod script;
 mod sequent;
 mod sort;
@@ -64,5 +68,6 @@ mod value;
 mod venn;
 mod words;
 
-pub use discharge::Cache;
-pub use proof::{Deduction, Failure, applies, check, prove};
+pub use outline::applies;
+pub use proof::{Deduction, Failure, check, prove};
+pub use refutation::{Refutation, Refuter};

@@ -11,6 +11,7 @@ use evc_hir::{
 };
 use evc_prove::Refusal;
 
+use crate::types::{Generics, Sorts};
 use crate::words::{Word, Words, each_reached};
 
 /// A lemma of the proof file.
@@ -120,6 +121,16 @@ pub(crate) fn definitions<'h>(
     own.map(|(id, def)| (id, &def.body))
 }
 
+/// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
+pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
+    let words = Words::new(hir, sources);
+    let mut found = false;
+    for (_, body) in definitions(hir, sources) {
+        body.each(&mut |part| found |= words.of(part).is_some_and(|word| !word.is_shared()));
+    }
+    found
+}
+
 /// The definition that a `guarantee` names.
 pub(crate) fn named(proposition: &Expr) -> Option<DefId> {
     match &proposition.kind {
@@ -136,8 +147,8 @@ impl<'h> Lemma<'h> {
 }
 
 impl<'h> Outline<'h> {
-    pub(crate) fn read(hir: &'h Hir, sources: &SourceMap) -> Result<Self, Refusal> {
-        let mut outline = Self {
+    fn empty(hir: &'h Hir, sources: &SourceMap) -> Self {
+        Self {
             hir,
             words: Words::new(hir, sources),
             lemmas: Vec::new(),
@@ -145,7 +156,25 @@ impl<'h> Outline<'h> {
             machines: Vec::new(),
             classes: BTreeMap::new(),
             has_liars: false,
-        };
+        }
+    }
+
+    /// The outline of a proof for `evc-prove`, without its lemmas. It has the machines that the
+    /// proof reads, as far as they have no arguments and their states have sorts.
+    pub(crate) fn of_plain(hir: &'h Hir, sources: &SourceMap) -> Self {
+        let mut outline = Self::empty(hir, sources);
+        let mut sorts = Sorts::new(hir);
+        for machine in machines(hir, definitions(hir, sources).map(|(_, body)| body)) {
+            let sort = sorts.of(hir.value_type(machine.class), &Generics::new());
+            if machine.class.free_variables().is_empty() && sort.is_ok_and(|sort| sort.is_data()) {
+                outline.add_machine(machine);
+            }
+        }
+        outline
+    }
+
+    pub(crate) fn read(hir: &'h Hir, sources: &SourceMap) -> Result<Self, Refusal> {
+        let mut outline = Self::empty(hir, sources);
         let mut hidden = BTreeMap::new();
         for (id, body) in definitions(hir, sources) {
             let mut functions = Vec::new();
@@ -388,33 +417,30 @@ impl<'h> Outline<'h> {
     fn read_machines(&mut self, sources: &SourceMap) -> Result<(), Refusal> {
         let hir = self.hir;
         let system = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
-        let mut classes = Vec::new();
-        for root in system.chain(definitions(hir, sources).map(|(_, body)| body)) {
-            each_reached(hir, root, &mut |part| {
-                if let ExprKind::State(_, initial, transitions) = &part.kind {
-                    classes.push(Machine { class: part, initial, transitions });
-                }
-            });
-        }
-        for machine in classes {
-            let address = from_ref(machine.class).addr();
-            if self.classes.contains_key(&address) {
-                continue;
-            }
+        for machine in machines(hir, system.chain(definitions(hir, sources).map(|(_, body)| body)))
+        {
             if !machine.class.free_variables().is_empty() {
                 let reason = "this state depends on arguments: write it as a `process` without any";
                 return Err(refusal(machine.class.span, reason));
             }
-            let is_same = |it: &Machine<'_>| {
-                it.initial == machine.initial && it.transitions == machine.transitions
-            };
-            let known = self.machines.iter().position(is_same);
-            self.classes.insert(address, known.unwrap_or(self.machines.len()));
-            if known.is_none() {
-                self.machines.push(machine);
-            }
+            self.add_machine(machine);
         }
         Ok(())
+    }
+
+    fn add_machine(&mut self, machine: Machine<'h>) {
+        let address = from_ref(machine.class).addr();
+        if self.classes.contains_key(&address) {
+            return;
+        }
+        let is_same = |it: &Machine<'_>| {
+            it.initial == machine.initial && it.transitions == machine.transitions
+        };
+        let known = self.machines.iter().position(is_same);
+        self.classes.insert(address, known.unwrap_or(self.machines.len()));
+        if known.is_none() {
+            self.machines.push(machine);
+        }
     }
 
     /// The index of the machine that a class is, and whether it is a `State` or a `Memory`.
@@ -422,6 +448,19 @@ impl<'h> Outline<'h> {
         let ExprKind::State(kind, ..) = class.kind else { return None };
         Some((*self.classes.get(&from_ref(class).addr())?, kind))
     }
+}
+
+/// Each `State` and `Memory` that some expressions reach.
+fn machines<'h>(hir: &'h Hir, roots: impl Iterator<Item = &'h Expr>) -> Vec<Machine<'h>> {
+    let mut machines = Vec::new();
+    for root in roots {
+        each_reached(hir, root, &mut |part| {
+            if let ExprKind::State(_, initial, transitions) = &part.kind {
+                machines.push(Machine { class: part, initial, transitions });
+            }
+        });
+    }
+    machines
 }
 
 /// The variables of the universal quantifiers in front of a proposition, and the rest.

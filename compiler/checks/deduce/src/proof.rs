@@ -8,16 +8,16 @@ use evc_base::{Diagnostic, SourceMap, Span, codes};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Direction, Expr, Hir, MessageId};
 use evc_prove::{
-    Assumption, Counterexample, Findings, Judgement, ProveError, Refusal, Solver, Task, Verdict,
+    Assumption, Control, Counterexample, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError,
+    Refusal, Solver, Task, Verdict,
 };
 
 use crate::clients::needs_internal_to_nodes;
-use crate::discharge::{Cache, Discharger};
+use crate::discharge::Discharger;
 use crate::evaluation::{Evaluator, Unit};
 use crate::outline::{Form, Outline, definitions, is_in_proof, named, refusal};
 use crate::plan::Plan;
 use crate::theory::Part;
-use crate::words::Words;
 
 /// The results of a proof.
 #[derive(Clone, Debug)]
@@ -27,9 +27,6 @@ pub struct Deduction {
     pub findings: Findings,
     /// The place of each verdict that is [`Verdict::NotProved`].
     pub failures: Vec<Failure>,
-    /// Whether only lemmas were selected. Each was then tried alone, with all others taken for
-    /// granted, and is at best [`Verdict::Dependent`].
-    pub is_partial: bool,
     /// Whether the proof covers nodes that lie.
     pub has_liars: bool,
 }
@@ -50,30 +47,20 @@ pub struct Failure {
     pub query: String,
 }
 
-/// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
-pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
-    let words = Words::new(hir, sources);
-    let mut found = false;
-    for (_, body) in definitions(hir, sources) {
-        body.each(&mut |part| found |= words.of(part).is_some_and(|word| !word.is_shared()));
-    }
-    found
-}
-
 /// Checks that the lemmas and assumptions of a proof have their forms, without a solver.
 ///
 /// # Errors
 /// The first part that has not.
 ///
 /// # Panics
-/// If the proof has no definition, so that this prover does not [apply](applies).
+/// If the proof has no definition, so that this prover does not [apply](crate::applies).
 pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
     let outline = Outline::read(hir, sources).map_err(unusable)?;
     stated(&outline, sources).map(drop).map_err(unusable)
 }
 
 /// Tries to prove the lemmas of a proof, and the selected claims. `seed` is that of the solver's
-/// random choices, and `progress` receives what the prover is working on.
+/// random choices.
 ///
 /// # Errors
 /// If a lemma has no valid form, there is no such claim, or the solver fails.
@@ -84,8 +71,7 @@ pub fn prove(
     task: &Task<'_>,
     solver: &mut Solver,
     seed: u32,
-    cache: &dyn Cache,
-    progress: &dyn Fn(&str),
+    control: &Control<'_>,
 ) -> Result<Deduction, ProveError> {
     let error = |refusal| ProveError::NotLowered(vec![*unusable(refusal)]);
     let outline = Outline::read(task.hir, task.sources).map_err(error)?;
@@ -97,19 +83,18 @@ pub fn prove(
         return Err(ProveError::UnknownClaim { name: name.clone(), known });
     }
     claims.retain(|claim| task.selected.is_empty() || task.selected.contains(&claim.name));
-    let is_partial = !task.selected.is_empty() && claims.is_empty();
-    let is_tried = |at: &usize| !is_partial || task.selected.contains(&outline.lemmas[*at].name);
+    let is_tried =
+        |at: &usize| !control.is_alone || task.selected.contains(&outline.lemmas[*at].name);
     let mut prover = Prover {
         outline: &outline,
         plan: Plan::new(&outline),
         tried: (0..outline.lemmas.len()).filter(is_tried).collect(),
         evaluator,
-        discharger: Discharger::new(solver, seed, cache),
-        progress,
+        discharger: Discharger::new(solver, seed),
+        control,
         deduction: Deduction {
             findings: Findings { assumed, ..Findings::default() },
             failures: Vec::new(),
-            is_partial,
             has_liars: outline.has_liars,
         },
     };
@@ -207,14 +192,14 @@ struct Prover<'h, 's> {
     tried: BTreeSet<usize>,
     evaluator: Evaluator<'h>,
     discharger: Discharger<'s>,
-    progress: &'s dyn Fn(&str),
+    control: &'s Control<'s>,
     deduction: Deduction,
 }
 
 impl Prover<'_, '_> {
     fn judge(&mut self, claims: &[Claim]) -> io::Result<()> {
         let outline = self.outline;
-        let listed = |at: &usize| self.deduction.is_partial || outline.lemmas[*at].is_claimed;
+        let listed = |at: &usize| self.control.is_alone || outline.lemmas[*at].is_claimed;
         let listed: Vec<usize> = self.tried.iter().copied().filter(listed).collect();
         let verdict = match self.lemmas()? {
             Some(Unproved::Failed(lemma, failure)) => {
@@ -223,12 +208,14 @@ impl Prover<'_, '_> {
                 Verdict::Dependent(outline.lemmas[lemma].name.clone())
             }
             Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
-            None if self.deduction.is_partial => Verdict::Dependent("the other lemmas".to_owned()),
+            None if self.control.is_alone => Verdict::Dependent(OTHER_LEMMAS.to_owned()),
             None => self.vacuity()?,
         };
-        if self.deduction.failures.is_empty()
-            && (claims.is_empty() || matches!(verdict, Verdict::Proved))
-        {
+        let has_premises = match &verdict {
+            Verdict::Dependent(name) => name == OTHER_LEMMAS,
+            other => matches!(other, Verdict::Proved),
+        };
+        if self.deduction.failures.is_empty() && (claims.is_empty() || has_premises) {
             for at in listed {
                 self.add("guarantee", &outline.lemmas[at].name, true, verdict.clone());
             }
@@ -236,10 +223,10 @@ impl Prover<'_, '_> {
         for Claim { kind, name, parts } in claims {
             let verdict = match (parts, &verdict) {
                 (Err(refusal), _) => Verdict::NotEvaluated(refusal.clone()),
-                (Ok(parts), Verdict::Proved) => {
-                    (self.progress)(&format!("proving `{name}`"));
+                (Ok(parts), _) if has_premises => {
+                    self.begins(&format!("proving `{name}`"));
                     match self.unit(Unit::Theorem(outline.lemmas.len(), parts))? {
-                        None => Verdict::Proved,
+                        None => verdict.clone(),
                         Some(Unproved::Failed(_, failure)) => self.failed(name, *failure),
                         Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
                     }
@@ -259,6 +246,10 @@ impl Prover<'_, '_> {
             assumed.push(Assumption::DistinctLocations);
         }
         Ok(())
+    }
+
+    fn begins(&self, work: &str) {
+        (self.control.progress)(Progress::Work(work));
     }
 
     fn failed(&mut self, name: &str, failure: Failure) -> Verdict {
@@ -295,23 +286,39 @@ impl Prover<'_, '_> {
         let lemmas = &self.outline.lemmas;
         for at in self.tried.clone() {
             if let Form::Theorem(_) = lemmas[at].form {
-                (self.progress)(&format!("proving `{}`", lemmas[at].name));
+                self.begins(&format!("proving `{}`", lemmas[at].name));
                 let parts = self.evaluator.theory.parts[at].clone();
                 if let Some(unproved) = self.unit(Unit::Theorem(at, &parts))? {
                     return Ok(Some(unproved));
                 }
+                (self.control.progress)(Progress::Holds(&format!("lemma {}", lemmas[at].name)));
             }
         }
         let is_proved =
             |at: &usize| matches!(lemmas[*at].form, Form::Theorem(_) | Form::Definition(_));
-        if self.tried.iter().all(is_proved) && self.deduction.is_partial {
+        if self.tried.iter().all(is_proved) && self.control.is_alone {
             return Ok(None);
         }
         let units = self.plan.steps(&self.evaluator);
         for (at, unit) in units.iter().enumerate() {
-            (self.progress)(&format!("proving the invariants, part {} of {}", at + 1, units.len()));
+            self.begins(&format!("proving the invariants, part {} of {}", at + 1, units.len()));
             if let Some(unproved) = self.unit(*unit)? {
                 return Ok(Some(unproved));
+            }
+            match *unit {
+                Unit::Contract(lemma) if self.tried.contains(&lemma) => {
+                    (self.control.progress)(Progress::Holds(&format!(
+                        "lemma {}",
+                        lemmas[lemma].name
+                    )));
+                }
+                Unit::Step(Some(id)) if self.outline.hir[id].direction != Direction::Output => {
+                    (self.control.progress)(Progress::Holds(&format!(
+                        "step {}",
+                        self.outline.hir[id].name
+                    )));
+                }
+                _ => {}
             }
         }
         let is_unused = |at: &&usize| {
@@ -332,8 +339,10 @@ impl Prover<'_, '_> {
             Err(refusal) => return Ok(Some(Unproved::Refused(refusal))),
         };
         for mut obligation in obligations {
-            if self.deduction.is_partial {
-                obligation.goals.retain(|goal| self.tried.contains(&goal.lemma));
+            if self.control.is_alone {
+                obligation.goals.retain(|goal| {
+                    self.tried.contains(&goal.lemma) || goal.lemma == self.outline.lemmas.len()
+                });
             }
             if let Some(failed) = self.discharger.discharge(&self.evaluator.theory, &obligation)? {
                 let goal = &obligation.goals[failed.goal];
@@ -353,7 +362,7 @@ impl Prover<'_, '_> {
     /// The verdict on the proved lemmas, after a search for contradictions in their premises. Lists
     /// the messages that cannot be received.
     fn vacuity(&mut self) -> io::Result<Verdict> {
-        (self.progress)("looking for contradictions");
+        self.begins("looking for contradictions");
         if self.is_impossible(None)? {
             return Ok(Verdict::Vacuous);
         }

@@ -1,5 +1,5 @@
 //! Tests of the prover. `expressions`, `axioms` and `simulated` compare its terms with the engines,
-//! in a `model`. The others run the solver.
+//! in the `model`. The others run the solver.
 
 mod announcers;
 mod axioms;
@@ -8,6 +8,6 @@ mod expressions;
 mod forms;
 mod kit;
 mod mistakes;
-mod model;
 mod random;
 mod simulated;
+mod symbols;

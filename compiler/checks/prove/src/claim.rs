@@ -417,10 +417,14 @@ impl Translation {
                 event
             } else {
                 if !is_universal && !self.has_witness(*id, quantifier, body) {
-                    return refuse(
-                        span,
-                        "it needs a witness of this type: take the witness from an event",
-                    );
+                    let reason = match quantifier {
+                        Quantifier::Forall if self.is_nested => {
+                            "this `forall` is assumed, and the solver has values of this type that \
+                             no run has: take the variable from a collection or an event"
+                        }
+                        _ => "it needs a witness of this type: take the witness from an event",
+                    };
+                    return refuse(span, reason);
                 }
                 self.new_value(ty, span, &mut made)?
             };
@@ -528,6 +532,16 @@ impl Translation {
         }
         self.check_types(&body)?;
         let params = body.free_variables().into_iter().collect();
+        let is_signing = |part: &Expr| matches!(part.kind, ExprKind::Constant(id, _) if self.hir[id].library && self.hir[id].name == "sign");
+        let mut signs = false;
+        let callees = self.hir.definitions_in([&body]).into_iter().map(|id| &self.hir[id].body);
+        callees.chain([&body]).for_each(|expr| expr.each(&mut |part| signs |= is_signing(part)));
+        if signs {
+            return refuse(
+                body.span,
+                "only a proof with `was-signed` can use `sign` outside a class",
+            );
+        }
         self.functions.push(Function { params, body, own: None });
         Ok(self.functions.len() - 1)
     }

@@ -9,7 +9,7 @@ use evc_ir::{MessageId, Ty};
 use crate::claim::Section;
 use crate::effects::Send;
 use crate::induction::{Failure, Induction};
-use crate::method::{selection, triggers};
+use crate::method::{Attempt, selection, triggers};
 use crate::model::Model;
 use crate::obligation::Condition;
 use crate::query::{Answer, Effort, Query};
@@ -68,6 +68,16 @@ struct PendingRow {
 }
 
 impl Induction<'_, '_> {
+    /// The query whose models show a failure, and the attempt that has built it.
+    pub(crate) fn failed_query(&mut self, failure: &Failure) -> (Query, &'static dyn Attempt) {
+        let has_stable = self.candidates.iter().any(|it| matches!(it.section, Section::Stable(_)));
+        let attempt = if has_stable { triggers::SECTION } else { selection::MODEL };
+        (
+            self.query(failure.candidate, failure.condition, &failure.premises, attempt, false),
+            attempt,
+        )
+    }
+
     /// Describes a failure. `named` has the variables of the failed candidate as the text names
     /// them.
     pub(crate) fn counterexample(
@@ -75,10 +85,7 @@ impl Induction<'_, '_> {
         failure: &Failure,
         named: &[Named],
     ) -> io::Result<Counterexample> {
-        let has_stable = self.candidates.iter().any(|it| matches!(it.section, Section::Stable(_)));
-        let attempt = if has_stable { triggers::SECTION } else { selection::MODEL };
-        let mut query =
-            self.query(failure.candidate, failure.condition, &failure.premises, attempt, false);
+        let (mut query, attempt) = self.failed_query(failure);
         let unknown =
             self.theory.context.symbols.abstracted_in(query.facts.iter().chain(query.goal()));
         let Condition::Consecution(index) = failure.condition else {

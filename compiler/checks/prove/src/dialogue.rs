@@ -29,6 +29,11 @@ impl<'s> Dialogue<'s> {
         Self { solver, context: format!("(reset)\n{options}{commands}"), has_begun: false }
     }
 
+    /// The solver, for its cache.
+    pub fn solver(&self) -> &Solver {
+        self.solver
+    }
+
     /// Whether the solver shows, with so many units of work, that further commands make the
     /// assertions contradictory. A crash counts as giving up.
     ///

@@ -38,6 +38,24 @@ pub(crate) struct Failure {
     pub(crate) premises: BTreeSet<usize>,
 }
 
+/// The influence of a user on the thorough passes of an induction.
+#[derive(Clone, Copy)]
+pub(crate) struct Supervision<'s> {
+    /// Receives each candidate that is about to be tried, also in a quick pass.
+    pub(crate) begins: &'s dyn Fn(&Candidate),
+    /// Receives each required candidate that was tried, with the condition that has failed.
+    pub(crate) ends: &'s dyn Fn(&Candidate, Option<Condition>),
+    /// Whether a required candidate is assumed without a proof.
+    pub(crate) grants: &'s dyn Fn(&Candidate) -> bool,
+    /// Whether a pass ends, and adds no invariant, as soon as a claim or a lemma fails.
+    pub(crate) stops_at_failure: bool,
+}
+
+impl Supervision<'_> {
+    pub(crate) const NONE: Self =
+        Self { begins: &|_| (), ends: &|_, _| (), grants: &|_| false, stops_at_failure: false };
+}
+
 /// An induction over the steps of a theory. Candidates are identified by their indices.
 pub(crate) struct Induction<'i, 'a> {
     pub(crate) theory: &'i mut Theory<'a>,
@@ -45,8 +63,7 @@ pub(crate) struct Induction<'i, 'a> {
     pub(crate) assumptions: &'i Assumptions,
     pub(crate) candidates: &'i [Candidate],
     pub(crate) solver: &'i mut Solver,
-    /// Receives each candidate that is about to be tried.
-    pub(crate) progress: &'i dyn Fn(&Candidate),
+    pub(crate) supervision: &'i Supervision<'i>,
     /// The candidates that hold in every run.
     pub(crate) invariants: BTreeSet<usize>,
     /// The verification conditions that were discharged, by their candidates.
@@ -71,7 +88,7 @@ impl<'i, 'a> Induction<'i, 'a> {
             assumptions,
             candidates,
             solver,
-            progress: &|_| (),
+            supervision: &Supervision::NONE,
             invariants: BTreeSet::new(),
             discharged: BTreeMap::new(),
             monotonicity: BTreeMap::new(),
@@ -118,16 +135,27 @@ impl<'i, 'a> Induction<'i, 'a> {
                 let is_failed = |failure: &Failure| {
                     matches!(self.candidates[failure.candidate].origin, Origin::Claim(_))
                 };
-                (self.progress)(&self.candidates[candidate]);
-                let method = method(&self.candidates[candidate]);
+                let subject = &self.candidates[candidate];
+                if is_thorough && (self.supervision.grants)(subject) {
+                    continue;
+                }
+                (self.supervision.begins)(subject);
+                let method = method(subject);
                 let method =
                     if failures.iter().any(is_failed) { method.after_failure } else { None }
                         .unwrap_or(method);
-                if let Some(condition) =
-                    self.failed_condition(candidate, &alive, method, is_thorough)?
+                let failed = self.failed_condition(candidate, &alive, method, is_thorough)?;
+                if is_thorough {
+                    (self.supervision.ends)(subject, failed);
+                }
+                let Some(condition) = failed else { continue };
+                failures.push(Failure { candidate, condition, premises: alive.clone() });
+                alive.remove(&candidate);
+                if is_thorough
+                    && self.supervision.stops_at_failure
+                    && failures.iter().any(is_failed)
                 {
-                    failures.push(Failure { candidate, condition, premises: alive.clone() });
-                    alive.remove(&candidate);
+                    return Ok(failures);
                 }
             }
             if failures.len() == known {

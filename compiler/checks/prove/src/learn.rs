@@ -42,6 +42,7 @@ use self::search::Search;
 use self::session::Session;
 use self::text::{LIBRARY, Writer};
 use crate::claim::{Predicate, Source};
+use crate::control::Control;
 use crate::problem::{Conjecture, Problem, Task};
 use crate::process::{Program, Solver};
 use crate::proof::{ProveError, Verdict, prove};
@@ -146,7 +147,7 @@ impl LearningTask<'_> {
         }
 
         let text = writer.lemmas(&abstraction.predicates, &cubes);
-        let findings = prove(&task(&analyse(&text), &claims)?, solver, &|_| ())?;
+        let findings = prove(&task(&analyse(&text), &claims)?, solver, &Control::QUIET)?;
         let is_proved = findings.judgements.iter().all(|it| matches!(it.verdict, Verdict::Proved));
         Ok(is_proved.then_some((claims, text)))
     }

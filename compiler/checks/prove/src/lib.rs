@@ -51,7 +51,7 @@
 //! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into
 //!    a `query`, and `reply` reads the solver's answer.
 //! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
-//!    `model`.
+//!    `model`. With a `control`, it tries only a part of the proof.
 
 #![expect(
     clippy::indexing_slicing,
@@ -68,6 +68,7 @@ mod claim;
 mod clients;
 mod context;
 mod contracts;
+mod control;
 mod counterexample;
 mod counting;
 mod dialogue;
@@ -108,10 +109,11 @@ mod visibility;
 
 pub use assumption::Assumption;
 pub use claim::Refusal;
+pub use control::{Control, OTHER_LEMMAS, Progress};
 pub use counterexample::{Change, Counterexample, Row};
 pub use dialogue::Dialogue;
 pub use learn::{complete, learn};
 pub use problem::Task;
-pub use process::{Program, Solver};
+pub use process::{Cache, Program, Solver};
 pub use proof::{Findings, Judgement, ProveError, Verdict, prove};
 pub use same::{Aspect, Mismatch, Occasion, Sameness, same};

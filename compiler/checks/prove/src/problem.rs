@@ -128,10 +128,10 @@ impl Problem {
 
         let mut negations = Vec::new();
         let mut assumed = Vec::new();
-        let constraints = hir.params.iter().filter_map(|param| {
-            let expr = param.constraint.as_ref()?;
+        let constraints = hir.params.iter().zip(&task.hir.params).filter_map(|(param, written)| {
             let name = param.name.to_string();
-            Some((Assumption::Constraint { name, proposition: expr.clone() }, expr))
+            let proposition = written.constraint.clone()?;
+            Some((Assumption::Constraint { name, proposition }, param.constraint.as_ref()?))
         });
         let assumptions = hir.assumptions.iter().filter(|expr| is_in_proof(expr.span));
         for (assumption, expr) in

@@ -3,6 +3,7 @@
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::path::PathBuf;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -48,6 +49,17 @@ impl Program {
         beside.filter(|path| path.is_file()).unwrap_or_else(|| self.name().into())
     }
 
+    /// The path, the size and the time of the file that runs; `None` if it cannot be found.
+    fn build(self) -> Option<String> {
+        let own = self.path().with_extension(std::env::consts::EXE_EXTENSION);
+        let folders = std::env::var_os("PATH").unwrap_or_default();
+        // An absolute path replaces the folder.
+        let mut paths = std::env::split_paths(&folders).map(|folder| folder.join(&own));
+        let path = paths.find(|path| path.is_file())?;
+        let file = path.metadata().ok()?;
+        Some(format!("{} {} {:?}\n", path.display(), file.len(), file.modified().ok()?))
+    }
+
     /// The options with which it reads commands of SMT-LIB from its standard input.
     fn options(self) -> &'static [&'static str] {
         match self {
@@ -55,6 +67,16 @@ impl Program {
             Self::Cvc5 => &["--lang=smt2", "--incremental"],
         }
     }
+}
+
+/// The answers that solvers have given, perhaps in an earlier program. A query is a whole script,
+/// so a change of any of its premises gives another one.
+pub trait Cache: Send + Sync {
+    /// The answer that was put there for the concatenation of some texts.
+    fn get(&self, query: &[&str]) -> Option<String>;
+
+    /// Keeps an answer, which is one line.
+    fn put(&self, query: &[&str], answer: &str);
 }
 
 /// A running solver. An error of the kind [`ErrorKind::TimedOut`] means that it was ended because
@@ -69,6 +91,8 @@ pub struct Solver {
     pub(crate) seed: u32,
     /// The limit of the work for any query, besides the query's own limit.
     pub(crate) work_max: u64,
+    /// The earlier answers, with the text that identifies the build of the solver.
+    cache: Option<(Arc<dyn Cache>, String)>,
 }
 
 impl Solver {
@@ -92,8 +116,16 @@ impl Solver {
         let output = child.stdout.take().expect("standard output is a pipe");
         let (commands, to_write) = mpsc::channel();
         let (read, replies) = mpsc::channel();
-        let mut solver =
-            Self { program, child, commands, replies, deadline, seed: 0, work_max: u64::MAX };
+        let mut solver = Self {
+            program,
+            child,
+            commands,
+            replies,
+            deadline,
+            seed: 0,
+            work_max: u64::MAX,
+            cache: None,
+        };
         // Each pipe has its thread: the solver may print while it reads, or stop doing either.
         thread::Builder::new().spawn(move || write_commands(&to_write, input))?;
         thread::Builder::new().spawn(move || read_replies(output, &read))?;
@@ -129,10 +161,31 @@ impl Solver {
 
     /// Replaces a solver that has ended by a new one.
     pub(crate) fn restart(&mut self) -> io::Result<()> {
-        let seed = self.seed;
-        *self = Self::start_until(self.program, self.deadline)?;
-        self.seed = seed;
+        let mut new = Self::start_until(self.program, self.deadline)?;
+        new.seed = self.seed;
+        new.work_max = self.work_max;
+        new.cache = self.cache.take();
+        *self = new;
         Ok(())
+    }
+
+    /// Answers queries from a cache where it can, and adds the other answers to it. Those of
+    /// another build of the solver do not count, because it may give up on other queries.
+    pub fn remember(&mut self, cache: Arc<dyn Cache>) {
+        self.cache = self.program.build().map(|build| (cache, build));
+    }
+
+    /// The answer in the cache to the concatenation of two texts.
+    pub fn recall(&self, [context, commands]: [&str; 2]) -> Option<String> {
+        let (cache, build) = self.cache.as_ref()?;
+        cache.get(&[build, context, commands])
+    }
+
+    /// Adds an answer to the cache, if there is one.
+    pub fn keep(&self, [context, commands]: [&str; 2], answer: &str) {
+        if let Some((cache, build)) = &self.cache {
+            cache.put(&[build, context, commands], answer);
+        }
     }
 
     /// The program that runs.

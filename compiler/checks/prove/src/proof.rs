@@ -12,9 +12,10 @@ use crate::assumption::Assumption;
 use crate::candidates::{Candidate, CandidateGenerator, Origin};
 use crate::claim::{Claim, Formula, Intrinsic, Predicate, Refusal, Relation};
 use crate::contracts;
+use crate::control::{Control, OTHER_LEMMAS, Progress};
 use crate::counterexample::{Counterexample, Named};
 use crate::encoding::{FormulaEncoder, LoweredClaims, View};
-use crate::induction::{Failure, Induction};
+use crate::induction::{Failure, Induction, Supervision};
 use crate::obligation::{Assumptions, Condition};
 use crate::problem::{Conjecture, Problem, REFINES, Task, declared, name};
 use crate::process::Solver;
@@ -126,15 +127,15 @@ impl From<io::Error> for ProveError {
 }
 
 /// Tries to prove the selected claims of a specification, each with the help of the others.
-/// `progress` receives what the prover is working on, in a few words.
 ///
 /// # Errors
 /// If the specification cannot be compiled, has no such claim, or the solver fails.
 pub fn prove(
     task: &Task<'_>,
     solver: &mut Solver,
-    progress: &dyn Fn(&str),
+    control: &Control<'_>,
 ) -> Result<Findings, ProveError> {
+    let progress = |work: &str| (control.progress)(Progress::Work(work));
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let conjectures = &problem.conjectures;
     let hir = &problem.translation.hir;
@@ -190,7 +191,7 @@ pub fn prove(
     }
     let candidates = &generator.made;
     progress("proving contracts");
-    let contracts = judged_contracts(&problem, theory, transitions, solver)?;
+    let mut contracts = judged_contracts(&problem, theory, transitions, solver)?;
     let mut induction = Induction::new(theory, transitions, assumptions, candidates, solver);
     let show = |candidate: &Candidate| match candidate.origin {
         Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) => {
@@ -203,15 +204,29 @@ pub fn prove(
         }
         _ => progress("guessing lemmas"),
     };
-    induction.progress = &show;
-    let search = search(&mut induction, &problem, &is_selected)?;
+    let ends = |candidate: &Candidate, failed| {
+        if let Origin::Claim(conjecture) = candidate.origin {
+            tell(control, &problem, transitions, &conjectures[conjecture], failed);
+        }
+    };
+    let grants = |candidate: &Candidate| match candidate.origin {
+        Origin::Claim(conjecture) | Origin::View(conjecture) => {
+            control.is_alone && !is_selected(&conjectures[conjecture])
+        }
+        _ => false,
+    };
+    let stops_at_failure = control.stops_at_failure;
+    let supervision = Supervision { begins: &show, ends: &ends, grants: &grants, stops_at_failure };
+    induction.supervision = &supervision;
+    let search = search(&mut induction, &problem, &is_selected, control.is_alone)?;
 
     let mut judgements = BTreeMap::new();
     for (index, conjecture) in conjectures.iter().enumerate() {
-        if is_selected(conjecture) || conjecture.is_lemma && search.has_used_lemmas {
+        let is_used = conjecture.is_lemma && search.has_used_lemmas && !control.is_alone;
+        if is_selected(conjecture) || is_used {
             let verdict = match &conjecture.claim {
                 Ok(claim) => {
-                    verdict(&mut induction, lowered, conjectures, index, claim, &search.failures)?
+                    verdict(&mut induction, &problem, index, claim, &search.failures, control)?
                 }
                 Err(refusal) => Verdict::NotEvaluated(refusal.clone()),
             };
@@ -229,14 +244,45 @@ pub fn prove(
             judgements.insert(index, judgement);
         }
     }
-    progress("looking for contradictions");
-    induction.progress = &|_| ();
-    let mut findings = with_vacuity_checked(&mut induction, &problem, judgements)?;
+    induction.supervision = &Supervision::NONE;
+    let mut findings = if control.is_alone {
+        contracts.retain(|contract| task.selected.contains(&contract.name));
+        let mut judgements: Vec<Judgement> = judgements.into_values().collect();
+        let all = judgements.iter_mut().chain(&mut contracts);
+        for judgement in all.filter(|it| matches!(it.verdict, Verdict::Proved)) {
+            judgement.verdict = Verdict::Dependent(OTHER_LEMMAS.to_owned());
+        }
+        Findings { judgements, ..Findings::default() }
+    } else {
+        progress("looking for contradictions");
+        with_vacuity_checked(&mut induction, &problem, judgements)?
+    };
     for failure in search.unstable.iter().rev() {
         findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
     }
     findings.judgements.splice(..0, contracts);
     Ok(findings)
+}
+
+/// Passes on the result of one attempt at a conjecture: the condition that has failed, if any has.
+fn tell(
+    control: &Control<'_>,
+    problem: &Problem,
+    transitions: &Transitions,
+    conjecture: &Conjecture,
+    failed: Option<Condition>,
+) {
+    let kind = if conjecture.is_lemma { "lemma" } else { conjecture.kind };
+    let subject = &format!("{kind} {}", conjecture.name);
+    let place = &match failed {
+        None => return (control.progress)(Progress::Holds(subject)),
+        Some(Condition::Consecution(step)) => match transitions.steps[step].message {
+            Some(id) => format!("on `{}`", problem.system[id].name),
+            None => "on the boot message".to_owned(),
+        },
+        Some(Condition::Initiation | Condition::Consequence) => "before any event".to_owned(),
+    };
+    (control.progress)(Progress::Fails { subject, place });
 }
 
 /// Establishes the contracts that the evaluation has proposed, and judges those of the proof.
@@ -440,22 +486,25 @@ pub(crate) fn assumptions(
 /// The verdict on the conjecture with this index, before the vacuity check.
 fn verdict(
     induction: &mut Induction<'_, '_>,
-    lowered: LoweredClaims<'_>,
-    conjectures: &[Conjecture],
+    problem: &Problem,
     index: usize,
     claim: &Claim,
     failures: &[Failure],
+    control: &Control<'_>,
 ) -> io::Result<Verdict> {
+    let conjectures = &problem.conjectures;
     let candidates = induction.candidates;
     let origin = |failure: &Failure| candidates[failure.candidate].origin;
     let Some(at) = failures.iter().position(|failure| origin(failure) == Origin::Claim(index))
     else {
         let is_it = |number: &usize| candidates[*number].origin == Origin::Claim(index);
-        assert!(
-            induction.invariants.iter().any(is_it),
-            "a claim that was not dropped is an invariant"
-        );
-        return Ok(Verdict::Proved);
+        if induction.invariants.iter().any(is_it) {
+            return Ok(Verdict::Proved);
+        }
+        let Some(Origin::Claim(failed)) = failures.last().map(origin) else {
+            panic!("a claim is dropped or an invariant, unless another one has ended the proof");
+        };
+        return Ok(Verdict::Dependent(conjectures[failed].name.clone()));
     };
     for failure in &failures[..at] {
         if let Origin::Claim(conjecture) = origin(failure)
@@ -477,8 +526,18 @@ fn verdict(
     };
     let mut views = failures.iter().filter(|failure| origin(failure) == Origin::View(index));
     let failure = views.find(is_cause).unwrap_or(&failures[at]);
-    let names = names(induction.theory, lowered, claim, &candidates[failure.candidate]);
-    Ok(Verdict::NotProved(induction.counterexample(failure, &names)?.into()))
+    let candidate = &candidates[failure.candidate];
+    let names = names(induction.theory, problem.lowered(), claim, candidate);
+    let counterexample = induction.counterexample(failure, &names)?;
+    let (query, _) = induction.failed_query(failure);
+    let symbols = &induction.theory.context.symbols;
+    (control.progress)(Progress::Failed {
+        name: &conjectures[index].name,
+        is_rigid: candidate.after.iter().all(|after| *after == candidate.before),
+        is_vague: symbols.has_vague(query.facts.iter().chain(query.goal())),
+        query: &query.script(symbols),
+    });
+    Ok(Verdict::NotProved(counterexample.into()))
 }
 
 /// The variables of a claim as the text calls them.

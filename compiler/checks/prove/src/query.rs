@@ -8,7 +8,7 @@ use std::fmt::Write;
 use std::io;
 
 use crate::process::{Program, Solver};
-use crate::reply::{SExpr, Satisfiability};
+use crate::reply::{Reply, SExpr, Satisfiability};
 use crate::symbols::{Declared, Symbols};
 use crate::term::{Term, Variable};
 
@@ -140,9 +140,9 @@ impl Query {
         }
     }
 
-    fn answer(&self, solver: &mut Solver, symbols: &Symbols, effort: Effort) -> io::Result<Answer> {
-        let mut text = effort.options(solver);
-        text += &symbols.commands(self.terms(), &mut Declared::default());
+    /// Its declarations and assertions, in SMT-LIB.
+    pub(crate) fn script(&self, symbols: &Symbols) -> String {
+        let mut text = symbols.commands(self.terms(), &mut Declared::default());
         let mut line = |line: String| writeln!(text, "{line}").expect("a string takes any text");
         for Variable { name, sort, .. } in &self.constants {
             line(format!("(declare-const {name} {sort})"));
@@ -151,19 +151,32 @@ impl Query {
             line(format!("(assert (! {premise} :named premise{at}))"));
         }
         self.facts.iter().for_each(|fact| line(format!("(assert {fact})")));
-        text += &effort.check(solver.program());
-        let is_certain = match solver.solve(&text, effort.work)?.satisfiability()? {
+        text
+    }
+
+    fn answer(&self, solver: &mut Solver, symbols: &Symbols, effort: Effort) -> io::Result<Answer> {
+        let options = effort.options(solver);
+        let commands = self.script(symbols) + &effort.check(solver.program());
+        let query = [&*options, &commands];
+        if self.requested.is_empty()
+            && let Some(answer) = solver.recall(query).and_then(|line| self.recalled(&line))
+        {
+            return Ok(answer);
+        }
+        let is_certain = match solver.solve(&query.concat(), effort.work)?.satisfiability()? {
             Satisfiability::Unsat => {
                 let reply = solver.solve("(get-unsat-core)\n", effort.work)?;
-                let core = reply.core("premise", |at| at < self.premises.len())?;
-                return Ok(Answer::Unsat(core.iter().map(|at| self.premises[*at].0).collect()));
+                let answer = self.unsat(&reply)?;
+                solver.keep(query, &reply.0.split_whitespace().collect::<Vec<_>>().join(" "));
+                return Ok(answer);
             }
             Satisfiability::Sat => true,
             Satisfiability::Unknown => false,
         };
         if self.requested.is_empty() {
-            let model = Answer::Model { values: Vec::new(), is_certain };
-            return Ok(if is_certain { model } else { Answer::Unknown });
+            let line = if is_certain { "sat" } else { "unknown" };
+            solver.keep(query, line);
+            return Ok(self.recalled(line).expect("both lines are answers"));
         }
         let reply = solver.solve(&self.request(), effort.work)?;
         // A solver that has reached its limit has no model.
@@ -171,6 +184,21 @@ impl Query {
             return Ok(Answer::Unknown);
         }
         Ok(Answer::Model { values: reply.values(self.requested.len())?, is_certain })
+    }
+
+    /// The answer for a reply with an unsat core.
+    fn unsat(&self, reply: &Reply) -> io::Result<Answer> {
+        let core = reply.core("premise", |at| at < self.premises.len())?;
+        Ok(Answer::Unsat(core.iter().map(|at| self.premises[*at].0).collect()))
+    }
+
+    /// The answer for a line of the cache; `None` if the line is damaged.
+    fn recalled(&self, line: &str) -> Option<Answer> {
+        match line {
+            "sat" => Some(Answer::Model { values: Vec::new(), is_certain: true }),
+            "unknown" => Some(Answer::Unknown),
+            core => self.unsat(&Reply(core.to_owned())).ok(),
+        }
     }
 
     /// The command that asks for the values.

@@ -56,11 +56,13 @@ pub(crate) struct Search {
     pub(crate) has_used_lemmas: bool,
 }
 
-/// Extends the invariants in stages until the selected claims are among them.
+/// Extends the invariants in stages until the selected claims are among them. If these are tried
+/// alone, they may also assume the other claims.
 pub(crate) fn search(
     induction: &mut Induction<'_, '_>,
     problem: &Problem,
     is_selected: &dyn Fn(&Conjecture) -> bool,
+    is_alone: bool,
 ) -> io::Result<Search> {
     let conjectures = &problem.conjectures;
     let predicates = &problem.translation.predicates;
@@ -108,13 +110,16 @@ pub(crate) fn search(
     induction.extend(&those(&is_guessed), method, false)?;
     let rest = those(&|origin| match origin {
         Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) => {
-            conjectures[conjecture].is_lemma || is_selected(&conjectures[conjecture])
+            is_alone || conjectures[conjecture].is_lemma || is_selected(&conjectures[conjecture])
         }
         _ => false,
     });
     if waits && !with_paths.is_empty() {
         let (waiting, others): (BTreeSet<usize>, _) = rest.iter().copied().partition(has_paths);
         induction.extend(&others, method, true)?;
+        if is_alone && wanted.is_subset(&induction.invariants) {
+            return Ok(Search { failures: Vec::new(), unstable, has_used_lemmas: true });
+        }
         induction.extend(&waiting, method, false)?;
         let is_open = |predicate: &usize| {
             let mut open = waiting.difference(&induction.invariants);

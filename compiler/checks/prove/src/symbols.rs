@@ -22,6 +22,8 @@ struct Entry {
     optional: Vec<(AxiomGroup, Term)>,
     /// The span of the expression that the symbol abstracts by an unknown value.
     abstracted: Option<Span>,
+    /// Whether it is a list or a size of which the axioms say only a part.
+    is_vague: bool,
 }
 
 impl Entry {
@@ -230,6 +232,16 @@ impl Symbols {
     ) -> BTreeSet<Span> {
         let reached = self.reached(terms, &mut Declared::default());
         reached.iter().filter_map(|entry| entry.abstracted).collect()
+    }
+
+    /// Marks a symbol as a list or a size of which the axioms say only a part.
+    pub(crate) fn vague(&mut self, symbol: &str) {
+        self.entry(symbol).is_vague = true;
+    }
+
+    /// Whether `terms` depend on such a symbol.
+    pub(crate) fn has_vague<'t>(&self, terms: impl IntoIterator<Item = &'t Term>) -> bool {
+        self.reached(terms, &mut Declared::default()).iter().any(|entry| entry.is_vague)
     }
 
     /// The symbols that `terms` depend on.

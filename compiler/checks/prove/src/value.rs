@@ -112,6 +112,7 @@ impl<'a> Scope<'_, 'a> {
             }
             Form::Elements(_) => {
                 let symbol = self.context.skolem("elements", &self.bound, &value.ty);
+                self.context.symbols.vague(&symbol);
                 let whole = Term::apply(&symbol, names(&self.bound));
                 let element = value.ty.element().expect("only lists and bags have elements");
                 let sought = self.context.variable("sought", element);

@@ -76,9 +76,9 @@ pub trait Program {
     /// The host for the searches of one configuration. Fails if its disk cannot be written.
     fn search_host(&self, options: SearchOptions<'_>) -> Result<Box<dyn Host>>;
 
-    /// The host for a proof with a time limit. Unless the host is dropped in time, the program
-    /// prints `last_words` and ends.
-    fn proof_host(&self, seconds: u64, last_words: String) -> Result<Box<dyn Host>>;
+    /// The host for a proof. With `tells_progress`, it prints each result as it comes even if
+    /// standard error is not a terminal.
+    fn proof_host(&self, limit: Option<TimeLimit>, tells_progress: bool) -> Result<Box<dyn Host>>;
 
     /// Lets the user choose the steps of a run. The user cannot save it to one of the `inputs`.
     fn play(
@@ -135,4 +135,12 @@ pub(crate) fn refuse_without_program(frontend: &impl Frontend, options: &[(&str,
         Some((option, _)) if frontend.program().is_none() => Err(needs_program(option)),
         _ => Ok(()),
     }
+}
+
+/// The time limit of a proof.
+pub struct TimeLimit {
+    /// Its length.
+    pub seconds: u64,
+    /// The text with which the program ends, unless the host is dropped in time.
+    pub last_words: String,
 }

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use evc_api::prove::{self, Report, Section, Settings};
+use evc_api::prove::{self, Draft, Report, Section, Settings};
 use evc_api::{Answer, Result, discovery};
 
-use crate::frontend::{Frontend, refuse_without_program};
+use crate::frontend::{Frontend, TimeLimit, refuse_without_program};
 use crate::loading::load;
 
 /// Prove the properties of a specification for any number of processes, with an SMT solver
@@ -14,14 +14,22 @@ pub struct Arguments {
     /// The specification, or a folder with one. Its lemmas are in the file beside it that ends in
     /// `.proof`, which evc writes if it finds them itself
     file: String,
-    /// Prove only this property or guarantee; repeatable. In a proof with ghost state or contracts,
-    /// a lemma is tried alone
+    /// Prove only this property or guarantee, or this lemma; repeatable
     #[arg(long, value_name = "NAME")]
     check: Vec<String>,
+    /// Try only what `--check` names, and take the other lemmas for granted. This proves nothing
+    #[arg(long, requires = "check")]
+    alone: bool,
+    /// End at the first lemma or claim that fails, and search for no violation
+    #[arg(long, conflicts_with = "same")]
+    first: bool,
+    /// Check the lemmas on this many simulated runs before the solver starts
+    #[arg(long, value_name = "N", default_value_t = Draft::default().runs)]
+    runs: u64,
     /// Only check that the compiled automaton does what the classes define
     #[arg(long, conflicts_with_all = ["check", "config"])]
     same: bool,
-    /// The configuration in which to look for a run that violates a claim, proved or not [default:
+    /// The configuration in which to look for a run that violates a lemma or a claim [default:
     /// the one beside the specification]
     #[arg(long, short, value_name = "CONFIG")]
     config: Option<PathBuf>,
@@ -29,13 +37,15 @@ pub struct Arguments {
     /// query]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     time: Option<u64>,
-    /// In a proof with ghost state or contracts, write the query on which the solver gives up to
-    /// this file
+    /// Write the first query that the solver does not refute to this file, in SMT-LIB
     #[arg(long, value_name = "FILE", conflicts_with = "same")]
     query: Option<PathBuf>,
     /// Print the report as one line of JSON
     #[arg(long)]
     json: bool,
+    /// Print each result as it comes, even if standard error is not a terminal
+    #[arg(long)]
+    progress: bool,
 }
 
 impl Arguments {
@@ -46,6 +56,14 @@ impl Arguments {
             only_same: self.same,
             configuration: self.config.clone(),
         }
+    }
+
+    fn draft(&self) -> Draft {
+        let mut draft = Draft::default();
+        draft.runs = self.runs;
+        draft.is_alone = self.alone;
+        draft.stops_at_failure = self.first;
+        draft
     }
 }
 
@@ -60,26 +78,28 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let named = Path::new(named.as_ref().unwrap_or(&arguments.file));
     let file = discovery::specification(&frontend.files(), named)?;
     let file = &file.display().to_string();
-    let limited = match (arguments.time, frontend.program()) {
-        (Some(seconds), Some(program)) => {
-            let report = Report::abandoned(file, seconds);
-            let last_words = if arguments.json {
-                report.json()
-            } else {
-                report.section(Section::Conclusion, &frontend.style())
-            };
-            Some(program.proof_host(seconds, last_words)?)
-        }
-        _ => None,
-    };
+    let limit = arguments.time.map(|seconds| {
+        let report = Report::abandoned(file, seconds);
+        let last_words = if arguments.json {
+            report.json()
+        } else {
+            report.section(Section::Conclusion, &frontend.style())
+        };
+        TimeLimit { seconds, last_words }
+    });
+    let limited = frontend.program().map(|program| program.proof_host(limit, arguments.progress));
+    let limited = limited.transpose()?;
     let specification = load(file, frontend)?;
     let host = limited.as_deref().unwrap_or(frontend);
     let show = |report: &Report, section| show(report, section, arguments, frontend);
-    let report = prove::prove_each(&specification, &arguments.settings(), host, show)?;
+    let report =
+        prove::prove_draft(&specification, &arguments.settings(), &arguments.draft(), host, show)?;
     // Otherwise the time limit could add a second conclusion.
     drop(limited);
-    if let (Some(path), Some(query)) = (&arguments.query, report.failed_query()) {
-        frontend.write(path, &format!("{query}(check-sat)\n"))?;
+    if let Some(path) = &arguments.query {
+        // The query of an earlier command must not look like the current one.
+        let query = report.failed_query().map(|query| format!("{query}(check-sat)\n"));
+        frontend.write(path, query.as_deref().unwrap_or("; No query has failed.\n"))?;
     }
     frontend.print_report(
         arguments.json,

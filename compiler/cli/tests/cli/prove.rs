@@ -10,6 +10,7 @@ use crate::command::{Ended, end_of, evc, folder, root, run_in};
 use crate::solver::has_solver;
 
 mod contracts;
+mod drafts;
 mod includes;
 mod mistakes;
 #[cfg(unix)]

@@ -159,7 +159,7 @@ fn leave_signed(
 }
 
 /// Converts a value of an unknown type.
-fn enter_any(value: &Value) -> Meaning {
+pub(crate) fn enter_any(value: &Value) -> Meaning {
     let all = |values: &[Value]| values.iter().map(enter_any).collect::<Vec<_>>();
     match value {
         Value::Tuple(values) => Meaning::tuple(all(values)),

@@ -22,6 +22,7 @@ use evc_runtime::{Fault, FaultKind, Loc};
 use crate::boundary::enter;
 use crate::meaning::{Bag, Class, Closure, Form, Meaning, OnLoc, Part, State, There};
 use crate::past::{Copy, Here, Key, Known, Order, What};
+use crate::probing::Note;
 use crate::{Instruction, Reference};
 
 impl Here<'_> {
@@ -162,7 +163,7 @@ impl Here<'_> {
     /// `Step(e) = {u s | u ∈ U(e), s ∈ Pre(e)}` and `U(e) = ⊎k {tk loc(e) x | x ∈ Xk(e)}`, in the
     /// order of the pairs. Every transition that fires is applied to the old states, so that
     /// there are several states after an event at which several fire.
-    fn after(
+    pub fn after(
         &mut self,
         state: &State,
         class: &Class,
@@ -185,6 +186,7 @@ impl Here<'_> {
         let mut step = Vec::new();
         for update in &pending {
             for old in pre.iter() {
+                self.reference.note(|| Some(Note::Handler));
                 step.push(self.reference.apply(update, old.clone(), class.span)?);
             }
         }
@@ -430,6 +432,7 @@ impl Reference {
         }
         let mut bag = Vec::new();
         for args in choices {
+            self.note(|| Some(Note::Handler));
             let function = self.eval(function, &class.env)?;
             let made = self.apply_all(function, args, class.span)?.as_bag();
             let made = made.ok_or_else(|| self.ill_typed(class.span))?;

@@ -39,7 +39,9 @@ impl Reference {
     #[deny(clippy::wildcard_enum_match_arm)]
     fn eval_form(&self, expr: &Expr, env: &Env) -> Evaluated {
         match &expr.kind {
-            ExprKind::Tuple(parts) => self.each(parts, env).map(Meaning::tuple),
+            ExprKind::Tuple(parts) => {
+                self.each(parts, env).map(Meaning::tuple).inspect(|tuple| self.note_tuple(tuple))
+            }
             ExprKind::Record(parts) => self.record(expr, parts, env),
             ExprKind::Update(record, fields) => self.updated(record, fields, env),
             ExprKind::Access(record, field) => self.access(record, field, env),
@@ -313,7 +315,7 @@ impl Reference {
             }
             _ => self.eval(&def.body, &Env::default()),
         };
-        cell.get_or_init(evaluate).clone()
+        cell.get_or_init(|| Ok(self.with_probe(id, evaluate()?))).clone()
     }
 
     fn class(&self, form: Form, env: &Env, span: Span) -> Meaning {

@@ -10,7 +10,7 @@
 //! equations, and `halting` defines when a class has halted; `eval` and `operate` evaluate the
 //! expressions in them to the values of `meaning`, with the primitives of `library`; [`process`]
 //! and [`schema`] let simulators run it like any other engine, [`watch`] evaluates single classes,
-//! and [`observing`] does both at once.
+//! [`observing`] does both at once, and [`probing`] also notes the calls that a proof asks about.
 //!
 //! Five decisions make the equations a definition of *runs*:
 //!
@@ -58,6 +58,7 @@ pub mod ordering;
 pub mod partial;
 mod past;
 mod pattern;
+pub mod probing;
 pub mod process;
 pub mod records;
 mod recursion;
@@ -159,6 +160,8 @@ struct Program {
     hypotheses: Mutex<BTreeMap<usize, Arc<Expr>>>,
     /// The parameters on which each checked proposition depends, by the proposition's address.
     depended: Mutex<BTreeMap<usize, Arc<[ParamId]>>>,
+    /// The probes with their notes, if there are any.
+    log: OnceLock<probing::Log>,
 }
 
 impl Reference {
@@ -224,6 +227,7 @@ impl Reference {
             classes: AtomicU32::new(0),
             hypotheses: Mutex::default(),
             depended: Mutex::default(),
+            log: OnceLock::new(),
             hir: hir.clone(),
         };
         Self { program: Fixed::new(program) }

@@ -10,6 +10,7 @@ use evc_runtime::{Digest, Fault, FaultKind, Value};
 
 use crate::equality::structure;
 use crate::meaning::{List, Meaning, Operator, Primitive};
+use crate::probing::Note;
 use crate::{Reference, stack};
 
 /// The text of the fault if a process signs for another location. Propositions may speak about the
@@ -35,8 +36,12 @@ impl Reference {
                 Err(self.fault(FaultKind::Raised(text.to_string()), span))
             }
             (Primitive::ListAccum, [f, state, Meaning::List(list)]) => {
-                list.elements().iter().try_fold(state.clone(), |state, x| {
-                    self.apply_all(f.clone(), [state, x.clone()], span)
+                let elements = list.elements();
+                self.note_fold(span, state, &[]);
+                elements.iter().zip(1..).try_fold(state.clone(), |state, (x, count)| {
+                    let next = self.apply_all(f.clone(), [state, x.clone()], span)?;
+                    self.note_fold(span, &next, elements.split_at(count).0);
+                    Ok(next)
                 })
             }
             (Primitive::Reduce, [f, last, Meaning::List(list)]) => {
@@ -75,7 +80,11 @@ impl Reference {
             (Primitive::Sign, [Meaning::Atom(Value::Loc(signer)), content]) => {
                 match stack::own_location().is_some_and(|own| own != *signer) {
                     true => Err(self.fault(FaultKind::Raised(SIGNS_FOR_ANOTHER.into()), span)),
-                    false => Ok(Meaning::signed(*signer, content.clone())),
+                    false => {
+                        let signed = Meaning::signed(*signer, content.clone());
+                        self.note(|| self.leave_any(&signed).map(Note::Sign));
+                        Ok(signed)
+                    }
                 }
             }
             (Primitive::Signer, [Meaning::Signed(signed)]) => Ok(Meaning::loc(signed.signer)),

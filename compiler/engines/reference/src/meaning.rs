@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use evc_base::Span;
 use evc_hir::ty::TyId;
-use evc_hir::{Builtin, Component, DataFunction, Expr, FunctionName, LocalId, MessageId};
+use evc_hir::{Builtin, Component, DataFunction, DefId, Expr, FunctionName, LocalId, MessageId};
 use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Function, Header, Loc, Tok, Value};
@@ -129,6 +129,8 @@ pub(crate) enum Operator {
     Identity,
     /// A function from outside.
     Given(Function<Value, Value>, Signature),
+    /// The function of a definition whose calls are noted.
+    Probed(DefId, Arc<Meaning>),
 }
 
 /// The type of a function from outside.

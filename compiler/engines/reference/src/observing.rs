@@ -11,7 +11,7 @@ use evc_hir::{Expr, StateKind};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Loc, Value};
 
-use crate::meaning::{Env, Form, Part};
+use crate::meaning::{Bag, Env, Form, Part};
 use crate::past::{Here, Past};
 use crate::{Instruction, Reference, stack};
 
@@ -57,7 +57,7 @@ impl Fuel {
     }
 
     /// Takes the fuel of an evaluation, which must run on a stack of the evaluator.
-    fn burn<T>(&mut self, past_size: usize, evaluate: impl FnOnce() -> T) -> T {
+    pub(crate) fn burn<T>(&mut self, past_size: usize, evaluate: impl FnOnce() -> T) -> T {
         stack::allow(self.0);
         stack::spend(past_size as u64 * WORK_OF_RESULT);
         let result = evaluate();
@@ -138,8 +138,12 @@ impl Observing {
 
 impl Here<'_> {
     /// The values of an observed class at an event.
-    fn values(&mut self, observed: &ObservedClass, e: usize) -> Result<Option<Vec<Value>>, Fault> {
-        let ObservedClass { class, ty, span, before } = observed;
+    pub(crate) fn values(
+        &mut self,
+        observed: &ObservedClass,
+        e: usize,
+    ) -> Result<Option<Vec<Value>>, Fault> {
+        let ObservedClass { class, before, .. } = observed;
         let order = self.past.order();
         let after = self.class(class, &order, e)?;
         let bag = match &class.form {
@@ -147,10 +151,34 @@ impl Here<'_> {
             Form::State(StateKind::State, state) => self.before(state, class, &order, e)?,
             _ => return Ok(None),
         };
+        self.left(observed, &bag).map(Some)
+    }
+
+    /// The states of a `State` or a `Memory` after an event, or before the first one.
+    pub(crate) fn states(
+        &mut self,
+        machine: &ObservedClass,
+        e: Option<usize>,
+    ) -> Result<Vec<Value>, Fault> {
+        let class = &machine.class;
+        let Form::State(_, state) = &class.form else { panic!("a machine has a state") };
+        let order = self.past.order();
+        let states = match e {
+            Some(e) => self.after(state, class, &order, e)?,
+            None => self.before(state, class, &order, 0)?,
+        };
+        self.left(machine, &states)
+    }
+
+    fn left(
+        &self,
+        ObservedClass { ty, span, .. }: &ObservedClass,
+        bag: &Bag,
+    ) -> Result<Vec<Value>, Fault> {
         let reference = self.reference;
         let value = |meaning| {
             reference.leave(meaning, *ty, *span).ok_or_else(|| reference.ill_typed(*span))
         };
-        bag.iter().map(value).collect::<Result<_, _>>().map(Some)
+        bag.iter().map(value).collect()
     }
 }

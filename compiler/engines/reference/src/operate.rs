@@ -32,6 +32,7 @@ impl Reference {
                 }
                 _ => Err(self.ill_typed(span)),
             },
+            Operator::Probed(id, function) => self.probed_call(*id, function, args, span),
             Operator::Identity => args.into_iter().next().ok_or_else(|| self.ill_typed(span)),
             Operator::Given(function, signature) => {
                 let argument = args.first().ok_or_else(|| self.ill_typed(span))?;

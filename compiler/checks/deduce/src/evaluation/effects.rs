@@ -15,11 +15,11 @@ use crate::value::{Binding, Elements, Env, Function, Send, Value};
 use crate::words::{Word, each_outside_states};
 
 /// New tuples of a relation, or a new value of a function.
-pub(super) struct Update {
-    pub(super) ghost: usize,
+pub(crate) struct Update {
+    pub(crate) ghost: usize,
     /// The keys, as a sequence.
-    keys: Clause,
-    value: Option<Term>,
+    pub(crate) keys: Clause,
+    pub(crate) value: Option<Term>,
 }
 
 /// The effect of one run of a hook.
@@ -27,7 +27,7 @@ pub(super) struct Update {
 pub(super) struct Outcome {
     pub(super) updates: Vec<Update>,
     /// The formulas after `have`.
-    hints: Vec<Term>,
+    pub(super) hints: Vec<Term>,
 }
 
 impl<'h> Evaluator<'h> {

@@ -88,7 +88,7 @@ impl<'h> Evaluator<'h> {
         def.kind == DefKind::LetRec && FunctionName::Global(function).occurs_in(&def.body)
     }
 
-    fn refuse_events(&self, formula: &Term) -> Evaluated<'h, ()> {
+    pub(super) fn refuse_events(&self, formula: &Term) -> Evaluated<'h, ()> {
         if formula.has_part(&|part| part.sort().any(&|sort| *sort == Sort::event())) {
             return self.refuse("only a claim can have events: use `was-observed` in a lemma");
         }
@@ -165,8 +165,11 @@ impl<'h> Evaluator<'h> {
         if !versions.is_empty() {
             self.atoms.push((atom.clone(), variables.clone()));
         }
-        let equation = Term::predicate(Op::Equal, &[&atom, &without_hints(&body)]);
-        Ok(Term::triggered(&[versions, variables].concat(), &[&[&atom]], &equation))
+        let variables = [versions, variables].concat();
+        let body = without_hints(&body);
+        let equation = Term::predicate(Op::Equal, &[&atom, &body]);
+        self.equations.insert(function.id, (variables.clone(), body));
+        Ok(Term::triggered(&variables, &[&[&atom]], &equation))
     }
 
     /// The contract of a function that is no cut, for all arguments.
@@ -176,7 +179,7 @@ impl<'h> Evaluator<'h> {
         if self.is_recursive(function.id) && self.hir.definitions_in(parts).contains(&function.id) {
             return self.refuse("the contract of a recursive function cannot call that function");
         }
-        let variables = self.parameter_variables(function.id, function.name.ty)?;
+        let (variables, _) = self.variables(&contract.params.args, &Env::default())?;
         let args: Vec<Value<'h>> = variables.iter().cloned().map(Value::from).collect();
         let atom = self.atom(function.id, self.returned_type(function), &Env::default(), &args)?;
         let result = atom.clone().into();

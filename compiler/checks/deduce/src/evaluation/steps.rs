@@ -35,7 +35,7 @@ pub(crate) enum Unit<'p> {
 #[derive(Default)]
 pub(crate) struct Inputs {
     pub(crate) message: bool,
-    new_state: bool,
+    pub(crate) new_state: bool,
 }
 
 impl<'h> Evaluator<'h> {
@@ -164,7 +164,7 @@ impl<'h> Evaluator<'h> {
     }
 
     /// The value of a ghost before any event.
-    fn first_value(&mut self, ghost: usize, keys: &[Term]) -> Evaluated<'h, Term> {
+    pub(super) fn first_value(&mut self, ghost: usize, keys: &[Term]) -> Evaluated<'h, Term> {
         let Origin::Declared(id) = self.theory.ghosts[ghost].origin else {
             return Ok(Term::bool(false));
         };

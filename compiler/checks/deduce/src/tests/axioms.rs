@@ -8,8 +8,9 @@ use evc_runtime::{Map, Value};
 use expect_test::expect;
 
 use super::expressions::{Drawn, name, symbols};
-use super::model::values::{below, elements, entries, sample};
-use super::model::{Found, Model, Symbols, search};
+use super::symbols::Symbols;
+use crate::model::values::{below, elements, entries, sample};
+use crate::model::{Found, Model, search};
 use crate::sort::Sort;
 use crate::term::{Clause, Generator, Op, Term};
 use crate::theory::{Ghost, Origin};

@@ -4,7 +4,7 @@ use std::fs;
 use std::ops::Range;
 
 use evc_driver::Memory;
-use evc_prove::{Solver, Task, Verdict};
+use evc_prove::{Control, Solver, Task, Verdict};
 
 use super::kit::solver;
 use super::mistakes::{self, Mistake};
@@ -71,7 +71,9 @@ impl Example {
             proof: analysis.included.last().copied(),
             selected: &selected.iter().map(ToString::to_string).collect::<Vec<_>>(),
         };
-        evc_runtime::stack::ample_once(|| crate::prove(&task, solver, seed, &(), &|_| ())).unwrap()
+        let is_alone = selected != self.claims;
+        let prove = || crate::prove(&task, solver, seed, &Control { is_alone, ..Control::QUIET });
+        evc_runtime::stack::ample_once(prove).unwrap()
     }
 
     /// Checks that the claims are proved with some seeds of the solver, and that each step is

@@ -16,9 +16,10 @@ use evc_spec::Analysis;
 use expect_test::expect;
 use grammar::{PREAMBLE, TYPES, filled};
 
-use super::model::values::{below, sample};
-use super::model::{Found, Symbols, search};
+use super::symbols::Symbols;
 use crate::evaluation::Evaluator;
+use crate::model::values::{below, sample};
+use crate::model::{Found, search};
 use crate::outline::Outline;
 use crate::term::{Op, Substitution, Term};
 use crate::types::{Generics, Sorts};

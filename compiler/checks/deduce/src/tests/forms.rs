@@ -628,8 +628,8 @@ fn a_lemma_alone_is_never_proved() {
     let wrong = proved_counter().with("else 1", "else 0").analysed();
     check(&wrong, &["seen"], "seen is Dependent");
     check(&wrong, &["sent"], "sent fails on `go`");
-    check(&wrong, &["positive"], "sent fails on `go`");
-    check(&wrong, &["seen", "positive"], "sent fails on `go`");
+    check(&wrong, &["positive"], "positive is Dependent");
+    check(&wrong, &["sent", "positive"], "sent fails on `go`");
     check(&wrong, &["other"], "UnknownClaim");
 }
 

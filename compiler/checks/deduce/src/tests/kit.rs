@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
 use evc_driver::{Analysis, Memory};
-use evc_prove::{Program, ProveError, Solver, Task};
+use evc_prove::{Control, Program, ProveError, Solver, Task};
 
 use crate::Deduction;
 
@@ -41,13 +41,21 @@ pub fn analysed(files: &[(&str, &str)], proof: &str) -> Analysis {
     analysis
 }
 
-/// The verdicts on the selected claims, or on all of them.
+/// The verdicts on the selected lemmas, each tried alone, or on all claims.
 pub fn deduced(
     analysis: &Analysis,
     selected: &[String],
     solver: &mut Solver,
 ) -> Result<Deduction, ProveError> {
+    crate::prove(
+        &task(analysis, selected),
+        solver,
+        0,
+        &Control { is_alone: !selected.is_empty(), ..Control::QUIET },
+    )
+}
+
+pub fn task<'t>(analysis: &'t Analysis, selected: &'t [String]) -> Task<'t> {
     let Analysis { hir, sources, file, included, .. } = analysis;
-    let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected };
-    crate::prove(&task, solver, 0, &(), &|_| {})
+    Task { hir, sources, file: *file, proof: included.last().copied(), selected }
 }

@@ -1,5 +1,5 @@
 //! The law for random protocols and proofs: a claim that is proved holds in simulated runs, as the
-//! definition judges them.
+//! definition judges them, and a lemma that is false in such a run is not proved.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -9,11 +9,12 @@ use evc_prove::{Solver, Verdict};
 use evc_reference::{Reference, ReferenceProcess, Run};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rng::Rng;
-use evc_runtime::trace::{Summary, Trace};
+use evc_runtime::trace::{Cause, Summary, Trace};
 use evc_runtime::{Effects, Header, Loc, Process, Record, Signed, Value};
 
 use super::announcers::{Case, Gain, Ghost, Mistake, Over, Work, pick};
-use super::kit::{analysed, deduced, solver};
+use super::kit::{analysed, deduced, solver, task};
+use crate::Refuter;
 
 /// The words that have to be part of a successful proof.
 const WORDS: [&str; 16] = [
@@ -80,8 +81,8 @@ impl Simulation<'_> {
     }
 }
 
-/// The names of the claims that some simulated run violates.
-fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> BTreeSet<String> {
+/// The names of the claims that some simulated run violates, and of the lemmas that are false in one.
+fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> [BTreeSet<String>; 2] {
     let [first, hub, liar] = ["first", "hub", "liar"].map(Loc::new);
     let trusts_liar = case.is_signed && case.mistake == Some(Mistake::Invented);
     let trusted = if trusts_liar { liar } else { first };
@@ -90,7 +91,10 @@ fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> BTreeSet<String>
     let reference = &Reference::new(&analysis.hir, &analysis.sources, &params).unwrap();
     let is_of_text = |claim: &_| ["rising", "natural"].contains(&&*reference.name(*claim));
     let claims: Vec<_> = reference.claims().into_iter().filter(is_of_text).collect();
+    let refuter =
+        Refuter::new(&task(analysis, &[]), &params).expect("a run can check these lemmas");
     let mut names = BTreeSet::new();
+    let mut lemmas = BTreeSet::new();
     for _ in 0..RUNS {
         let process = |loc| (loc, ReferenceProcess::at(reference, loc).unwrap().unwrap());
         let processes = nodes.map(process).into();
@@ -113,6 +117,13 @@ fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> BTreeSet<String>
                 run.deliver(to, message);
             }
         }
+        // The refuter only asks whether an internal message has a sender.
+        let sent =
+            |record: &Record| Record { cause: Some(Cause { event: 0, send: 0 }), ..record.clone() };
+        let trace = Trace::new(run.records.iter().map(sent).collect(), Summary::default());
+        if lemmas.is_empty() {
+            lemmas.extend(refuter.refute(&trace, &nodes, &[liar]).map(|it| it.name));
+        }
         let run = Run::of(&Trace::new(run.records, Summary::default())).unwrap();
         for (claim, verdict) in claims.iter().zip(reference.judge(&run, &claims)) {
             match verdict {
@@ -125,7 +136,7 @@ fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> BTreeSet<String>
             break;
         }
     }
-    names
+    [names, lemmas]
 }
 
 /// The names of the choices of a case that have to be part of a successful proof.
@@ -139,6 +150,7 @@ fn check(seeds: impl Iterator<Item = u64>, solver: &mut Solver) -> Vec<u64> {
     let mut unproved = Vec::new();
     let mut proved = BTreeSet::new();
     let mut violations = 0;
+    let mut refutations = 0;
     let mut count = 0;
     for seed in seeds {
         let case = Case::new(seed);
@@ -148,7 +160,7 @@ fn check(seeds: impl Iterator<Item = u64>, solver: &mut Solver) -> Vec<u64> {
         let analysis = analysed(&[("main.evml", &text)], &proof);
         let deduction = deduced(&analysis, &[], solver);
         let deduction = deduction.unwrap_or_else(|error| panic!("{shown}\n{error:?}"));
-        let violated = violated(&case, &analysis, &mut Rng::new(seed));
+        let [violated, false_lemmas] = violated(&case, &analysis, &mut Rng::new(seed));
         let mut is_proved = true;
         for judgement in &deduction.findings.judgements {
             let name = &judgement.name;
@@ -158,6 +170,13 @@ fn check(seeds: impl Iterator<Item = u64>, solver: &mut Solver) -> Vec<u64> {
                 other => panic!("{shown}\n`{name}`: {other:?}"),
             }
         }
+        let has_lemmas = deduction
+            .findings
+            .judgements
+            .iter()
+            .any(|it| it.is_lemma && matches!(it.verdict, Verdict::Proved));
+        assert!(false_lemmas.is_empty() || !has_lemmas, "{shown}\n{false_lemmas:?} are proved");
+        refutations += usize::from(!false_lemmas.is_empty());
         if case.mistake.is_none() && !is_proved {
             unproved.push(seed);
         }
@@ -169,7 +188,9 @@ fn check(seeds: impl Iterator<Item = u64>, solver: &mut Solver) -> Vec<u64> {
         violations += usize::from(!violated.is_empty());
         count += 1;
     }
-    println!("{count} cases, {violations} with a violated claim");
+    println!("{count} cases, {violations} with a violated claim, {refutations} with a false lemma");
+    // Two cases in three have a mistake, which most often makes a lemma false.
+    assert!(2 * refutations >= count, "only {refutations} of {count} cases have a false lemma");
     assert!(violations > 0, "no claim is violated");
     let all = [
         forms(Gain::Hidden, Work::Twice, Ghost::Function),

@@ -23,12 +23,13 @@ use evc_runtime::{Header, Loc, Map, Value};
 use expect_test::expect;
 use runs::{Liar, Run, Step};
 
-use super::model::values::{elements, entries, select, variant};
-use super::model::{Found, Model, Symbols, search};
+use super::symbols::{Symbols, ending as first_ending};
 use crate::evaluation::Evaluator;
 use crate::evaluation::probes::{Ending, Recursion};
+use crate::model::values::{each_part, select};
+use crate::model::{Found, Model, search};
 use crate::outline::{Machine, Outline};
-use crate::sort::{Kind, Shape, Sort};
+use crate::sort::{Shape, Sort};
 use crate::term::{Op, Term};
 use crate::theory::{Ghost, Origin, Theory};
 use crate::types::{Generics, Sorts};
@@ -77,29 +78,6 @@ fn add_ghosts(hir: &Hir, theory: &mut Theory) {
     }
 }
 
-/// Visits the signed values in a value, with their sorts.
-fn each_signed(sort: &Sort, value: &Value, visit: &mut dyn FnMut(&Sort, &Value)) {
-    match sort.kind() {
-        Kind::Datatype(shape, variants) => {
-            if *shape == Shape::Signed {
-                visit(sort, value);
-            }
-            let own = variant(sort, value);
-            for (at, (_, inner)) in variants[own].fields.iter().enumerate() {
-                each_signed(inner, &select(sort, value, own, at), visit);
-            }
-        }
-        Kind::Map(keys, values) => entries(value).iter().for_each(|(key, value)| {
-            each_signed(keys, key, visit);
-            each_signed(values, value, visit);
-        }),
-        Kind::List(element) | Kind::Bag(element) => {
-            elements(value).iter().for_each(|it| each_signed(element, it, visit));
-        }
-        Kind::Int | Kind::Bool | Kind::Atom | Kind::Instruction | Kind::Code => {}
-    }
-}
-
 /// Removes the tuples that the history has at the end of a path, or after one of its calls.
 fn remove_written(
     model: &mut Model<'_>,
@@ -115,7 +93,7 @@ fn remove_written(
         assert_eq!(*equation, read.equals(&formula), "it defines a version");
         versions.insert(read.args()[0].clone(), (read.args()[1..].to_vec(), formula));
     }
-    model.versions = versions;
+    symbols.versions.replace(versions);
     for fact in ending.extensions.iter().filter(|fact| *fact.op() != Op::Forall) {
         assert!(model.holds(fact) || model.is_incomplete, "{fact:?} is false");
     }
@@ -128,7 +106,8 @@ fn remove_written(
             model.solve(&call.variables(), &call.guard, true, &mut |model| {
                 let args = model.values(call.element.args());
                 model.with(params, &args, |model| {
-                    let at = model.ending(endings).expect("a function has a path for each call");
+                    let at =
+                        first_ending(model, endings).expect("a function has a path for each call");
                     remove_written(model, symbols, &endings[at], tuples);
                 });
                 tuples.is_empty()
@@ -199,8 +178,8 @@ impl Comparison<'_> {
             kept.push((&self.theory.ghosts[ghost].keys[1], &message.body));
         }
         for (sort, value) in kept {
-            each_signed(sort, value, &mut |sort, signed| {
-                let ghost = self.theory.ghost(&Origin::Signed(sort.clone())).unwrap();
+            each_part(sort, value, &mut |sort, signed| {
+                let Some(ghost) = self.theory.ghost(&Origin::Signed(sort.clone())) else { return };
                 if !self.symbols.liars.contains(&select(sort, signed, 0, 0))
                     && !self.history[ghost].contains_key(&Value::list([signed.clone()]))
                 {
@@ -236,7 +215,7 @@ impl Comparison<'_> {
         let mut failure = String::new();
         let mut taken = 0;
         let found = search(symbols, TRIES, &mut |model| {
-            let Some(at) = model.ending(endings) else {
+            let Some(at) = first_ending(model, endings) else {
                 failure = "no path has true facts".to_owned();
                 return false;
             };

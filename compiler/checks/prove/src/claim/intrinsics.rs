@@ -122,6 +122,11 @@ impl Translation {
             self.replace(&mut body, declares_intrinsic)?;
             self.hir.properties[at].body = body;
         }
+        for at in 0..self.hir.params.len() {
+            let Some(mut constraint) = self.hir.params[at].constraint.clone() else { continue };
+            self.replace(&mut constraint, declares_intrinsic)?;
+            self.hir.params[at].constraint = Some(constraint);
+        }
         Ok(())
     }
 

@@ -98,6 +98,7 @@ impl<'a> Evaluation<'_, 'a> {
         let any = context.variable("map", &map.ty);
         let keys = context.symbols.share(&Description::new("keys", &[&sort]), |symbols| {
             let symbol = symbols.function("keys", [&sort], &Term::new("Int"));
+            symbols.vague(&symbol);
             let number = Term::apply(&symbol, [&any.name]);
             let fact = Term::int(0).less(&number).or(&any.name.equals(&map.empty));
             symbols.axiom(&symbol, Term::triggered(from_ref(&any), &[&number], &fact));

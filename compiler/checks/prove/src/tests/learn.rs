@@ -4,7 +4,7 @@ use evc_driver::{LoadError, Loader};
 use evc_spec::Analysis;
 
 use super::kit::{root, solver};
-use crate::{ProveError, Solver, Task, Verdict, learn, prove};
+use crate::{Control, ProveError, Solver, Task, Verdict, learn, prove};
 
 const RING: &str = "examples/ring-automaton/automaton.evml";
 const COMMIT: &str = "tests/specs/two_phase_commit.evml";
@@ -47,7 +47,7 @@ fn proved(spec: &str, proof: &str, claims: &[&str], solver: &mut Solver) -> Vec<
         selected: &names(claims),
     };
     let judgements =
-        prove(&task, solver, &|_| ()).expect("the solver works").judgements.into_iter();
+        prove(&task, solver, &Control::QUIET).expect("the solver works").judgements.into_iter();
     let proved = judgements.filter(|own| !own.is_lemma && matches!(own.verdict, Verdict::Proved));
     proved.map(|own| own.name).collect()
 }

@@ -5,7 +5,7 @@ use std::fs;
 use evc_driver::{Analysis, Loader};
 
 use super::kit::root;
-use crate::{Findings, Solver, Task, Verdict, prove};
+use crate::{Control, Findings, Solver, Task, Verdict, prove};
 
 /// A specification with the text of its proof, if it has one.
 #[derive(Clone)]
@@ -67,7 +67,7 @@ impl Texts {
         let proof = included.last().copied().filter(|_| self.proof.is_some());
         let selected: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
         let task = Task { hir, sources, file: *file, proof, selected: &selected };
-        prove(&task, solver, &|_| ()).expect("the texts can be lowered")
+        prove(&task, solver, &Control::QUIET).expect("the texts can be lowered")
     }
 
     /// A line for each verdict, then those for the assumptions and the impossible steps.

@@ -11,7 +11,7 @@ use std::path::Path;
 use evc_api::{Deployment, Disk, Plain, Specification, Trace, sim, simulate};
 use evc_driver::Analysis;
 use evc_hir::DefId;
-use evc_prove::{Assumption, Findings, Judgement, Program, Solver, Task, prove};
+use evc_prove::{Assumption, Control, Findings, Judgement, Program, Solver, Task, prove};
 use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::rng::Rng;
 
@@ -145,7 +145,7 @@ fn findings(path: &Path) -> Findings {
     let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected: &[] };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
     solver.limit_work(WORK_MAX);
-    prove(&task, solver, &|_| ()).unwrap_or_else(|error| panic!("{path}: {error:?}"))
+    prove(&task, solver, &Control::QUIET).unwrap_or_else(|error| panic!("{path}: {error:?}"))
 }
 
 /// Checks the specification with a seed, whose files go to a folder.

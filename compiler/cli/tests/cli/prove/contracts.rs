@@ -38,11 +38,10 @@ fn a_lemma_that_is_tried_alone_is_not_called_proved() {
         return;
     }
     expect![[r#"
-        compiled as defined: proved
         lemma one_vote: not proved: it holds if the other lemmas do
         not proved
     "#]]
-    .assert_eq(&four_fifths("alone").text("prove p.proof --check one_vote", 3));
+    .assert_eq(&four_fifths("alone").text("prove p.proof --check one_vote --alone", 3));
 }
 
 #[test]
@@ -57,7 +56,7 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
         compiled as defined: proved
         lemma rounds_rise: not proved: the solver cannot show it on `propose`
           note: the test at p.evml:111:6 holds
-          help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise` tries this lemma alone
+          help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
         guarantee agreement: not proved: it may need `rounds_rise`
         not proved: 2 of 2 claims
     "#]]
@@ -72,8 +71,8 @@ fn a_query_is_asked_again_only_after_a_change() {
         return;
     }
     let files = four_fifths("kept");
-    let cache = files.folder.join("evc/refuted-queries");
-    // The solver adds a digest for each query that it refutes.
+    let cache = files.folder.join("evc/solver-answers");
+    // The solver adds a line for each query that it answers.
     let prove = |expected| {
         let mut command = evc(&["prove", "p.evml"]);
         command.current_dir(&files.folder).env("XDG_CACHE_HOME", &files.folder);

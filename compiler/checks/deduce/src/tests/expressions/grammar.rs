@@ -5,7 +5,7 @@
 
 use evc_runtime::rng::Rng;
 
-use crate::tests::model::values::below;
+use crate::model::values::below;
 
 /// The declarations in front of the expressions.
 pub(super) const PREAMBLE: &str = "specification drawn

@@ -8,7 +8,7 @@ use evc_interp::{Machine, Message, Program};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Signed, Value};
 
-use crate::tests::model::values::below;
+use crate::model::values::below;
 
 /// A message with its destination.
 pub(super) type Letter = (Loc, Message);

@@ -1,9 +1,14 @@
 //! Compares the verdicts on random lemmas with those of the definition on their twins.
 
+use std::slice::from_ref;
+
+use evc_deduce::Refuter;
 use evc_driver::{Analysis, Disk};
-use evc_prove::{Program, Solver, Task, Verdict, prove};
+use evc_prove::{Control, Program, Solver, Task, Verdict, prove};
 use evc_reference::Run;
+use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
+use evc_runtime::trace::Trace;
 use evc_search::Stops;
 use evc_verify::Scope;
 
@@ -23,8 +28,14 @@ pub const WORDS: [&str; 8] = [
     "refines",
 ];
 
-/// Checks that no run violates the twin of a proved lemma, nor a proved refinement. Returns the
-/// results.
+/// The result for a lemma that `evc prove` finds to be false without a solver.
+pub const REFUTED: &str = "false on a run";
+
+/// The number of the runs on which it tries that.
+const REFUTED_RUNS: usize = 4;
+
+/// Checks that no run violates the twin of a proved lemma, nor a proved refinement, and that one
+/// violates the twin of a lemma that is called false. Returns the results.
 pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let verification = Verification::new(case, &[])?;
     let Verification { scope: Scope { deployment, bounds, .. }, reference, claims, .. } =
@@ -33,9 +44,10 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let runs =
         Runs::new(deployment, &verification.program()?, bounds.network, &Stops::default(), rng);
     let mut violations = vec![None; claims.len()];
-    for trace in runs.map_err(told)?.traces() {
+    let traces: Vec<Trace> = runs.map_err(told)?.traces().collect();
+    for trace in &traces {
         // A lemma holds after each step, and the network may lose all that is in flight.
-        let run = Run::of(&trace).expect("it was simulated").among(deployment.config.internal());
+        let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
         let verdicts = reference.judge(&run.ended([]), claims);
         for (violation, verdict) in violations.iter_mut().zip(verdicts) {
             if let evc_reference::Verdict::Violated(_) = verdict {
@@ -54,12 +66,25 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let Analysis { hir, sources, file, included, .. } = &analysis;
     let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
-    let findings = prove(&task, solver, &|_| ()).map_err(|error| format!("{error:?}"))?;
+    let findings = prove(&task, solver, &Control::QUIET).map_err(|error| format!("{error:?}"))?;
 
     let (_, lemmas) = case.input.protocol.proofs.last().expect("there is a proof");
+    let nodes: &Vec<Loc> = &deployment.config.internal().collect();
+    let clients: &Vec<Loc> = &deployment.config.external().collect();
     let mut results = Vec::new();
     for (name, violation) in selected.iter().zip(violations) {
         let judgement = findings.judgements.iter().find(|own| own.name == *name);
+        let refuter = Refuter::new(&Task { selected: from_ref(name), ..task }, &deployment.values);
+        let refutation =
+            refuter.filter(|it| it.unchecked_assumptions().is_empty()).and_then(|it| {
+                traces.iter().take(REFUTED_RUNS).find_map(|trace| it.refute(trace, nodes, clients))
+            });
+        if let Some(refutation) = refutation {
+            if violation.is_none() {
+                return Err(format!("no run violates the twin of {refutation:?}"));
+            }
+            results.push(REFUTED.to_owned());
+        }
         let result = match (&judgement.expect("it was selected").verdict, violation) {
             (Verdict::Proved | Verdict::Vacuous | Verdict::NoStep, Some(run)) => {
                 return Err(format!("{name} is proved, and this run violates its twin:\n{run}"));

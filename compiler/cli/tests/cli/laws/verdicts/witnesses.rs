@@ -2,7 +2,7 @@
 
 use evc_driver::Analysis;
 use evc_interp::Message;
-use evc_prove::{Program, Solver, Task, Verdict, prove};
+use evc_prove::{Control, Program, Solver, Task, Verdict, prove};
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_search::{Choice, Keeping, Lie, Network, Stops};
@@ -138,7 +138,7 @@ pub fn proofs(case: &Case) -> Compared<Vec<String>> {
     let Analysis { hir, sources, file, .. } = &deployment.analysis;
     let task = Task { hir, sources, file: *file, proof: None, selected: &[] };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
-    let findings = prove(&task, solver, &|_| ()).map_err(|error| format!("{error:?}"))?;
+    let findings = prove(&task, solver, &Control::QUIET).map_err(|error| format!("{error:?}"))?;
 
     let rng = &mut Rng::new(case.seed);
     let runs =

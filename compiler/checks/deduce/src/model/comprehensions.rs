@@ -8,20 +8,26 @@ use std::collections::BTreeMap;
 
 use evc_runtime::Value;
 
-use super::Model;
 use super::values::{list, select};
+use super::{Model, Outcome};
 use crate::sort::Sort;
 use crate::term::Term;
 
 impl Model<'_> {
-    pub(super) fn comprehension(&mut self, term: &Term, template: &Term, args: &[Value]) -> Value {
+    pub(super) fn comprehension(
+        &mut self,
+        term: &Term,
+        template: &Term,
+        args: Vec<Outcome>,
+    ) -> Value {
         let (order, clauses) = template.body().args().split_first().unwrap();
         let is_ordered = order.sort().is_unit();
-        let call = (term.op().clone(), args.to_vec());
+        let call = (term.op().clone(), args.iter().map(|arg| arg.value.clone()).collect());
         if !is_ordered && let Some(known) = self.chosen.get(&call) {
-            return known.clone();
+            self.is_arbitrary |= known.is_arbitrary || args.iter().any(|arg| arg.is_arbitrary);
+            return known.value.clone();
         }
-        let all: Vec<Value> = self.with(template.bound(), args, |this| {
+        let all: Vec<Value> = self.with_outcomes(template.bound(), args.into_iter(), |this| {
             clauses.iter().flat_map(|clause| this.elements(clause)).collect()
         });
         let value = match term.sort().entry() {
@@ -32,7 +38,8 @@ impl Model<'_> {
             None => list(term.sort(), self.permuted(all)),
         };
         if !is_ordered {
-            self.chosen.insert(call, value.clone());
+            self.chosen
+                .insert(call, Outcome { value: value.clone(), is_arbitrary: self.is_arbitrary });
         }
         value
     }

@@ -5,15 +5,11 @@ use std::collections::BTreeSet;
 use std::slice::from_ref;
 
 use evc_runtime::Value;
-use evc_runtime::rng::Rng;
 
-use super::Model;
-use super::values::{construct, elements, entries, int, sample, select};
+use super::values::{construct, elements, entries, int, select};
+use super::{Model, Tuples};
 use crate::sort::Kind;
 use crate::term::{Op, Term};
-
-/// The number of the values that a variable without a finite guard takes.
-const GUESSES: usize = 12;
 
 /// A formula with the truth value that it should have.
 type Literal<'t> = (&'t Term, bool);
@@ -41,20 +37,23 @@ impl Model<'_> {
         truth: bool,
         stops: &mut dyn FnMut(&mut Self) -> bool,
     ) -> bool {
+        if self.fuel == 0 {
+            self.is_incomplete = true;
+            return false;
+        }
         if variables.is_empty() {
             return self.holds(formula) == truth && stops(self);
         }
+        let outer = std::mem::take(&mut self.has_partial_guard);
         let guarded = variables.iter().enumerate().find_map(|(at, variable)| {
             let wanted = Wanted { variable, part: variable, open: variables };
             Some((at, self.candidates(wanted, &[(formula, truth)])?))
         });
-        let is_guess = guarded.is_none();
+        let is_guess = std::mem::replace(&mut self.has_partial_guard, outer) || guarded.is_none();
         let (at, values) = guarded.unwrap_or_else(|| {
             // A fold sends its messages for any state, and so for each one that it has had.
             let sort = variables[0].sort();
-            let mut rng = Rng::new(1);
-            let guesses = || (0..GUESSES).map(|_| sample(sort, &mut rng)).collect();
-            (0, self.states.get(sort).cloned().unwrap_or_else(guesses))
+            (0, self.states.get(sort).cloned().unwrap_or_else(|| self.symbols.guesses(sort)))
         });
         let mut rest = variables.to_vec();
         let variable = [rest.remove(at)];
@@ -76,6 +75,7 @@ impl Model<'_> {
         literals.retain(|(formula, _)| formula.mentions(wanted.variable));
         let guarded = literals.iter().find_map(|literal| self.by_guard(wanted, *literal));
         guarded
+            .or_else(|| literals.iter().find_map(|literal| self.by_relation(wanted, *literal)))
             .or_else(|| self.by_bounds(wanted, &literals))
             .or_else(|| literals.iter().find_map(|literal| self.by_cases(wanted, *literal)))
             .or_else(|| self.by_sort(wanted, &literals))
@@ -105,6 +105,25 @@ impl Model<'_> {
         })
     }
 
+    /// The candidates from the tuples of a ghost relation.
+    fn by_relation(&mut self, wanted: Wanted<'_>, (formula, truth): Literal<'_>) -> Candidates {
+        let (Op::Read, [version, keys @ ..], true) = (formula.op(), formula.args(), truth) else {
+            return None;
+        };
+        let at = keys.iter().position(|key| contains(key, wanted.part))?;
+        if version.mentions_any(wanted.open) || !matches!(version.op(), Op::Variable(..)) {
+            return None;
+        }
+        let version = self.value(version);
+        let known = |key: &Term| (!key.mentions_any(wanted.open)).then(|| self.value(key));
+        let known: Vec<Option<Value>> = keys.iter().map(known).collect();
+        let Tuples { listed, is_complete, work } = self.symbols.tuples(&version, &known)?;
+        self.spend(work);
+        self.has_partial_guard |= !is_complete;
+        let part = |tuple: &Value| projected(&keys[at], wanted.part, elements(tuple)[at].clone());
+        Some(listed.iter().map(part).collect())
+    }
+
     /// The candidates from a lower and an upper bound.
     fn by_bounds(&mut self, wanted: Wanted<'_>, literals: &[Literal<'_>]) -> Candidates {
         let mut bounds = [None, None];
@@ -117,7 +136,7 @@ impl Model<'_> {
                 }
             }
         }
-        Some((bounds[0]?..=bounds[1]?).map(Value::Int).collect())
+        Some(Self::range(bounds[0]?, bounds[1]?.checked_add(1)?)?.collect())
     }
 
     /// The candidates from all cases of a disjunction, or from the body of a quantifier.
@@ -162,6 +181,10 @@ impl Model<'_> {
                 let whole = vec![wanted.part.clone()];
                 let part = &Term::raw(Op::Select { variant, field }, whole, inner.clone());
                 let values = self.candidates(Wanted { part, ..wanted }, literals)?;
+                self.spend((rows.len() * values.len()) as u64);
+                if self.fuel == 0 {
+                    return None;
+                }
                 rows = rows
                     .iter()
                     .flat_map(|row| values.iter().map(|it| [&row[..], from_ref(it)].concat()))

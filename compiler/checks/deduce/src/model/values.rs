@@ -1,5 +1,7 @@
 //! The values of sorts. They are those of the engines, so the tests compare them directly.
 
+use std::collections::BTreeSet;
+
 use evc_runtime::record::Fields;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
@@ -101,7 +103,7 @@ pub(crate) fn sample(sort: &Sort, rng: &mut Rng) -> Value {
                 "String" => Value::Str(name.into()),
                 "Tok" => Value::Tok(Tok::new(name)),
                 "Digest" => Value::Digest(Digest::of(&sample(&Sort::int(), rng))),
-                // All configurations of these tests have integers for their types.
+                // A proof holds for any type in place of a parameter, so also for integers.
                 _ => sample(&Sort::int(), rng),
             }
         }
@@ -117,5 +119,67 @@ pub(crate) fn sample(sort: &Sort, rng: &mut Rng) -> Value {
             list(sort, (0..below(rng, 5)).map(|_| sample(element, rng)).collect())
         }
         Kind::Instruction | Kind::Code => panic!("the model has no values of {sort:?}"),
+    }
+}
+
+/// Visits a value and all its parts, with their sorts.
+pub(crate) fn each_part(sort: &Sort, value: &Value, visit: &mut dyn FnMut(&Sort, &Value)) {
+    visit(sort, value);
+    match sort.kind() {
+        Kind::Datatype(_, variants) => {
+            let own = variant(sort, value);
+            for (at, (_, inner)) in variants[own].fields.iter().enumerate() {
+                each_part(inner, &select(sort, value, own, at), visit);
+            }
+        }
+        Kind::Map(keys, values) => entries(value).iter().for_each(|(key, value)| {
+            each_part(keys, key, visit);
+            each_part(values, value, visit);
+        }),
+        Kind::List(element) | Kind::Bag(element) => {
+            elements(value).iter().for_each(|it| each_part(element, it, visit));
+        }
+        Kind::Int | Kind::Bool | Kind::Atom | Kind::Instruction | Kind::Code => {}
+    }
+}
+
+/// So many random values, which are the same at each call.
+pub(crate) fn samples(sort: &Sort, count: usize) -> BTreeSet<Value> {
+    let mut rng = Rng::new(1);
+    (0..count).map(|_| sample(sort, &mut rng)).collect()
+}
+
+/// Whether a value may be one of a sort. Any value may be one of a type parameter.
+pub(crate) fn fits(sort: &Sort, value: &Value) -> bool {
+    match (sort.kind(), value) {
+        (Kind::Int, Value::Int(_)) | (Kind::Bool, Value::Bool(_)) => true,
+        (Kind::Atom, _) => *sort != Sort::loc() || matches!(value, Value::Loc(_)),
+        (Kind::List(element), Value::List(all)) | (Kind::Bag(element), Value::Bag(all)) => {
+            all.iter().all(|it| fits(element, it))
+        }
+        (Kind::Map(keys, values), Value::Map(map)) => {
+            map.iter().all(|(key, value)| fits(keys, key) && fits(values, value))
+        }
+        (Kind::Datatype(shape, variants), _) => {
+            let has = |name: &str| variants.iter().any(|it| it.name == name);
+            let has_shape = match (shape, value) {
+                (Shape::Record, Value::Unit) => sort.is_unit(),
+                (Shape::Record, Value::Record(record)) => {
+                    let fields = &variants[0].fields;
+                    fields.len() == record.values().len()
+                        && fields.iter().all(|(name, _)| record.get(name).is_some())
+                }
+                (Shape::Pair, Value::Tuple(_)) | (Shape::Signed, Value::Signed(_)) => true,
+                (Shape::Sum, Value::Inl(_) | Value::Inr(_)) => has("inl"),
+                (Shape::Sum, Value::Data(name, _)) => has(name.as_str()),
+                _ => false,
+            };
+            has_shape && {
+                let own = variant(sort, value);
+                let mut fields = variants[own].fields.iter().enumerate();
+                fields.all(|(at, (_, inner))| fits(inner, &select(sort, value, own, at)))
+            }
+        }
+        _ => false,
     }
 }

@@ -1,54 +1,83 @@
 //! The intended model: the value of a term, with finite maps and lists.
 //!
-//! It uses no simplification of terms, so it can test them. The order of a comprehension that its
+//! It gives lemmas their values on a run. It uses no simplification of terms, so the tests of this
+//! crate also compare those with it. The order of a comprehension that its
 //! clauses do not determine is a choice, and [`search`] tries the choices.
 
 mod comprehensions;
 mod solutions;
-pub(super) mod values;
+pub(crate) mod values;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use evc_runtime::{Digest, Map, Tok, Value};
 use values::{construct, elements, entries, int, list, missing, select, variant};
 
-use crate::evaluation::probes::{Ending, Recursion};
 use crate::sort::Sort;
 use crate::term::{Op, Term};
 
+/// The greatest number of the integers of a range.
+const RANGE_MAX: i64 = 10_000;
+
 /// The meaning of the symbols that the theory leaves open.
-#[derive(Default)]
-pub(super) struct Symbols {
-    /// The constants, by their names or by the first words of these. A version of a ghost is a map
-    /// from the lists of its keys.
-    pub(super) constants: BTreeMap<String, Value>,
-    /// The values of the parameters, in order.
-    pub(super) params: Vec<Value>,
-    pub(super) liars: Vec<Value>,
-    pub(super) recursions: BTreeMap<Op, Recursion>,
+pub(crate) trait Symbols {
+    /// The value of an uninterpreted function, or of the state of a machine; `None` if it has none.
+    fn applied(&self, model: &mut Model<'_>, term: &Term, args: &[Value]) -> Option<Value>;
+
+    /// The value of a version of a ghost at some keys; `None` if it is not known.
+    fn read(
+        &self,
+        model: &mut Model<'_>,
+        version: &Term,
+        keys: &[Value],
+        sort: &Sort,
+    ) -> Option<Value>;
+
+    /// The tuples of a relation that have some keys; `None` if they cannot be listed.
+    fn tuples(&self, _version: &Value, _keys: &[Option<Value>]) -> Option<Tuples> {
+        None
+    }
+
+    /// The values to try for a variable without a finite guard.
+    fn guesses(&self, sort: &Sort) -> BTreeSet<Value>;
+}
+
+/// Some tuples of a relation.
+pub(crate) struct Tuples {
+    /// Each of them, as the list of its keys.
+    pub(crate) listed: Vec<Value>,
+    /// Whether the relation has no others.
+    pub(crate) is_complete: bool,
+    /// The number of the tuples that were looked at.
+    pub(crate) work: u64,
 }
 
 /// The values of terms that were evaluated, by the addresses of their arguments. Each entry keeps
 /// its term, so that no other one gets that address.
-type Known = BTreeMap<*const Term, (Term, Value)>;
+type Known = BTreeMap<*const Term, (Term, Outcome)>;
+
+/// A value, and whether it rests on one that the text leaves undefined.
+#[derive(Clone)]
+struct Outcome {
+    value: Value,
+    is_arbitrary: bool,
+}
 
 /// A variable with its value, and the terms for which it is the innermost one.
 struct Frame {
     variable: Term,
-    value: Value,
+    outcome: Outcome,
     known: Known,
 }
 
 /// One interpretation of all terms.
-pub(super) struct Model<'s> {
-    symbols: &'s Symbols,
+pub(crate) struct Model<'s> {
+    symbols: &'s dyn Symbols,
     frames: Vec<Frame>,
     closed: Known,
-    /// The versions of relations that a fact defines, each with its keys and its formula.
-    pub(super) versions: BTreeMap<Term, (Vec<Term>, Term)>,
     digested: BTreeMap<Digest, Value>,
     /// The comprehensions whose order was chosen, by their arguments.
-    chosen: BTreeMap<(Op, Vec<Value>), Value>,
+    chosen: BTreeMap<(Op, Vec<Value>), Outcome>,
     /// The states through which folds have gone.
     states: BTreeMap<Sort, BTreeSet<Value>>,
     /// The first choices. All later ones are 0.
@@ -56,12 +85,18 @@ pub(super) struct Model<'s> {
     /// The number of the alternatives of each choice so far.
     alternatives: Vec<usize>,
     /// Whether a variable without a finite guard has taken only some values, and more might matter.
-    pub(super) is_incomplete: bool,
+    pub(crate) is_incomplete: bool,
+    /// Whether it has used a value that the text leaves undefined, such as the head of `[]`.
+    pub(crate) is_arbitrary: bool,
+    /// Whether the guards of the current variable have listed only some tuples of a relation.
+    has_partial_guard: bool,
+    /// The number of the terms that it may still evaluate. Without any, quantifiers give up.
+    pub(crate) fuel: u64,
 }
 
 /// The result of a search for a model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Found {
+pub(crate) enum Found {
     Model,
     Nothing,
     /// There were too many choices, or a variable had infinitely many values.
@@ -69,8 +104,8 @@ pub(super) enum Found {
 }
 
 /// Searches for choices with which a condition holds. Those with few deviations come first.
-pub(super) fn search(
-    symbols: &Symbols,
+pub(crate) fn search(
+    symbols: &dyn Symbols,
     tries: usize,
     holds: &mut dyn FnMut(&mut Model<'_>) -> bool,
 ) -> Found {
@@ -95,19 +130,29 @@ pub(super) fn search(
     if is_complete && plans.is_empty() { Found::Nothing } else { Found::Undecided }
 }
 
+/// The value of a parameter for some arguments; `None` if it faults.
+pub(crate) fn parameter(value: &Value, args: &[Value]) -> Option<Value> {
+    args.iter().try_fold(value.clone(), |function, arg| {
+        let Value::Function(function) = function else { panic!("a parameter has its type") };
+        function.call(arg.clone()).ok()
+    })
+}
+
 impl<'s> Model<'s> {
-    pub(super) fn new(symbols: &'s Symbols, plan: Vec<usize>) -> Self {
+    pub(crate) fn new(symbols: &'s dyn Symbols, plan: Vec<usize>) -> Self {
         Self {
             symbols,
             frames: Vec::new(),
             closed: Known::new(),
-            versions: BTreeMap::new(),
             digested: BTreeMap::new(),
             chosen: BTreeMap::new(),
             states: BTreeMap::new(),
             plan,
             alternatives: Vec::new(),
             is_incomplete: false,
+            is_arbitrary: false,
+            has_partial_guard: false,
+            fuel: u64::MAX,
         }
     }
 
@@ -121,22 +166,41 @@ impl<'s> Model<'s> {
         choice
     }
 
-    pub(super) fn has_chosen(&self) -> bool {
+    /// Whether a value so far may be wrong.
+    pub(crate) fn is_doubtful(&self) -> bool {
+        self.is_incomplete || self.is_arbitrary
+    }
+
+    pub(crate) fn spend(&mut self, work: u64) {
+        self.fuel = self.fuel.saturating_sub(work);
+    }
+
+    pub(crate) fn has_chosen(&self) -> bool {
         !self.alternatives.is_empty()
     }
 
     /// Evaluates something with values for some variables.
-    pub(super) fn with<T>(
+    pub(crate) fn with<T>(
         &mut self,
         variables: &[Term],
         values: &[Value],
         body: impl FnOnce(&mut Self) -> T,
     ) -> T {
-        assert_eq!(variables.len(), values.len(), "each variable needs one value");
+        let outcome = |value: &Value| Outcome { value: value.clone(), is_arbitrary: false };
+        self.with_outcomes(variables, values.iter().map(outcome), body)
+    }
+
+    fn with_outcomes<T>(
+        &mut self,
+        variables: &[Term],
+        outcomes: impl ExactSizeIterator<Item = Outcome>,
+        body: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        assert_eq!(variables.len(), outcomes.len(), "each variable needs one value");
         let outer = self.frames.len();
-        self.frames.extend(variables.iter().zip(values).map(|(variable, value)| Frame {
+        self.frames.extend(variables.iter().zip(outcomes).map(|(variable, outcome)| Frame {
             variable: variable.clone(),
-            value: value.clone(),
+            outcome,
             known: Known::new(),
         }));
         let result = body(self);
@@ -144,35 +208,47 @@ impl<'s> Model<'s> {
         result
     }
 
-    pub(super) fn holds(&mut self, formula: &Term) -> bool {
+    pub(crate) fn holds(&mut self, formula: &Term) -> bool {
         let Value::Bool(truth) = self.value(formula) else { panic!("{formula:?} is no formula") };
         truth
     }
 
-    pub(super) fn values(&mut self, terms: &[Term]) -> Vec<Value> {
+    pub(crate) fn values(&mut self, terms: &[Term]) -> Vec<Value> {
         terms.iter().map(|term| self.value(term)).collect()
     }
 
-    pub(super) fn value(&mut self, term: &Term) -> Value {
+    pub(crate) fn value(&mut self, term: &Term) -> Value {
+        let Outcome { value, is_arbitrary } = self.outcome(term);
+        self.is_arbitrary |= is_arbitrary;
+        value
+    }
+
+    /// The value of a term, which does not yet count as used.
+    fn outcome(&mut self, term: &Term) -> Outcome {
         let frames = if term.is_closed() { &[][..] } else { &self.frames };
         let frame = frames.iter().rposition(|frame| term.mentions(&frame.variable));
         if let Op::Variable(..) = term.op() {
             return match frame {
-                Some(at) => self.frames[at].value.clone(),
-                None if term.sort().is_unit() => Value::Unit,
+                Some(at) => self.frames[at].outcome.clone(),
+                None if term.sort().is_unit() => {
+                    Outcome { value: Value::Unit, is_arbitrary: false }
+                }
                 None => panic!("{term:?} has no value"),
             };
         }
-        if term.args().is_empty() {
-            return self.computed(term);
-        }
         let address = term.args().as_ptr();
-        if let Some((_, value)) = self.known(frame).get(&address) {
-            return value.clone();
+        let is_leaf = term.args().is_empty();
+        if !is_leaf && let Some((_, outcome)) = self.known(frame).get(&address) {
+            return outcome.clone();
         }
+        let outer = std::mem::take(&mut self.is_arbitrary);
         let value = self.computed(term);
-        self.known(frame).insert(address, (term.clone(), value.clone()));
-        value
+        let outcome =
+            Outcome { value, is_arbitrary: std::mem::replace(&mut self.is_arbitrary, outer) };
+        if !is_leaf {
+            self.known(frame).insert(address, (term.clone(), outcome.clone()));
+        }
+        outcome
     }
 
     fn known(&mut self, frame: Option<usize>) -> &mut Known {
@@ -181,6 +257,7 @@ impl<'s> Model<'s> {
 
     /// The value of a term whose arguments may not all be needed.
     fn computed(&mut self, term: &Term) -> Value {
+        self.spend(1);
         Value::Bool(match (term.op(), term.args()) {
             (Op::And, parts) => parts.iter().all(|part| self.holds(part)),
             (Op::Or, parts) => parts.iter().any(|part| self.holds(part)),
@@ -192,54 +269,76 @@ impl<'s> Model<'s> {
             (Op::Exists, _) => self.solve(term.bound(), term.body(), true, &mut |_| true),
             (Op::Using, _) => true,
             (Op::Trigger | Op::Induction, [body, ..]) | (Op::Have, [_, body]) => self.holds(body),
+            // An argument was lifted out of the clauses, so they may never use it.
+            (Op::Comprehension(template), args) => {
+                let args = args.iter().map(|arg| self.outcome(arg)).collect();
+                return self.comprehension(term, template, args);
+            }
             (Op::Read, [version, keys @ ..]) => {
                 let keys = self.values(keys);
                 return self.read(version, &keys, term.sort());
             }
             (_, args) => {
                 let args = self.values(args);
-                return self.applied(term, &args);
+                let value = self.applied(term, &args);
+                return self.or_missing(value, term.sort());
             }
         })
     }
 
     /// The value of a version of a ghost at some keys.
-    pub(super) fn read(&mut self, version: &Term, keys: &[Value], sort: &Sort) -> Value {
-        if let Some((variables, formula)) = self.versions.get(version).cloned() {
-            return self.with(&variables, keys, |this| this.value(&formula));
-        }
-        let version = self.value(version);
-        let absent = || if *sort == Sort::bool() { Value::Bool(false) } else { missing(sort) };
-        entries(&version).get(&Value::list(keys.to_vec())).cloned().unwrap_or_else(absent)
+    pub(crate) fn read(&mut self, version: &Term, keys: &[Value], sort: &Sort) -> Value {
+        let symbols = self.symbols;
+        let value = symbols.read(self, version, keys, sort);
+        self.or_missing(value, sort)
     }
 
-    /// The value of the function at the root of a term.
-    fn applied(&mut self, term: &Term, args: &[Value]) -> Value {
+    /// A value, or else the one that stands for all that the text leaves undefined.
+    fn or_missing(&mut self, value: Option<Value>, sort: &Sort) -> Value {
+        self.is_arbitrary |= value.is_none();
+        value.unwrap_or_else(|| missing(sort))
+    }
+
+    /// The result of an operation on integers, which may have wrapped around.
+    fn wrapped(&mut self, (result, has_wrapped): (i64, bool)) -> i64 {
+        self.is_arbitrary |= has_wrapped;
+        result
+    }
+
+    /// The integers from one up to another, exclusive; `None` if there are too many.
+    fn range(first: i64, end: i64) -> Option<impl Iterator<Item = Value>> {
+        (end.saturating_sub(first) <= RANGE_MAX).then(|| (first..end).map(Value::Int))
+    }
+
+    /// The value of the function at the root of a term; `None` if it is undefined.
+    fn applied(&mut self, term: &Term, args: &[Value]) -> Option<Value> {
         let sort = term.sort();
         let inner = || term.args()[0].sort();
-        let or_missing = |part: Option<&Value>| part.cloned().unwrap_or_else(|| missing(sort));
         let changed = |map: &Value, change: &dyn Fn(&mut Map<Value, Value>)| {
             let mut map = entries(map).clone();
             change(&mut map);
             Value::Map(map)
         };
-        match (term.op(), args) {
+        Some(match (term.op(), args) {
             (Op::Bool(truth), []) => Value::Bool(*truth),
             (Op::Int(number), []) => Value::Int(*number),
             (Op::Literal(text), []) if sort.label() == "Tok" => Value::Tok(Tok::new(text)),
             (Op::Literal(text), []) => Value::Str(text.as_str().into()),
-            (Op::Missing, []) => missing(sort),
-            (Op::Function(name) | Op::Group(name), _) => self.uninterpreted(term, name, args),
+            (Op::Missing, []) => return None,
+            (Op::Function(_) | Op::Group(_) | Op::State(_), _) => self.uninterpreted(term, args)?,
             (Op::Not, [Value::Bool(truth)]) => Value::Bool(!truth),
             (Op::Equal | Op::SameMap, [a, b]) => Value::Bool(a == b),
             (Op::Less, [a, b]) => Value::Bool(int(a) < int(b)),
             (Op::AtMost, [a, b]) => Value::Bool(int(a) <= int(b)),
-            (Op::Add, _) => Value::Int(args.iter().map(int).fold(0, i64::wrapping_add)),
-            (Op::Multiply, [a, b]) => Value::Int(int(a).wrapping_mul(int(b))),
-            (Op::Quotient, [a, b]) => {
-                or_missing(int(a).checked_div_euclid(int(b)).map(Value::Int).as_ref())
-            }
+            (Op::Add, _) => Value::Int(
+                args.iter().fold(0, |sum, it| self.wrapped(sum.overflowing_add(int(it)))),
+            ),
+            (Op::Multiply, [a, b]) => Value::Int(self.wrapped(int(a).overflowing_mul(int(b)))),
+            (Op::Quotient, [a, b]) => Value::Int(int(a).checked_div_euclid(int(b))?),
             (Op::Construct(own), _) => construct(sort, *own, args),
+            (Op::Select { variant: own, .. }, [whole]) if variant(inner(), whole) != *own => {
+                return None;
+            }
             (Op::Select { variant, field }, [whole]) => select(inner(), whole, *variant, *field),
             (Op::Test(own), [whole]) => Value::Bool(variant(inner(), whole) == *own),
             (Op::Digest, [value]) => {
@@ -254,7 +353,7 @@ impl<'s> Model<'s> {
             (Op::Remove, [map, key]) => changed(map, &|map| _ = map.remove(key)),
             (Op::Union, [base, more]) => changed(base, &|map| map.extend(entries(more).clone())),
             (Op::Has, [map, key]) => Value::Bool(entries(map).contains_key(key)),
-            (Op::Get, [map, key]) => or_missing(entries(map).get(key)),
+            (Op::Get, [map, key]) => entries(map).get(key)?.clone(),
             (Op::Find, [map, key]) => match entries(map).get(key) {
                 Some(value) => Value::Inl(value.clone().into()),
                 None => Value::Inr(Value::Unit.into()),
@@ -270,18 +369,20 @@ impl<'s> Model<'s> {
             (Op::Cons, [rest, first]) => {
                 list(sort, [first].into_iter().chain(elements(rest)).cloned().collect())
             }
-            (Op::Range, [first, end]) => Value::list((int(first)..int(end)).map(Value::Int)),
+            (Op::Range, [first, end]) => Value::list(Self::range(int(first), int(end))?),
             (Op::Length, [list]) => Value::Int(elements(list).len() as i64),
             (Op::At, [list, index]) => {
-                or_missing(usize::try_from(int(index)).ok().and_then(|at| elements(list).get(at)))
+                elements(list).get(usize::try_from(int(index)).ok()?)?.clone()
             }
-            (Op::Tail, [whole]) => list(sort, elements(whole).iter().skip(1).cloned().collect()),
+            (Op::Tail, [whole]) => {
+                self.is_arbitrary |= elements(whole).is_empty();
+                list(sort, elements(whole).iter().skip(1).cloned().collect())
+            }
             (Op::Member, [list, value]) => Value::Bool(elements(list).contains(value)),
             (Op::Precedes, [list, earlier, later]) => {
                 let mut behind = elements(list).iter().skip_while(|it| *it != earlier).skip(1);
                 Value::Bool(behind.any(|it| it == later))
             }
-            (Op::Comprehension(template), _) => self.comprehension(term, template, args),
             (Op::Fold(template), [given @ .., start, list]) => {
                 let step = template.body();
                 self.with(template.bound(), given, |this| {
@@ -297,50 +398,26 @@ impl<'s> Model<'s> {
                 changed(old, &|map| _ = map.insert(Value::list(keys.to_vec()), value.clone()))
             }
             _ => panic!("the model has no value for {term:?}"),
-        }
+        })
     }
 
-    fn uninterpreted(&mut self, term: &Term, name: &str, args: &[Value]) -> Value {
-        let symbols = self.symbols;
-        let sort = term.sort();
-        let words: Vec<&str> = name.split(' ').collect();
-        if let Some(value) = symbols.constants.get(name).or(symbols.constants.get(words[0])) {
-            return value.clone();
-        }
-        match (&words[..], args) {
-            ([_, "parameter", index], _) => {
-                let param = symbols.params[index.parse::<usize>().unwrap()].clone();
-                let result = args.iter().try_fold(param, |function, arg| {
-                    let Value::Function(function) = function else { panic!("{name} takes less") };
-                    function.call(arg.clone())
-                });
-                result.unwrap_or_else(|_| missing(sort))
-            }
-            (["recursion", _], _) => {
-                let Recursion { params, endings } = &symbols.recursions[term.op()];
-                self.with(params, args, |this| {
-                    let ending = this.ending(endings).expect("a function has a path for each call");
-                    this.value(&endings[ending].results[0])
-                })
-            }
-            (["lies"], [location]) => Value::Bool(symbols.liars.contains(location)),
+    fn uninterpreted(&mut self, term: &Term, args: &[Value]) -> Option<Value> {
+        let name = if let Op::Function(name) = term.op() { name.as_str() } else { "" };
+        match (name, args) {
             // The value that stands for an order does not matter: the comprehension chooses.
-            (["order" | "fault", _], _) => missing(sort),
-            (["digested"], [Value::Digest(digest)]) => self.digested[digest].clone(),
-            (["witness"], [map]) => {
-                entries(map).iter().next().map_or_else(|| missing(sort), |(key, _)| key.clone())
+            _ if name.strip_prefix("order ").is_some_and(|number| !number.contains(' ')) => {
+                Some(missing(term.sort()))
             }
-            (["difference"], [a, b]) => {
+            ("digested", [Value::Digest(digest)]) => self.digested.get(digest).cloned(),
+            ("witness", [map]) => entries(map).iter().next().map(|(key, _)| key.clone()),
+            ("difference", [a, b]) => {
                 let mut keys = entries(a).iter().chain(entries(b).iter()).map(|(key, _)| key);
-                let key = keys.find(|key| entries(a).get(key) != entries(b).get(key));
-                key.cloned().unwrap_or_else(|| missing(sort))
+                keys.find(|key| entries(a).get(key) != entries(b).get(key)).cloned()
             }
-            _ => panic!("the model has no value for the function `{name}`"),
+            _ => {
+                let symbols = self.symbols;
+                symbols.applied(self, term, args)
+            }
         }
-    }
-
-    /// The index of the first path whose conditions hold.
-    pub(super) fn ending(&mut self, endings: &[Ending]) -> Option<usize> {
-        endings.iter().position(|ending| ending.conditions.iter().all(|fact| self.holds(fact)))
     }
 }

@@ -1,0 +1,198 @@
+//! All parts of a proof that a run needs, as terms.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use evc_hir::{DefId, Expr};
+use evc_prove::Task;
+use evc_reference::Reference;
+use evc_reference::observing::ObservedClass;
+use evc_reference::probing::Probes;
+use evc_runtime::Value;
+
+use crate::evaluation::Evaluator;
+use crate::evaluation::templates::{Effect, Promise};
+use crate::outline::{self, Cause, Form, Outline, applies, definitions, is_in_proof, named};
+use crate::sort::Sort;
+use crate::term::{Op, Term};
+use crate::theory::{Ghost, Node, Observed, Origin, Part, Theory};
+use crate::types::{Generics, Sorts};
+
+/// A lemma, with the conjuncts that hold between events.
+pub(super) struct Lemma {
+    pub(super) name: String,
+    pub(super) parts: Vec<Part>,
+}
+
+/// A class whose values a ghost records.
+pub(super) struct Observation {
+    pub(super) ghost: usize,
+    /// Whether the history gets them after the step, and not before it.
+    pub(super) reads_new_state: bool,
+}
+
+pub(super) struct Rules {
+    pub(super) reference: Reference,
+    pub(super) params: Vec<Value>,
+    /// Whether the proof is one for `evc-prove`.
+    pub(super) is_plain: bool,
+    pub(super) has_liars: bool,
+    pub(super) lemmas: Vec<Lemma>,
+    /// The indices of the lemmas to check.
+    pub(super) tried: BTreeSet<usize>,
+    /// The assumptions that have terms.
+    pub(super) assumptions: Vec<Term>,
+    /// The others, which only a plain proof has.
+    pub(super) unstated: Vec<Expr>,
+    pub(super) ghosts: Vec<Ghost>,
+    /// The variables for the keys of each ghost, with its first value.
+    pub(super) first_states: Vec<Rc<(Vec<Term>, Term)>>,
+    pub(super) node: Node,
+    pub(super) machines: Vec<ObservedClass>,
+    pub(super) observed: Vec<Observation>,
+    /// The class of each observation.
+    pub(super) observed_classes: Vec<ObservedClass>,
+    /// The sort of the body of each message, if it has one.
+    pub(super) bodies: Vec<Option<Sort>>,
+    pub(super) effects: Vec<Effect>,
+    pub(super) promises: Vec<Promise>,
+    pub(super) equations: BTreeMap<DefId, (Vec<Term>, Term)>,
+}
+
+impl Rules {
+    /// The rules for the selected lemmas of a task, or for all; `None` if a run cannot check them.
+    pub(super) fn new(task: &Task<'_>, params: &[Value]) -> Option<Self> {
+        let Task { hir, sources, .. } = *task;
+        let is_plain = !applies(hir, sources);
+        // An error of the proof has its diagnostic from the prover.
+        let outline = &if is_plain {
+            Outline::of_plain(hir, sources)
+        } else {
+            Outline::read(hir, sources).ok()?
+        };
+        let mut evaluator =
+            Evaluator::new(outline, definitions(hir, sources).next()?.1.span).ok()?;
+        let lemmas = if is_plain {
+            plain_lemmas(task, &mut evaluator)
+        } else {
+            own_lemmas(outline, &evaluator.theory)
+        };
+        let is_selected =
+            |at: &usize| task.selected.is_empty() || task.selected.contains(&lemmas[*at].name);
+        let tried: BTreeSet<usize> = (0..lemmas.len()).filter(is_selected).collect();
+        if tried.is_empty() {
+            return None;
+        }
+
+        let constraints = hir.params.iter().filter_map(|param| param.constraint.as_ref());
+        let assumed = hir.assumptions.iter().filter(|it| is_plain || is_in_proof(sources, it.span));
+        let all = constraints.chain(assumed);
+        let unstated =
+            all.filter(|it| evaluator.add_assumption(it).is_err() && is_plain).cloned().collect();
+
+        let effects = evaluator.effects()?;
+        let promises = evaluator.promises()?;
+        let hooked = effects.iter().filter_map(|effect| match effect.cause {
+            Cause::Call(function) => Some(function),
+            Cause::Send(_) => None,
+        });
+        let probes = Probes {
+            functions: hooked.chain(promises.iter().map(|promise| promise.function)).collect(),
+            folds: promises
+                .iter()
+                .flat_map(|promise| promise.folds.iter().flatten())
+                .copied()
+                .collect(),
+            sends_early: !is_plain,
+        };
+        let reference = Reference::probed(hir, sources, params, probes).ok()?;
+        let machines =
+            outline.machines.iter().map(|machine| reference.adopted_class(machine.class));
+        let machines = machines.collect::<Result<_, _>>().ok()?;
+        let mut first_states = Vec::new();
+        let mut observed = Vec::new();
+        let mut observed_classes = Vec::new();
+        for ghost in 0..evaluator.theory.ghosts.len() {
+            first_states.push(evaluator.first_state(ghost).ok()?.into());
+            if let Origin::Observed(Observed::Named(id)) = evaluator.theory.ghosts[ghost].origin {
+                observed.push(Observation {
+                    ghost,
+                    reads_new_state: evaluator.inputs(ghost).new_state,
+                });
+                observed_classes.push(reference.adopted_class(&hir[id].body).ok()?);
+            }
+        }
+        let mut sorts = Sorts::new(hir);
+        let bodies = hir
+            .messages
+            .iter()
+            .map(|it| sorts.of(it.ty, &Generics::new()).ok().filter(Sort::is_data));
+        let Theory { ghosts, node, assumptions, .. } = evaluator.theory;
+        Some(Self {
+            reference,
+            params: params.to_vec(),
+            is_plain,
+            has_liars: outline.has_liars,
+            lemmas,
+            tried,
+            assumptions,
+            unstated,
+            ghosts,
+            first_states,
+            node,
+            machines,
+            observed,
+            observed_classes,
+            bodies: bodies.collect(),
+            effects,
+            promises,
+            equations: evaluator.equations,
+        })
+    }
+
+    pub(super) fn ghost(&self, origin: &Origin) -> Option<usize> {
+        self.ghosts.iter().position(|ghost| ghost.origin == *origin)
+    }
+
+    /// The contract of a function, if it has one.
+    pub(super) fn contracts(&self, function: DefId) -> impl Iterator<Item = &Promise> {
+        self.promises.iter().filter(move |it| it.function == function && it.folds.is_none())
+    }
+
+    /// The sorts of all variables, whose values a run collects for guesses.
+    pub(super) fn quantified_sorts(&self) -> BTreeSet<Sort> {
+        let parts = self.lemmas.iter().flat_map(|lemma| &lemma.parts).map(|part| &part.statement);
+        let promises = self.promises.iter().flat_map(|it| [&it.requires, &it.ensures]);
+        let equations = self.equations.values().map(|(_, body)| body);
+        let mut sorts = BTreeSet::from([Sort::int(), Sort::loc()]);
+        for formula in parts.chain(promises).chain(equations).chain(&self.assumptions) {
+            formula.each(&mut |part| {
+                if matches!(part.op(), Op::Forall | Op::Exists) {
+                    sorts.extend(part.bound().iter().map(|variable| variable.sort().clone()));
+                }
+            });
+        }
+        sorts
+    }
+}
+
+/// The lemmas of a proof for this prover. The equation of a function holds by its definition.
+fn own_lemmas(outline: &Outline<'_>, theory: &Theory) -> Vec<Lemma> {
+    let lemma = |(lemma, parts): (&outline::Lemma<'_>, &Vec<Part>)| Lemma {
+        name: lemma.name.clone(),
+        parts: if matches!(lemma.form, Form::Definition(_)) { Vec::new() } else { parts.clone() },
+    };
+    outline.lemmas.iter().zip(&theory.parts).map(lemma).collect()
+}
+
+/// The lemmas of a plain proof that have terms, without those of included proofs.
+fn plain_lemmas<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Lemma> {
+    let propositions = task.hir.guarantees.iter().map(|guarantee| &guarantee.proposition);
+    let own = propositions.filter(|it| Some(it.span.file) == task.proof);
+    let lemma = |proposition: &'h Expr| {
+        let def = &task.hir[named(proposition)?];
+        let parts = evaluator.plain_lemma(proposition).ok().filter(|_| def.include.is_none())?;
+        Some(Lemma { name: def.name.to_string(), parts })
+    };
+    own.filter_map(lemma).collect()
+}
