@@ -40,7 +40,8 @@ pub struct Local {
     pub threads: Option<NonZeroUsize>,
     /// Where states and long traces go.
     pub disk: Option<Arc<dyn Disk>>,
-    /// Whether to print the progress of searches and proofs even if standard error is not a terminal.
+    /// Whether to print the progress of searches and proofs even if standard error is not a
+    /// terminal.
     pub tells_progress: bool,
     /// What the program prints if it has to end a search by force. Without it, the program waits.
     pub rest: Option<Rest>,

@@ -5,10 +5,11 @@
 
 use std::path::{Path, PathBuf};
 
+use evc_base::counted;
 use evc_chart::sequence::{Chart, Violated};
 use evc_config::{Byzantine, Failures, Recoveries};
 use evc_deduce::Refuter;
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, Reading};
 use evc_driver::{Analysis, Files};
 use evc_hir::{Expr, ExprKind};
 use evc_ir::System;
@@ -24,7 +25,7 @@ use super::trial::{beside, has_fresh_restarts, keep_inputs};
 use crate::deployment::read;
 use crate::discovery;
 use crate::drawing::Drawing;
-use crate::error::Result;
+use crate::error::{Diagnostics, Result};
 use crate::host::Host;
 use crate::verdicts::facts;
 
@@ -37,6 +38,10 @@ const STEPS: [u64; 3] = [40, 150, 400];
 /// The greatest number of the events of a run on which lemmas about events are judged. The work for
 /// that grows with a power of this number.
 const JUDGED_EVENTS_MAX: usize = 40;
+
+/// The result if there is no run.
+const NO_RUNS: &str = "no runs: they need a configuration with all parameters, also those of the \
+                       proof, and a lemma that they can check";
 
 /// A lemma that is false in a run.
 pub struct FalseLemma {
@@ -103,10 +108,21 @@ impl Runs<'_> {
     /// The first lemma that one of so many runs shows to be false. They use the configuration that
     /// is `named`, or else some beside the specification.
     pub fn false_lemma(self, named: Option<&Path>, count: u64) -> Result<Option<FalseLemma>> {
+        if let Some(named) = named {
+            let Reading { sources, findings, deployment } =
+                read(self.files, self.analysis.clone(), named)?;
+            // The trial shows the warnings.
+            Diagnostics::new(&sources, findings).into_warnings()?;
+            deployment?;
+        }
         let configs = named.map_or_else(|| self.configurations(), |named| vec![named.to_owned()]);
         let stages: Vec<Stage> = configs.into_iter().filter_map(|it| self.stage(it)).collect();
+        if stages.is_empty() {
+            self.host.proving_result(NO_RUNS);
+            return Ok(None);
+        }
         let turns = (0..).flat_map(|turn| stages.iter().map(move |stage| (turn, stage)));
-        for (turn, stage) in turns.take(if stages.is_empty() { 0 } else { count as usize }) {
+        for (turn, stage) in turns.take(count as usize) {
             self.host.proving(Some("checking the lemmas on simulated runs"));
             let plan = stage.plan(turn)?;
             let trace = self.run(&plan)?.trace;
@@ -116,6 +132,7 @@ impl Runs<'_> {
                 return Ok(Some(lemma));
             }
         }
+        self.host.proving_result(&format!("no lemma was found false in {}", counted(count, "run")));
         Ok(None)
     }
 
@@ -130,8 +147,7 @@ impl Runs<'_> {
         configs
     }
 
-    /// `None` if the configuration cannot be used, or the proof does not cover it. The trial reports
-    /// the errors of a named one.
+    /// `None` if the configuration cannot be used, or the proof does not cover it.
     fn stage(self, config: PathBuf) -> Option<Stage> {
         let deployed =
             |analysis: &Analysis| read(self.files, analysis.clone(), &config).ok()?.deployment.ok();
@@ -268,8 +284,8 @@ impl Runs<'_> {
         })
     }
 
-    /// The false lemma with its run up to the last event that it takes; `None` if that run may break
-    /// an assumption.
+    /// The false lemma with its run up to the last event that it takes; `None` if that run may
+    /// break an assumption.
     fn confirmed(
         self,
         stage: &Stage,

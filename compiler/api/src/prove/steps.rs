@@ -262,7 +262,14 @@ impl Prover<'_> {
     /// The lemma that a simulated run shows to be false, if there is one.
     fn false_lemma(&self, proof: &Analysis, system: &System) -> Result<Option<FalseLemma>> {
         let Self { specification, settings, draft, host, .. } = *self;
-        if draft.runs == 0 {
+        // The prover reports a name that is no claim or lemma.
+        let claims = self.claims();
+        let is_known = |name: &String| {
+            claims.iter().any(|(_, claim)| claim == name)
+                || proof.hir.defs.iter().any(|def| def.name == name)
+                || proof.hir.properties.iter().any(|property| property.name == name)
+        };
+        if draft.runs == 0 || !settings.check.iter().all(is_known) {
             return Ok(None);
         }
         let mut task = self.task(Some(proof));

@@ -61,7 +61,10 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
     let Findings { judgements, assumed, impossible } = &verdicts.findings;
     let mut text = String::new();
     for (index, judgement) in judgements.iter().enumerate() {
-        let (answer, words) = claim(verdicts, index);
+        let (answer, mut words) = claim(verdicts, index);
+        if verdicts.falsity(judgement).is_some() && !verdicts.shows_run {
+            words = "not proved: it is false, as shown above".to_owned();
+        }
         let words = styled(answer, &words, palette);
         text += &format!("{} {}: {words}\n", kind(judgement), judgement.name);
         if let Some(lemma) = verdicts.falsity(judgement).filter(|_| verdicts.shows_run) {
@@ -109,7 +112,8 @@ fn falsity(
 ) -> String {
     let mut text = words.clone();
     text.extend(facts.iter().map(|fact| format!("\n  note: {fact}")));
-    let config = config.display();
+    let path = quoted(path);
+    let config = quoted(&config.display().to_string());
     text + &match trace.records() {
         [] => format!("\n  note: the parameters are those of `{config}`"),
         _ => format!("\n  help: `evc sim {path} --config {config} {options}` repeats the run"),
@@ -363,4 +367,14 @@ fn refused(Refusal { span, reason }: &Refusal, sources: &SourceMap) -> String {
 fn place(span: Span, sources: &SourceMap) -> String {
     let at = sources.position(span);
     format!("{}:{}:{}", sources.source(span.file).name, at.line, at.column)
+}
+
+/// A path as one word of a shell's command.
+fn quoted(path: &str) -> String {
+    let is_plain = |letter: char| letter.is_alphanumeric() || "-_./\\:".contains(letter);
+    if path.chars().all(is_plain) {
+        path.to_owned()
+    } else {
+        format!("'{}'", path.replace('\'', "'\\''"))
+    }
 }

@@ -90,6 +90,8 @@ pub(crate) struct Model<'s> {
     pub(crate) is_arbitrary: bool,
     /// Whether the guards of the current variable have listed only some tuples of a relation.
     has_partial_guard: bool,
+    /// Whether the guesses for a location are all locations.
+    pub(crate) has_all_locations: bool,
     /// The number of the terms that it may still evaluate. Without any, quantifiers give up.
     pub(crate) fuel: u64,
 }
@@ -152,6 +154,7 @@ impl<'s> Model<'s> {
             is_incomplete: false,
             is_arbitrary: false,
             has_partial_guard: false,
+            has_all_locations: false,
             fuel: u64::MAX,
         }
     }
@@ -369,6 +372,7 @@ impl<'s> Model<'s> {
             (Op::Cons, [rest, first]) => {
                 list(sort, [first].into_iter().chain(elements(rest)).cloned().collect())
             }
+            (Op::Range, _) if self.fuel == 0 => return None,
             (Op::Range, [first, end]) => Value::list(Self::range(int(first), int(end))?),
             (Op::Length, [list]) => Value::Int(elements(list).len() as i64),
             (Op::At, [list, index]) => {
@@ -383,6 +387,7 @@ impl<'s> Model<'s> {
                 let mut behind = elements(list).iter().skip_while(|it| *it != earlier).skip(1);
                 Value::Bool(behind.any(|it| it == later))
             }
+            (Op::Fold(_), _) if self.fuel == 0 => return None,
             (Op::Fold(template), [given @ .., start, list]) => {
                 let step = template.body();
                 self.with(template.bound(), given, |this| {

@@ -125,10 +125,21 @@ pub(crate) fn definitions<'h>(
 pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
     let words = Words::new(hir, sources);
     let mut found = false;
-    for (_, body) in definitions(hir, sources) {
+    for body in definitions(hir, sources).map(|(_, body)| body).chain(constraints(hir)) {
         body.each(&mut |part| found |= words.of(part).is_some_and(|word| !word.is_shared()));
     }
     found
+}
+
+/// The constraints of the parameters, which may use the words of proofs too.
+pub(crate) fn constraints(hir: &Hir) -> impl Iterator<Item = &Expr> {
+    hir.params.iter().filter_map(|param| param.constraint.as_ref())
+}
+
+/// Any place in the text of a proof that has a definition or a constraint.
+pub(crate) fn any_place(hir: &Hir, sources: &SourceMap) -> Option<Span> {
+    let bodies = definitions(hir, sources).map(|(_, body)| body);
+    bodies.chain(constraints(hir)).map(|body| body.span).next()
 }
 
 /// The definition that a `guarantee` names.
@@ -175,13 +186,14 @@ impl<'h> Outline<'h> {
 
     pub(crate) fn read(hir: &'h Hir, sources: &SourceMap) -> Result<Self, Refusal> {
         let mut outline = Self::empty(hir, sources);
+        let is_about_liars = |word| matches!(word, Word::Lies | Word::WasSigned);
+        let mut texts = definitions(hir, sources).map(|(_, body)| body).chain(constraints(hir));
+        outline.has_liars = texts.any(|text| outline.words.occur_in(text, &is_about_liars));
         let mut hidden = BTreeMap::new();
         for (id, body) in definitions(hir, sources) {
             let mut functions = Vec::new();
             body.each(&mut |part| {
                 functions.extend(outline.words.applied(Word::Definition, part).map(|[it]| it));
-                outline.has_liars |=
-                    matches!(outline.words.of(part), Some(Word::Lies | Word::WasSigned));
             });
             for function in functions {
                 let function = outline.function(function)?;

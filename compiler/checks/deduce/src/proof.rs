@@ -15,7 +15,7 @@ use evc_prove::{
 use crate::clients::needs_internal_to_nodes;
 use crate::discharge::Discharger;
 use crate::evaluation::{Evaluator, Unit};
-use crate::outline::{Form, Outline, definitions, is_in_proof, named, refusal};
+use crate::outline::{Form, Outline, any_place, is_in_proof, named, refusal};
 use crate::plan::Plan;
 use crate::theory::Part;
 
@@ -53,7 +53,7 @@ pub struct Failure {
 /// The first part that has not.
 ///
 /// # Panics
-/// If the proof has no definition, so that this prover does not [apply](crate::applies).
+/// If this prover does not [apply](crate::applies).
 pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
     let outline = Outline::read(hir, sources).map_err(unusable)?;
     stated(&outline, sources).map(drop).map_err(unusable)
@@ -119,9 +119,8 @@ fn stated<'h>(
     sources: &SourceMap,
 ) -> Result<(Evaluator<'h>, Vec<Assumption>), Refusal> {
     let hir = outline.hir;
-    let (_, first) =
-        definitions(hir, sources).next().expect("the proof uses a word of this prover");
-    let mut evaluator = Evaluator::new(outline, first.span)?;
+    let place = any_place(hir, sources).expect("the proof uses a word of this prover");
+    let mut evaluator = Evaluator::new(outline, place)?;
     let mut assumed = Vec::new();
     for param in &hir.params {
         let Some(constraint) = &param.constraint else { continue };

@@ -23,8 +23,9 @@ use evc_runtime::{Header, Loc, Map, Value};
 use falsity::{Instance, false_instance};
 use replay::{FalseCondition, Halt, Replay};
 use rules::Rules;
-use world::{Bindings, Universe, World};
+use world::{Universe, World};
 
+use crate::model::Model;
 use crate::model::values::elements;
 use crate::outline::applies;
 use crate::sort::Sort;
@@ -114,7 +115,6 @@ impl Refuter {
             honest: rules.has_liars.then(|| nodes.iter().copied().collect()),
             versions: Vec::new(),
             seen: rules.quantified_sorts().into_iter().map(|sort| (sort, Vec::new())).collect(),
-            tries_all: false,
             states: Map::default(),
         };
         universe.seen.insert(Sort::loc(), all.iter().copied().map(Value::Loc).collect());
@@ -143,12 +143,17 @@ impl Refuter {
             let conjunct = conjunct.map(|at| at + 1);
             Some(Refutation { name, conjunct, events, place: Some(place), values: instance })
         })?;
-        replay.universe.tries_all = true;
-        let is_broken = |assumption| {
-            false_instance(&replay.universe, &Bindings::default(), assumption, &mut { u64::MAX })
-                .is_some()
-        };
-        (!rules.assumptions.iter().any(is_broken)).then_some(refutation)
+        self.meets_assumptions(&replay.universe).then_some(refutation)
+    }
+
+    /// Whether the parameters and the liars of a run certainly meet the assumptions. The locations
+    /// of the configuration count as all locations: nothing happens at the others.
+    fn meets_assumptions(&self, universe: &Universe<'_>) -> bool {
+        let mut model = Model::new(universe, Vec::new());
+        model.fuel = CLOSER_FUEL;
+        model.has_all_locations = true;
+        self.rules.assumptions.iter().all(|assumption| model.holds(assumption))
+            && !model.is_doubtful()
     }
 
     /// Takes the event of a record, and the events of its outputs.
@@ -246,8 +251,8 @@ impl Refuter {
         Some(late)
     }
 
-    /// The values with which a conjunct is false at a moment. One about a node is checked for `only`
-    /// that location, or else for all.
+    /// The values with which a conjunct is false at a moment. One about a node is checked for
+    /// `only` that location, or else for all.
     fn instance(
         &self,
         replay: &mut Replay<'_>,

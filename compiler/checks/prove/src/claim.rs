@@ -532,7 +532,10 @@ impl Translation {
         }
         self.check_types(&body)?;
         let params = body.free_variables().into_iter().collect();
-        let is_signing = |part: &Expr| matches!(part.kind, ExprKind::Constant(id, _) if self.hir[id].library && self.hir[id].name == "sign");
+        let is_signing = |part: &Expr| match part.kind {
+            ExprKind::Constant(id, _) => self.hir[id].library && self.hir[id].name == "sign",
+            _ => false,
+        };
         let mut signs = false;
         let callees = self.hir.definitions_in([&body]).into_iter().map(|id| &self.hir[id].body);
         callees.chain([&body]).for_each(|expr| expr.each(&mut |part| signs |= is_signing(part)));

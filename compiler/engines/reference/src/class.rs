@@ -177,16 +177,17 @@ impl Here<'_> {
         let pre = self.before(state, class, o, e)?;
         let mut pending = Vec::new();
         for (transition, input) in &state.pairs {
+            let place = transition.span;
             for value in self.class(input, o, e)?.iter() {
                 let transition = self.reference.eval(transition, &class.env)?;
                 let args = [Meaning::loc(o.loc), value.clone()];
-                pending.push(self.reference.apply_all(transition, args, class.span)?);
+                pending.push((self.reference.apply_all(transition, args, class.span)?, place));
             }
         }
         let mut step = Vec::new();
-        for update in &pending {
+        for (update, place) in &pending {
             for old in pre.iter() {
-                self.reference.note(|| Some(Note::Handler));
+                self.reference.note(|| Some(Note::Handler(*place)));
                 step.push(self.reference.apply(update, old.clone(), class.span)?);
             }
         }
@@ -432,7 +433,7 @@ impl Reference {
         }
         let mut bag = Vec::new();
         for args in choices {
-            self.note(|| Some(Note::Handler));
+            self.note(|| Some(Note::Handler(function.span)));
             let function = self.eval(function, &class.env)?;
             let made = self.apply_all(function, args, class.span)?.as_bag();
             let made = made.ok_or_else(|| self.ill_typed(class.span))?;

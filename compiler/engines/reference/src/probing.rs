@@ -32,8 +32,8 @@ pub struct Probes {
 /// A moment in the evaluation of an event. A value is `None` if it contains a function or a class.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Note {
-    /// A class applies one of its functions. The next such note ends that application.
-    Handler,
+    /// A class applies its function at a place. The next such note ends that application.
+    Handler(Span),
     /// A function has got all its arguments.
     Call(DefId, Vec<Option<Value>>),
     /// The innermost call returns a result.
@@ -252,7 +252,7 @@ impl Probing {
                 let states = states.collect::<Result<_, _>>()?;
                 let main = reference.main()?;
                 let instructions = here.class(&main, &here.past.order(), e)?;
-                reference.note(|| Some(Note::Handler));
+                reference.note(|| Some(Note::Handler(main.span)));
                 reference.note_sends(&instructions);
                 let notes = log.pages().take().expect("the event is being noted").notes;
                 here.main_halted(e + 1)?;

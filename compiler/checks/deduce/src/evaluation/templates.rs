@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use evc_base::Span;
+use evc_hir::ty::{Con, View};
 use evc_hir::{DefId, Expr, ExprKind};
 use evc_prove::Refusal;
 
@@ -63,7 +64,9 @@ impl<'h> Evaluator<'h> {
     }
 
     fn effect(&mut self, hook: &'h Hook<'h>) -> Option<Effect> {
-        if matches!(hook.cause, Cause::Call(function) if !self.has_one_type(function)) {
+        if let Cause::Call(function) = hook.cause
+            && (!self.has_one_type(function) || self.is_called_by_constant(function))
+        {
             return None;
         }
         let (args, _) = self.variables(&hook.params.args, &Env::default()).ok()?;
@@ -80,12 +83,26 @@ impl<'h> Evaluator<'h> {
         let mut choices = BTreeSet::new();
         for def in &hir.defs {
             def.body.each(&mut |part| {
-                if matches!(&part.kind, ExprKind::Global(id, types) if *id == function && !types.is_empty()) {
+                if let ExprKind::Global(id, types) = &part.kind
+                    && *id == function
+                    && !types.is_empty()
+                {
                     choices.extend(self.generics(part, &Env::default()).ok());
                 }
             });
         }
         choices.len() <= 1 && hir[function].body.under_lambdas().1 > 0
+    }
+
+    /// Whether a constant depends on a function. A run computes it once, but the theory at
+    /// each use.
+    fn is_called_by_constant(&self, function: DefId) -> bool {
+        let hir = self.hir;
+        hir.defs.iter().any(|def| {
+            def.body.under_lambdas().1 == 0
+                && !matches!(hir.types.view(def.scheme.ty), View::Con(Con::Class | Con::Prop, _))
+                && hir.definitions_in([&def.body]).contains(&function)
+        })
     }
 
     /// The contracts and loops that a run can check; `None` if a cut sends its messages at another

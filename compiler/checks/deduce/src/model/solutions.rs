@@ -8,7 +8,7 @@ use evc_runtime::Value;
 
 use super::values::{construct, elements, entries, int, select};
 use super::{Model, Tuples};
-use crate::sort::Kind;
+use crate::sort::{Kind, Sort};
 use crate::term::{Op, Term};
 
 /// A formula with the truth value that it should have.
@@ -49,7 +49,9 @@ impl Model<'_> {
             let wanted = Wanted { variable, part: variable, open: variables };
             Some((at, self.candidates(wanted, &[(formula, truth)])?))
         });
-        let is_guess = std::mem::replace(&mut self.has_partial_guard, outer) || guarded.is_none();
+        let is_guess = std::mem::replace(&mut self.has_partial_guard, outer)
+            || guarded.is_none()
+                && !(self.has_all_locations && *variables[0].sort() == Sort::loc());
         let (at, values) = guarded.unwrap_or_else(|| {
             // A fold sends its messages for any state, and so for each one that it has had.
             let sort = variables[0].sort();

@@ -153,7 +153,13 @@ pub(crate) fn samples(sort: &Sort, count: usize) -> BTreeSet<Value> {
 pub(crate) fn fits(sort: &Sort, value: &Value) -> bool {
     match (sort.kind(), value) {
         (Kind::Int, Value::Int(_)) | (Kind::Bool, Value::Bool(_)) => true,
-        (Kind::Atom, _) => *sort != Sort::loc() || matches!(value, Value::Loc(_)),
+        (Kind::Atom, _) => match sort.label() {
+            "Loc" => matches!(value, Value::Loc(_)),
+            "String" => matches!(value, Value::Str(_)),
+            "Tok" => matches!(value, Value::Tok(_)),
+            "Digest" => matches!(value, Value::Digest(_)),
+            _ => true,
+        },
         (Kind::List(element), Value::List(all)) | (Kind::Bag(element), Value::Bag(all)) => {
             all.iter().all(|it| fits(element, it))
         }

@@ -64,6 +64,9 @@ pub(super) struct Replay<'r> {
     kept: BTreeSet<(usize, Value)>,
     /// The indices of the hooks that have run in the event, with their arguments.
     fired: BTreeSet<(usize, Vec<Value>)>,
+    /// The calls of the event that have returned. The theory may not repeat one, so the history at
+    /// a repetition says nothing.
+    returned: BTreeSet<(DefId, Vec<Value>)>,
 }
 
 impl<'r> Replay<'r> {
@@ -79,6 +82,7 @@ impl<'r> Replay<'r> {
             signed: Vec::new(),
             kept: BTreeSet::new(),
             fired: BTreeSet::new(),
+            returned: BTreeSet::new(),
         };
         for loc in locations {
             let probing = Probing::at(&rules.reference, *loc);
@@ -147,7 +151,8 @@ impl<'r> Replay<'r> {
         is_authentic && (has_sender || is_input || self.universe.honest.is_some())
     }
 
-    /// Visits the parts of a value that have the signature of a node that does not lie, and a ghost.
+    /// Visits the parts of a value that have the signature of a node that does not lie, and a
+    /// ghost.
     fn each_signed(
         &self,
         sort: &Option<Sort>,
@@ -181,6 +186,7 @@ impl<'r> Replay<'r> {
         let Noted { notes, states, values } = noted.map_err(|_| Halt::Unknown)?;
         self.here = Value::Loc(loc);
         self.fired.clear();
+        self.returned.clear();
         self.set_states(loc, states)?;
         self.find_kept(loc, &notes);
         if let Some(id) = id {
@@ -190,11 +196,15 @@ impl<'r> Replay<'r> {
             }
         }
         self.observe(&values, false);
-        // A handler belongs to two classes, and its probe to a third.
-        let mut handlers: Vec<&[Note]> = Vec::new();
-        for notes in notes.split(|note| *note == Note::Handler) {
-            if !handlers.contains(&notes) {
-                handlers.push(notes);
+        // A handler belongs to two classes, and its probe to a third. These begin at one place.
+        let mut handlers = Vec::new();
+        for notes in notes.chunk_by(|_, next| !matches!(next, Note::Handler(_))) {
+            let (start, notes) = match notes {
+                [Note::Handler(place), rest @ ..] => (Some((place.file, place.start)), rest),
+                _ => (None, notes),
+            };
+            if !handlers.contains(&(start, notes)) {
+                handlers.push((start, notes));
                 self.follow(notes)?;
             }
         }
@@ -260,7 +270,7 @@ impl<'r> Replay<'r> {
         let mut calls: Vec<(DefId, Vec<Value>)> = Vec::new();
         for note in notes {
             match note {
-                Note::Handler => unreachable!("such a note ends a handler"),
+                Note::Handler(_) => unreachable!("such a note ends a handler"),
                 Note::Sign(signed) => self.signed.push(signed.clone()),
                 Note::Send(id, to, body) => {
                     let args = [Value::Loc(*to), body.clone()];
@@ -294,6 +304,7 @@ impl<'r> Replay<'r> {
                             from_ref(result),
                         )?;
                     }
+                    self.returned.insert((id, args));
                 }
                 Note::Fold { place, state, done } => {
                     let is_about =
@@ -320,7 +331,9 @@ impl<'r> Replay<'r> {
         args: &[Value],
         results: &[Option<Value>],
     ) -> Result<(), Halt> {
-        if !all_fit(&promise.args, args) {
+        if !all_fit(&promise.args, args)
+            || self.returned.contains(&(promise.function, args.to_vec()))
+        {
             return Ok(());
         }
         if promise.is_cut {

@@ -12,7 +12,9 @@ use evc_runtime::Value;
 
 use crate::evaluation::Evaluator;
 use crate::evaluation::templates::{Effect, Promise};
-use crate::outline::{self, Cause, Form, Outline, applies, definitions, is_in_proof, named};
+use crate::outline::{
+    self, Cause, Form, Outline, any_place, applies, constraints, is_in_proof, named,
+};
 use crate::sort::Sort;
 use crate::term::{Op, Term};
 use crate::theory::{Ghost, Node, Observed, Origin, Part, Theory};
@@ -70,8 +72,7 @@ impl Rules {
         } else {
             Outline::read(hir, sources).ok()?
         };
-        let mut evaluator =
-            Evaluator::new(outline, definitions(hir, sources).next()?.1.span).ok()?;
+        let mut evaluator = Evaluator::new(outline, any_place(hir, sources)?).ok()?;
         let lemmas = if is_plain {
             plain_lemmas(task, &mut evaluator)
         } else {
@@ -84,9 +85,8 @@ impl Rules {
             return None;
         }
 
-        let constraints = hir.params.iter().filter_map(|param| param.constraint.as_ref());
         let assumed = hir.assumptions.iter().filter(|it| is_plain || is_in_proof(sources, it.span));
-        let all = constraints.chain(assumed);
+        let all = constraints(hir).chain(assumed);
         let unstated =
             all.filter(|it| evaluator.add_assumption(it).is_err() && is_plain).cloned().collect();
 

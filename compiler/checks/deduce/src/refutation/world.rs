@@ -91,8 +91,6 @@ pub(super) struct Universe<'r> {
     pub(super) versions: Vec<Version>,
     /// The values that have occurred, in the order of their first occurrences.
     pub(super) seen: BTreeMap<Sort, Vec<Value>>,
-    /// Whether a variable without a finite guard takes all of them.
-    pub(super) tries_all: bool,
     /// The states that `value-at` reads.
     pub(super) states: Map<Loc, Vec<Value>>,
 }
@@ -192,8 +190,7 @@ impl Symbols for Universe<'_> {
             return seen.iter().cloned().collect();
         }
         // Half of them are the first values of the run, and half the latest.
-        let is_taken =
-            |at: &usize| self.tries_all || *at < SEEN_MAX / 2 || at + SEEN_MAX / 2 >= seen.len();
+        let is_taken = |at: &usize| *at < SEEN_MAX / 2 || at + SEEN_MAX / 2 >= seen.len();
         let mut guesses: BTreeSet<Value> =
             (0..seen.len()).filter(is_taken).map(|at| seen[at].clone()).collect();
         // The configuration gives a type parameter its type, so its values cannot be made up.

@@ -81,7 +81,8 @@ impl Simulation<'_> {
     }
 }
 
-/// The names of the claims that some simulated run violates, and of the lemmas that are false in one.
+/// The names of the claims that some simulated run violates, and of the lemmas that are false in
+/// one.
 fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> [BTreeSet<String>; 2] {
     let [first, hub, liar] = ["first", "hub", "liar"].map(Loc::new);
     let trusts_liar = case.is_signed && case.mistake == Some(Mistake::Invented);

@@ -169,6 +169,10 @@ guarantee sent\n";
     for (assumption, status) in [
         ("assert (adder = reader)", 2),
         ("assert (adder <> reader)", 3),
+        ("forall l : Loc. l = adder \\/ l <> adder", 3),
+        // No run can decide these.
+        ("exists k : Int. 2 * k = 3", 2),
+        ("forall a b c d e f : Int. a * b * c * d * e * f < 1000000", 2),
         ("forall e : Event. forall n : Int. add'base observes n @ e => n < 2", 2),
         ("forall e : Event. forall n : Int. add'base observes n @ e => n < 4", 3),
     ] {
@@ -179,6 +183,55 @@ guarantee sent\n";
         let Ended { status: found, out, err } = without_solver(&files, "prove p.evml --first");
         assert_eq!(found, Some(status), "{assumption}: {out}{err}");
     }
+}
+
+#[test]
+fn a_run_that_cannot_tell_the_history_makes_no_lemma_false() {
+    let counting = "let count (l : Loc) = ghost 0 ;;
+let counting = forall l : Loc. forall n old : Int. writes (grow n old) (count l = count l + 1) ;;";
+    let twin = "process Twin = \\slf. 0 on add slf n old = grow n old ;;\nclass Read";
+    let constant = "let three = grow 3 0 ;;\nprocess Adder";
+    for (edits, lemma) in [
+        (
+            [("class Read", twin), ("main Adder", "main (Adder || Twin)")],
+            "value-at Adder'state l > 0 /\\ value-at Twin'state l > 0 => count l >= 2",
+        ),
+        (
+            [("process Adder", constant), ("grow n old in", "three in")],
+            "value-at Adder'state l > 0 => count l >= 1",
+        ),
+    ] {
+        let files = adder(
+            "history",
+            &format!("{counting}\nlet it = forall l : Loc. {lemma} ;;\nguarantee it\n"),
+        );
+        edits.iter().for_each(|(old, new)| files.edit("evml", old, new));
+        let Ended { out, err, .. } = without_solver(&files, "prove p.evml");
+        assert!(err.contains("no SMT solver"), "{lemma}: {out}{err}");
+    }
+}
+
+#[test]
+fn wrong_options_are_reported_before_any_run() {
+    let files = adder("options", &CONTRACTS.replace("grown n => n >= 0", "grown n => n >= 4"));
+    for line in ["prove p.evml --first --config other.toml", "prove p.evml --check other"] {
+        let Ended { status, out, .. } = without_solver(&files, line);
+        assert_eq!((status, &*out), (Some(2), ""), "{line}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn liars_in_a_constraint_may_lie() {
+    if !has_solver() {
+        return;
+    }
+    let constraint = "parameter f : Int | (length [a | a in [adder], lies a] <= f)";
+    let files = adder(
+        "constraint",
+        &CONTRACTS.replace("import assert", &format!("import assert length\n{constraint}")),
+    );
+    assert!(files.text("prove p.evml --first", 3).contains("lemma read: not proved"));
 }
 
 #[test]
@@ -216,6 +269,7 @@ fn a_plain_proof_can_be_tried_in_parts() {
     expect![[r#"
         lemma elected_by_majority: not proved: it holds if the other lemmas do
         not proved
+        so far: no lemma was found false in 12 runs
         so far: lemma elected_by_majority: it holds if the other lemmas do
     "#]]
     .assert_eq(&files.text("prove p.evml --check elected_by_majority --alone --progress", 3));
@@ -230,6 +284,7 @@ fn a_plain_proof_can_be_tried_in_parts() {
         lemma elected_once: not proved: it may need `one_vote`
         guarantee election_safety: not proved: it may need `one_vote`
         not proved: 5 of 5 claims
+        so far: no runs: they need a configuration with all parameters, also those of the proof, and a lemma that they can check
         so far: lemma one_vote: the solver cannot show it on `ballot`
     "#]]
     .assert_eq(&lines.map(|line| line.to_owned() + "\n").collect::<String>());
