@@ -130,7 +130,7 @@ module.exports = grammar({
     data_definition: ($) =>
       seq("data", field("name", $.name), "=", $.constructor, repeat(seq("|", $.constructor))),
 
-    constructor: ($) => seq(field("name", $.name), "of", $._type),
+    constructor: ($) => seq(field("name", $.name), optional(seq("of", $._type))),
 
     abstract_type: ($) =>
       seq("abstype", field("name", $.name), "=", $._type, "with", $._bindings, ";;"),

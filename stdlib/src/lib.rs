@@ -22,6 +22,7 @@ pub const LIBRARY: &[(&str, &str)] = &[
     ("order.evml", include_str!("../evml/order.evml")),
     ("sort.evml", include_str!("../evml/sort.evml")),
     ("bag.evml", include_str!("../evml/bag.evml")),
+    ("collection.evml", include_str!("../evml/collection.evml")),
     ("signature.evml", include_str!("../evml/signature.evml")),
     ("class.evml", include_str!("../evml/class.evml")),
     ("logic.evml", include_str!("../evml/logic.evml")),

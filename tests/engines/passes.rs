@@ -7,5 +7,6 @@
 
 mod gains;
 mod runs;
+mod spellings;
 mod stepwise;
 mod subject;

@@ -221,6 +221,7 @@ const OUTSIDE: &[Code] = &[
     codes::BAD_CARRY,
     codes::FIRST_EVENT_PAST,
     codes::UPGRADE_REFUSED,
+    codes::DROPPED_STATE,
 ];
 
 #[test]

@@ -146,19 +146,41 @@ fn all_names_of_the_library_with_their_types() {
 /// The beginning of the manual's page on the library.
 const PAGE: &str = "# Library
 
-`import` makes a function of the library available, and `import type` a type. `evc doc NAME` prints its entry.
+A text can use each of these names, unless it declares that name itself. Only the files of EventML, which end in `.esh` or `.eml`, need
+`import` for a function and `import type` for a type. `evc doc NAME` prints an entry.
 [Manual](../README.md)
+
+Lists, bags, sets and maps each have a `size`, `fold`, `map`, `keep`, `any` and `all`, with their kind in front, as in `set-keep`. The
+collection is the last argument. A function that is applied to a binding of a map gets the key and the value.
 ";
+
+/// The names of EventML that have a successor in that style, each with the successor.
+const OLDER: [(&str, &str); 9] = [
+    ("imax", "max"),
+    ("imin", "min"),
+    ("length", "list-size"),
+    ("list_accum", "list-fold"),
+    ("map", "list-map"),
+    ("filter", "list-keep"),
+    ("bl-exists", "list-any"),
+    ("bag-accum", "bag-fold"),
+    ("bag-filter", "bag-keep"),
+];
 
 #[test]
 fn the_page_of_the_manual_is_made_from_the_library() {
     let mut page = PAGE.to_owned();
+    let mut older = "\n## Older names\n\nThese keep working.\n\n".to_owned();
     for file in evc_driver::doc::library().iter().filter(|file| !file.entries.is_empty()) {
         let _ = write!(page, "\n## {}\n\n", file.name.trim_end_matches(".evml"));
         for entry in &file.entries {
             let line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-            let _ = writeln!(page, "- `{}`\\\n  {}", line(&entry.text), line(&entry.doc));
+            let _ = match OLDER.iter().find(|(name, _)| entry.name == *name) {
+                Some((_, new)) => writeln!(older, "- `{}`: see `{new}`.", line(&entry.text)),
+                None => writeln!(page, "- `{}`\\\n  {}", line(&entry.text), line(&entry.doc)),
+            };
         }
     }
+    page += &older;
     expect_file!["../../stdlib/doc/reference/library.md"].assert_eq(&page);
 }

@@ -3,7 +3,7 @@
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
 use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
-use evc_reference::{Claim, Vacuity, Verdict};
+use evc_reference::{Claim, Reference, Vacuity, Verdict};
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
 use evc_sim::{Verdicts, assuming};
 
@@ -17,13 +17,24 @@ pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
             Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => palette.unsure,
         };
         let words = match verdict {
-            Verdict::Held(_) => format!("{verdict}{}", assuming(reference, claim)),
+            Verdict::Held(_) => {
+                format!("{verdict}{}{}", locality(reference, claim), assuming(reference, claim))
+            }
             _ => verdict.to_string(),
         };
         let kind = reference.kind(claim);
         format!("{kind} {}: {}\n", reference.name(claim), Palette::led(style, &words))
     };
     verdicts.iter().map(line).collect()
+}
+
+/// The words after `held` for a claim that compares no two nodes. Without them, a reader may take a
+/// `consistency` about leaders for the claim that there is only one.
+pub fn locality(reference: &Reference, claim: Claim) -> &'static str {
+    match reference.kind(claim) {
+        "invariant" | "ordering" | "consistency" => " at each node by itself",
+        _ => "",
+    }
 }
 
 /// A JSON object for each verdict.

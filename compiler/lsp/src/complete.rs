@@ -475,15 +475,18 @@ impl Scope<'_> {
     fn data(
         &self,
         name: &Name,
-        constructors: &[(Name, evc_syntax::ast::Type)],
+        constructors: &[(Name, Option<evc_syntax::ast::Type>)],
         found: &mut Vec<Proposal>,
     ) {
         found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
         for (constructor, ty) in constructors {
             let variant = &constructor.text;
-            let ty = self.analysis.sources.text(ty.span);
+            let ty = ty.as_ref().map(|ty| self.analysis.sources.text(ty.span));
+            let built =
+                ty.map_or_else(|| name.text.to_string(), |ty| format!("{ty} -> {}", name.text));
+            let ty = ty.unwrap_or("Unit");
             for (label, detail, kind) in [
-                (variant.to_string(), format!("{ty} -> {}", name.text), Kind::Constructor),
+                (variant.to_string(), built, Kind::Constructor),
                 (format!("is_{variant}"), format!("{} -> Bool", name.text), Kind::Function),
                 (format!("get_{variant}"), format!("{} -> {ty}", name.text), Kind::Function),
             ] {

@@ -90,9 +90,13 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
             found.push(named(name, "type", Sort::Type));
         }
         ItemKind::Data { name, constructors } => {
-            let inside = constructors
-                .iter()
-                .map(|(name, ty)| entry((name, ty.span), "constructor", Sort::Constructor));
+            let inside = constructors.iter().map(|(name, ty)| {
+                entry(
+                    (name, ty.as_ref().map_or(name.span, |ty| ty.span)),
+                    "constructor",
+                    Sort::Constructor,
+                )
+            });
             found.push(Entry { inside: inside.collect(), ..named(name, "data", Sort::Type) });
         }
         ItemKind::Message { direction, name, .. } => {

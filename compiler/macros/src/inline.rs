@@ -27,9 +27,16 @@ impl Inline {
     /// All tokens that stand for nothing in evml.
     pub fn read(tokens: TokenStream, position: fn(Span) -> Position) -> syn::Result<Self> {
         let text = Self { text: String::new(), ends: Vec::new() };
-        let processes = BTreeSet::new();
-        let mut writer =
-            Writer { inline: text, position, line: 1, is_open: false, processes, errors: None };
+        let mut writer = Writer {
+            inline: text,
+            position,
+            line: 1,
+            is_open: false,
+            processes: BTreeSet::new(),
+            is_importing: false,
+            imported: BTreeSet::new(),
+            errors: None,
+        };
         writer.stream(tokens);
         match writer.errors {
             Some(errors) => Err(errors),
@@ -63,6 +70,10 @@ struct Writer {
     is_open: bool,
     /// The names of the processes that have been declared.
     processes: BTreeSet<String>,
+    /// Whether the last name belongs to an `import`.
+    is_importing: bool,
+    /// The names of the imports so far.
+    imported: BTreeSet<String>,
     errors: Option<syn::Error>,
 }
 
@@ -206,8 +217,21 @@ impl Writer {
                 "a name in evml must begin with a letter; write `_` alone for an unused value",
             );
         } else {
-            self.write(spelling::to_evml(&text), name.span());
+            let spelled = self.spelled(&text);
+            self.write(spelled, name.span());
         }
+    }
+
+    /// The name of evml for the next name of Rust.
+    fn spelled<'n>(&mut self, rust: &'n str) -> &'n str {
+        let evml = spelling::to_evml(rust);
+        self.is_importing = rust == "import"
+            || self.is_importing && evc_driver::library_names().any(|name| name == evml);
+        if self.is_importing {
+            self.imported.insert(evml.to_owned());
+        }
+        let keeps_hyphen = || self.imported.contains(evml) || spelling::is_always_hyphenated(evml);
+        if evml != rust && keeps_hyphen() { evml } else { rust }
     }
 
     fn mark(&mut self, mark: &Punct, rest: &[TokenTree]) {

@@ -70,7 +70,8 @@ use expand::Call;
 /// | `` `a` `` | `tok!("a")` |
 /// | `/\`, `\/`, ` ``a b`` `, `''a` | `evml!(r"/\")`, `evml!(r"\/")`, … |
 ///
-/// `evml!("…")` stands for any text of evml. Names have no quotes in them.
+/// `evml!("…")` stands for any text of evml. Names have no quotes in them. The library's
+/// functions for all collections, such as `set_map`, need an `import` here.
 ///
 /// # Errors
 ///

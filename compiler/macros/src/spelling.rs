@@ -18,6 +18,15 @@ pub fn to_evml(name: &str) -> &str {
     HYPHENATED.get(name).copied().unwrap_or(name)
 }
 
+/// Whether a name of the library gets its hyphen without an `import`. The functions for all
+/// collections do not: they are newer than the macro, and a message that a program has called
+/// `set_map` must keep its header.
+pub fn is_always_hyphenated(name: &str) -> bool {
+    let files = evc_driver::library_files().iter();
+    let mut newer = files.filter(|(file, _)| *file == "collection.evml");
+    !newer.any(|(_, text)| text.contains(&format!("\nlet {name} ")))
+}
+
 /// The text of a finding, with the code between backticks translated to Rust's spelling.
 pub fn to_rust(words: &str) -> String {
     let words = quoted(words, "`` `", "` ``", ["`tok!(\"", "\")`"]);

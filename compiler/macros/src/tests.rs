@@ -146,18 +146,34 @@ fn tokens_become_items() {
 }
 
 #[test]
+fn a_newer_name_of_the_library_is_the_programs_own_unless_it_is_imported() {
+    let tokens = expanded(quote!(
+        specification ping
+        import length list_size
+        parameter server : Loc
+        input set_map : Loc
+        output pong : Int
+        let answer slf client = bag_map (pong::send client) {list_size [1]; length [2]};;
+        main (answer o (set_map::base)) @ {server}
+    ));
+    let text = tokens.to_string();
+    assert!(text.contains("\"set_map\"") && !text.contains("set-map"), "{text}");
+    assert!(has_struct(&items(tokens), "Node"));
+}
+
+#[test]
 fn errors_in_tokens_are_all_told() {
     let errors = errors(expanded(quote!(
         specification ping
         parameter server : Loc
         input ping : Loc
         output pong : Unti
-        let answer slf client = bag_map (fn x => pong::send client x) {()};;
+        let answer slf client = bag_mop (fn x => pong::send client x) {()};;
         main (answr o (ping::base)) @ {server}
     )));
     assert_eq!(errors.len(), 3, "{errors:?}");
     assert!(errors[0].contains("`Unti` [EV"), "{errors:?}");
-    assert!(errors[1].contains("`bag_map`"), "{errors:?}");
+    assert!(errors[1].contains("`bag_mop`"), "{errors:?}");
 }
 
 #[test]

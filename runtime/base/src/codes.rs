@@ -94,6 +94,8 @@ codes! {
     FIRST_EVENT_PAST = 317, "a new class for the first event, which never acts on an upgraded node";
     UPGRADE_REFUSED = 318, "a version that cannot take over from the version given with `--from`";
     BAD_DEADLINE = 319, "a deadline where its time has no meaning";
+    HIDDEN_CONSTRUCTOR = 320, "a variable that hides a constructor";
+    DROPPED_STATE = 321, "a process whose state is not kept";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";

@@ -174,6 +174,18 @@ impl<'t> Field<'t> {
         }
     }
 
+    /// The value as evml writes it, if it is an integer or a boolean.
+    pub(crate) fn as_literal(self) -> Option<String> {
+        match self.value {
+            DeValue::Integer(written) => {
+                let number = i64::from_str_radix(written.as_str(), written.radix()).ok()?;
+                Some(number.to_string().replace('-', "~"))
+            }
+            DeValue::Boolean(truth) => Some(truth.to_string()),
+            _ => None,
+        }
+    }
+
     /// The elements of the value, if it is an array.
     pub fn as_array(self) -> Option<Vec<Self>> {
         let element = |element: &'t Spanned<DeValue<'t>>| Self {

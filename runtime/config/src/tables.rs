@@ -151,7 +151,7 @@ impl Tables {
 
     fn parameters(&mut self, table: &Table<'_>) {
         for field in &table.fields {
-            let given = self.found.keep(expression(*field)).map_or(Given::Unread, Given::Any);
+            let given = self.found.keep(parameter(*field)).map_or(Given::Unread, Given::Any);
             self.document.parameters.push(Parameter { name: key(*field), given });
         }
     }
@@ -247,6 +247,16 @@ fn byzantine(field: Field<'_>) -> Read<Byzantine> {
     let text = expression(field);
     let text = text.map_err(|_| field.wrong_form("locations in quotes, or a number", help))?;
     Ok(Byzantine::read(text.as_str(), |start, end| text.place(start, end)))
+}
+
+/// The evml text for the value of a parameter: a string, or an integer or a boolean of TOML.
+fn parameter(field: Field<'_>) -> Read<Text> {
+    let Some(literal) = field.as_literal() else {
+        return field.text("an expression in quotes, an integer or a boolean");
+    };
+    let mut offsets = vec![field.span.start as usize; literal.len()];
+    offsets.push(field.span.end as usize);
+    Ok(Text::new(field.span.file, literal, offsets, field.span.start as usize))
 }
 
 /// The evml text in a TOML string.

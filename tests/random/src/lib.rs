@@ -27,5 +27,7 @@ pub use protocols::bare::bare;
 pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
-pub use specifications::{Size, near_copies, specification, specification_of, substitutions};
+pub use specifications::{
+    Size, Spelling, near_copies, specification, specification_in, specification_of, substitutions,
+};
 pub use values::{message, parameters, size};

@@ -4,8 +4,9 @@
 pub const PRELUDE: &[(&[&str], &str)] = &[
     (
         &["Shape", "Dot", "Line", "Some-of", "is_Dot", "is_Line", "get_Line", "get_Some-of"],
-        "data Shape = Dot of Unit | Line of Int * Loc | Some-of of Int List",
+        "data Shape = Dot | Line of Int * Loc | Some-of of Int List",
     ),
+    (&["Role", "Leader", "Follower", "Learner"], "data Role = Leader | Follower | Learner"),
     (
         &["Tree", "Leaf", "Fork", "is_Fork", "get_Leaf"],
         "data Tree = Leaf of Int | Fork of Tree * Tree",
@@ -29,9 +30,9 @@ pub const PRELUDE: &[(&[&str], &str)] = &[
     ),
     (&["alter"], "let alter g d (k : ''k) m = map-put k (g (map-get d k m)) m ;;"),
     (
-        &["take"],
-        "letrec take n xs = case xs of [] => [] \
-         of x . rest => if n <= 0 then [] else x . take (n - 1) rest ;;",
+        &["prefix"],
+        "letrec prefix n xs = case xs of [] => [] \
+         of x . rest => if n <= 0 then [] else x . prefix (n - 1) rest ;;",
     ),
     (
         &["reversed-onto"],

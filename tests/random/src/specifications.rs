@@ -27,6 +27,7 @@ mod near_copies;
 mod numbers;
 mod observations;
 mod scope;
+mod spellings;
 mod substitutions;
 mod tail_calls;
 
@@ -45,6 +46,15 @@ pub enum Size {
     Large,
 }
 
+/// The way to write the forms that have two spellings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Spelling {
+    /// No imports, `-1`, `Leader`, and branches of a handler that give only what changes.
+    Short,
+    /// Imports, `~1`, `Leader ()`, and branches that all give a state and messages.
+    Long,
+}
+
 /// The text of a small specification, well typed.
 pub fn specification(rng: &mut Rng) -> String {
     specification_of(Size::Small, rng)
@@ -53,6 +63,11 @@ pub fn specification(rng: &mut Rng) -> String {
 /// The text of a specification of a size, well typed.
 pub fn specification_of(size: Size, rng: &mut Rng) -> String {
     Writer::new(size, rng).specification(size)
+}
+
+/// Like [`specification`], in a given spelling. The spelling changes no random choice.
+pub fn specification_in(spelling: Spelling, rng: &mut Rng) -> String {
+    Writer { spelling, ..Writer::new(Size::Small, rng) }.specification(Size::Small)
 }
 
 /// The text of a small specification whose functions, classes and processes have near copies,
@@ -74,6 +89,7 @@ const LOOPS_MAX: u32 = 2;
 struct Writer<'r> {
     rng: &'r mut Rng,
     mixture: Mixture,
+    spelling: Spelling,
     scope: Vec<Known>,
     /// The number of entries at the start of the scope whose accumulators are visible.
     readable: usize,
@@ -161,6 +177,7 @@ impl<'r> Writer<'r> {
     fn new(size: Size, rng: &'r mut Rng) -> Self {
         Self {
             mixture: Mixture::new(size, rng),
+            spelling: if rng.below(2) == 0 { Spelling::Short } else { Spelling::Long },
             rng,
             scope: Vec::new(),
             readable: 0,

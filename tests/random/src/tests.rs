@@ -15,7 +15,7 @@ use crate::signatures::SIGNATURES;
 use crate::specification;
 
 /// The number of specifications in the sample.
-const SAMPLE: u64 = 1000;
+const SAMPLE: u64 = 1700;
 
 /// The functions and forms that random specifications do not use, with the reason.
 const EXCEPTIONS: &[(&str, &str)] = &[

@@ -41,6 +41,8 @@ pub enum Ty {
 pub enum Declared {
     /// A data type.
     Shape,
+    /// A data type whose constructors have no arguments. It has equality.
+    Role,
     /// A recursive data type.
     Tree,
     /// An abstract type.
@@ -67,11 +69,12 @@ pub struct Variable {
 pub type Substitution = BTreeMap<Variable, Ty>;
 
 impl Declared {
-    pub const ALL: [Self; 4] = [Self::Shape, Self::Tree, Self::Stamp, Self::Item];
+    pub const ALL: [Self; 5] = [Self::Shape, Self::Role, Self::Tree, Self::Stamp, Self::Item];
 
     pub fn name(self) -> &'static str {
         match self {
             Self::Shape => "Shape",
+            Self::Role => "Role",
             Self::Tree => "Tree",
             Self::Stamp => "Stamp",
             Self::Item => "Item",
@@ -85,6 +88,7 @@ impl Declared {
             Self::Shape => {
                 vec![("Dot", Ty::Unit), ("Line", Ty::Int.and(Ty::Loc)), ("Some-of", Ty::Int.list())]
             }
+            Self::Role => ["Leader", "Follower", "Learner"].map(|name| (name, Ty::Unit)).into(),
             Self::Tree => vec![("Leaf", Ty::Int), ("Fork", tree.clone().and(tree))],
             Self::Stamp | Self::Item => Vec::new(),
         }
@@ -160,7 +164,10 @@ impl Ty {
     /// Whether `=` is defined on it.
     pub fn has_equality(&self) -> bool {
         self.is_data()
-            && !self.has(&mut |part| matches!(part, Self::Declared(_) | Self::Real | Self::Msg))
+            && !self.has(&mut |part| match part {
+                Self::Declared(declared) => *declared != Declared::Role,
+                _ => matches!(part, Self::Real | Self::Msg),
+            })
     }
 
     /// Whether the size of its values has a bound.

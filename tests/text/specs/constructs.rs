@@ -189,7 +189,7 @@ impl Constructs {
                 self.ty(ty);
             }
             ItemKind::Data { constructors, .. } => {
-                self.types(constructors.iter().map(|(_, ty)| ty));
+                self.types(constructors.iter().filter_map(|(_, ty)| ty.as_ref()));
             }
             ItemKind::Variable { ty, .. } => self.ty(ty),
             ItemKind::Message { header, ty, .. } => {

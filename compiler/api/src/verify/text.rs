@@ -14,6 +14,7 @@ use super::explanation::steps;
 use super::mixed;
 use crate::answer::Answer;
 use crate::style::Style;
+use crate::verdicts::locality;
 
 /// The number of states above which it is worth saying that a search uses no symmetry.
 const SYMMETRY_STATES: u64 = 1_000;
@@ -45,6 +46,9 @@ impl Case {
                 _ => palette.unsure,
             };
             let mut words = verdict_words(status);
+            if matches!(status, Status::Held(_)) {
+                words.push_str(locality(&self.reference, *claim));
+            }
             if matches!(status, Status::Held(_) | Status::Vacuous(_) | Status::Covered) {
                 words.push_str(&assuming(&self.reference, *claim));
             }

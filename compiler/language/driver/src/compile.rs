@@ -10,16 +10,16 @@ use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 use crate::include::{self, Included};
-use crate::library;
 use crate::loader::{LoadError, Loader};
 use crate::proof::Reader;
+use crate::{dropped, library};
 
 /// Loads, parses and analyses a specification with all that it includes.
 ///
 /// # Errors
 /// If the text cannot be loaded. An included text that cannot be loaded is a diagnostic.
 pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, None, |first, programs| library::needed(first, programs.into_iter()))
+    analyse_with(loader, path, None, needed)
 }
 
 /// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
@@ -34,9 +34,7 @@ pub fn analyse_with_proof(
     text: &str,
 ) -> Result<Analysis, LoadError> {
     let proof = Source { name, text };
-    analyse_with(loader, path, Some(proof), |first, programs| {
-        library::needed(first, programs.into_iter())
-    })
+    analyse_with(loader, path, Some(proof), needed)
 }
 
 /// Like [`analyse`], but also for a proof file, which is analysed with the specification beside it.
@@ -64,7 +62,7 @@ pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadErr
 /// # Errors
 /// As [`analyse`].
 pub fn analyse_with_whole_library(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, None, |first, _| library::whole(first))
+    analyse_with(loader, path, None, |first, _, _| library::whole(first))
 }
 
 /// A text that is not loaded.
@@ -73,11 +71,15 @@ struct Source<'s> {
     text: &'s str,
 }
 
+fn needed(first: FileId, programs: &[&Program], more: &[&'static str]) -> library::Part {
+    library::needed(first, programs.iter().copied(), more)
+}
+
 fn analyse_with(
     loader: &dyn Loader,
     path: &str,
     proof: Option<Source<'_>>,
-    library: impl FnOnce(FileId, Vec<&Program>) -> library::Part,
+    library: fn(FileId, &[&Program], &[&'static str]) -> library::Part,
 ) -> Result<Analysis, LoadError> {
     let text = loader.load(path)?;
     let mut sources = SourceMap::new();
@@ -91,11 +93,23 @@ fn analyse_with(
         reader.append(proof, &mut program, file);
     }
     let Reader { proofs, .. } = reader;
+    let spared = included.spare_imports(&sources, [file]);
     let mut diagnostics = included.diagnostics;
     let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proofs);
-    let library = library(first, programs.collect());
-    let others = Others { library: library.as_library(), includes: &included.texts };
-    let (hir, found) = evc_sema::analyse_with(&program, others);
+    let programs: Vec<&Program> = programs.collect();
+    let analysed = |more: &[&'static str]| {
+        let library = library(first, &programs, more);
+        let others = Others { library: library.as_library(), includes: &included.texts };
+        evc_sema::analyse_with(&program, others)
+    };
+    let (mut hir, mut found) = analysed(&[]);
+    if found.iter().any(Diagnostic::is_error) {
+        let mentioned = |file: &FileId| library::mentioned(&sources.source(*file).text);
+        let more: Vec<&str> = spared.iter().flat_map(mentioned).collect();
+        if !more.is_empty() {
+            (hir, found) = analysed(&more);
+        }
+    }
     diagnostics.extend(found);
     if !diagnostics.iter().any(Diagnostic::is_error) {
         diagnostics.extend(evc_sema::wf::check(&program, &hir));
@@ -111,7 +125,9 @@ fn analyse_with(
 pub fn check(analysis: &Analysis) -> Vec<Diagnostic> {
     let mut found = analysis.diagnostics.clone();
     if analysis.is_sound() && analysis.program.main.is_some() {
-        let lowering = lower(analysis).err().into_iter().flatten();
+        let lowered = lower(analysis);
+        found.extend(lowered.iter().flat_map(|system| dropped::check(&analysis.hir, system)));
+        let lowering = lowered.err().into_iter().flatten();
         let lowering = lowering.filter(|finding| finding.code != codes::CANNOT_RUN);
         found.extend(lowering.map(|finding| match finding.code {
             codes::NOT_YET => {

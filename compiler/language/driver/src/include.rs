@@ -1,6 +1,6 @@
 //! Finding and reading the texts that a specification includes.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
 
 use evc_base::{Diagnostic, FileId, Label, SourceMap, Span, codes};
@@ -10,6 +10,7 @@ use evc_stdlib::BLOCKS;
 use evc_syntax::ast::{self, ItemKind, Program};
 use evc_syntax::{Fields, format_including, parse_including, tight_cons};
 
+use crate::library;
 use crate::loader::{Loader, normalized};
 
 /// The extensions that are tried for an included file, in order.
@@ -29,6 +30,22 @@ pub struct Included {
     pub fields: Fields,
     /// The parser's diagnostics for them, and for the specification.
     pub diagnostics: Vec<Diagnostic>,
+}
+
+impl Included {
+    /// Lets the included texts and some others use the library without imports, except those of
+    /// EventML. Returns the texts that may.
+    pub fn spare_imports(
+        &mut self,
+        sources: &SourceMap,
+        others: impl IntoIterator<Item = FileId>,
+    ) -> BTreeSet<FileId> {
+        let mut spared: BTreeSet<_> =
+            others.into_iter().chain(self.files.iter().copied()).collect();
+        spared.retain(|file| library::needs_no_imports(&sources.source(*file).name));
+        spared.iter().for_each(|file| self.texts.spare_imports(*file));
+        spared
+    }
 }
 
 /// Parses a file, and all that it includes or refines.

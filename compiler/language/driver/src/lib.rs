@@ -8,6 +8,7 @@
 pub mod compile;
 pub mod config;
 pub mod doc;
+mod dropped;
 pub mod dump;
 pub mod explain;
 mod files;

@@ -3,7 +3,8 @@
 //! Parsing the whole library takes longer than parsing a small program. So the library is only
 //! split into declarations, each with the names that it mentions. Only the imported declarations
 //! are parsed, with everything that they mention in turn. Of the others, only the names are known,
-//! for hints.
+//! for hints. If a text uses a name without importing it, the names that it mentions count as
+//! imported. So a text with all its imports has the same tree however large the library grows.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -78,9 +79,27 @@ pub fn whole(first: FileId) -> Part {
     Part { files, other_values: Vec::new(), other_types: Vec::new() }
 }
 
-/// The part of the library that some programs need. Its files were added from `first` on.
-pub fn needed<'p>(first: FileId, programs: impl Iterator<Item = &'p Program>) -> Part {
-    let needed = OUTLINE.needed(programs);
+/// Whether the text with a name sees the library without imports. Those of EventML do not.
+pub fn needs_no_imports(name: &str) -> bool {
+    !name.ends_with(".esh") && !name.ends_with(".eml")
+}
+
+/// The names of the library that occur in a text.
+pub fn mentioned(text: &str) -> impl Iterator<Item = &'static str> {
+    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+    let words =
+        tokens.into_iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize));
+    words.filter_map(|word| Some(*OUTLINE.named.get_key_value(word)?.0))
+}
+
+/// The part of the library that some programs import, with some `more` names. Its files were added
+/// from `first` on.
+pub fn needed<'p>(
+    first: FileId,
+    programs: impl Iterator<Item = &'p Program>,
+    more: &[&'static str],
+) -> Part {
+    let needed = OUTLINE.needed(programs, more);
     let mut texts: BTreeMap<usize, String> = BTreeMap::new();
     let mut other_values = Vec::new();
     let mut other_types = Vec::new();
@@ -122,7 +141,11 @@ impl Outline {
 
     /// The declarations that the programs import or the language itself uses, with everything that
     /// they depend on.
-    fn needed<'p>(&self, programs: impl Iterator<Item = &'p Program>) -> BTreeSet<usize> {
+    fn needed<'p>(
+        &self,
+        programs: impl Iterator<Item = &'p Program>,
+        more: &[&'static str],
+    ) -> BTreeSet<usize> {
         let items = programs.flat_map(|program| &program.items);
         let imported = items.flat_map(|item| match &item.kind {
             ItemKind::Import(names) | ItemKind::ImportType(names) => {
@@ -133,7 +156,7 @@ impl Outline {
             ItemKind::MapParameter { .. } => vec!["ordered-map"],
             _ => Vec::new(),
         });
-        let roots = imported.chain(evc_sema::USED_BY_THE_LANGUAGE.iter().copied());
+        let roots = imported.chain(evc_sema::USED_BY_THE_LANGUAGE.iter().chain(more).copied());
         let mut left: Vec<usize> = roots.filter_map(|name| self.named.get(name)).copied().collect();
         let mut needed = BTreeSet::new();
         while let Some(at) = left.pop() {

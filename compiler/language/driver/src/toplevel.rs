@@ -355,7 +355,10 @@ impl<'l> Toplevel<'l> {
         asked: Option<Asked<'_>>,
     ) -> (Continued, Vec<Diagnostic>) {
         let all = Program { items: [&self.program.items, items].concat(), ..self.program.clone() };
-        let included = include::load(self.loader, sources, &all);
+        let mut included = include::load(self.loader, sources, &all);
+        let own = all.items.iter().chain(&all.properties).map(|item| item.span.file);
+        let main = all.main.iter().map(|main| main.span.file);
+        included.spare_imports(sources, own.chain(main).chain([file]));
         let others = Others { library: self.library.as_library(), includes: &included.texts };
         let types = &self.types[..];
         let locations = &self.locations[..];

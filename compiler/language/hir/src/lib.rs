@@ -320,6 +320,8 @@ pub struct Constructor {
     pub name: SmolStr,
     /// The type of its argument.
     pub ty: TyId,
+    /// Whether it is declared without `of`. Its argument is then `()`, which a text may leave out.
+    pub is_constant: bool,
     /// Where its name is declared.
     pub span: Span,
 }

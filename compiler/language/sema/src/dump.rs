@@ -96,8 +96,10 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
             format!("constant {applied}, {} : Type * {ty}", decider.name)
         }
         TypeDefKind::Data(constructors) => {
-            let of =
-                |c: &crate::hir::Constructor| format!("{} of {}", c.name, hir.types.show(c.ty));
+            let of = |c: &crate::hir::Constructor| match c.is_constant {
+                true => c.name.to_string(),
+                false => format!("{} of {}", c.name, hir.types.show(c.ty)),
+            };
             let constructors: Vec<_> = constructors.iter().map(of).collect();
             format!("data {name} = {}", constructors.join(" | "))
         }

@@ -355,6 +355,9 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
                 TypeDefKind::Data(constructors) => constructors.get(*index as usize),
                 _ => None,
             };
+            if let Some(constant) = name.filter(|constructor| constructor.is_constant) {
+                return constant.name.to_string();
+            }
             let name = name.map_or("_", |constructor| constructor.name.as_str());
             (format!("{name} {}", part(0, Precedence::Argument)), Precedence::Operand)
         }

@@ -7,6 +7,7 @@
 mod action;
 mod argument;
 mod arms;
+mod branches;
 mod build;
 mod carry;
 mod case;
@@ -150,6 +151,10 @@ struct Infer {
     unsound: Unsound,
     /// Uses of names whose type comes from a `variable` declaration, with its place.
     declared_uses: BTreeMap<Span, Span>,
+    /// Whether `none` is the library's constructor in the current arm, also without an import.
+    matches_options: bool,
+    /// The handlers whose branches give different parts.
+    branches: branches::Branches,
     /// The state of earlier declarations that properties need.
     properties: property::Context,
 }
@@ -157,7 +162,7 @@ struct Infer {
 /// The other texts to which a program may refer.
 #[derive(Clone, Copy, Debug)]
 pub struct Others<'a> {
-    /// The library. Only what a program imports is in scope.
+    /// The library. Only what a program imports is in scope, unless it is spared the imports.
     pub library: Library<'a>,
     /// The files of the `include` declarations of the program and of its includes.
     pub includes: &'a Includes,
@@ -179,6 +184,8 @@ pub struct Library<'a> {
 pub struct Includes {
     files: BTreeMap<FileId, Arc<ast::Program>>,
     named: BTreeMap<(FileId, SmolStr), Result<FileId, NotIncluded>>,
+    /// The texts that see the library without imports.
+    without_imports: BTreeSet<FileId>,
 }
 
 /// Why an included file cannot be used.
@@ -196,6 +203,11 @@ impl Includes {
     /// Records the file to which `include name` refers in the file `by`.
     pub fn name(&mut self, by: FileId, name: SmolStr, file: Result<FileId, NotIncluded>) {
         self.named.insert((by, name), file);
+    }
+
+    /// Lets a text use the library without imports.
+    pub fn spare_imports(&mut self, file: FileId) {
+        self.without_imports.insert(file);
     }
 
     /// Adds the tree of a file.
@@ -238,7 +250,17 @@ pub fn analyse_with(program: &ast::Program, others: Others<'_>) -> (Hir, Vec<Dia
 impl Infer {
     /// The state after the last declaration of a program.
     fn program(program: &ast::Program, others: Others<'_>) -> Self {
+        let first = Self::pass(program, others, BTreeSet::new());
+        match first.branches.mixed.is_empty() {
+            true => first,
+            false => Self::pass(program, others, first.branches.mixed),
+        }
+    }
+
+    /// One pass over a program. `mixed` has the handlers whose branches are known to differ.
+    fn pass(program: &ast::Program, others: Others<'_>, mixed: BTreeSet<Span>) -> Self {
         let mut infer = Self { includes: others.includes.clone(), ..Self::default() };
+        infer.branches.mixed = mixed;
         infer.read_library(others.library);
         prelude::populate(&mut infer.scope);
         let name = program.name.as_ref();

@@ -153,7 +153,7 @@ impl Builder {
     }
 
     fn integer(&mut self, l: u32, text: &str, r: u32) -> i64 {
-        let (sign, digits) = match text.strip_prefix('~') {
+        let (sign, digits) = match text.strip_prefix(['~', '-']) {
             Some(digits) => ("-", digits),
             None => ("", text),
         };

@@ -145,8 +145,8 @@ pub enum ItemKind {
     Data {
         /// The type.
         name: Name,
-        /// Its constructors, each with its argument type.
-        constructors: Vec<(Name, Type)>,
+        /// Its constructors, each with the type of its argument if it has one.
+        constructors: Vec<(Name, Option<Type>)>,
     },
     /// `variable x y : T`
     Variable {

@@ -166,7 +166,7 @@ fn item_kind(kind: &ItemKind) -> Node {
         }
         ItemKind::TypeAlias { vars, name, ty } => type_declaration("type", vars, name, None, ty),
         ItemKind::Data { name, constructors } => {
-            let cases = constructors.iter().map(|(c, t)| list(c.text.as_str(), [ty(t)]));
+            let cases = constructors.iter().map(|(c, t)| list(c.text.as_str(), t.iter().map(ty)));
             list("data", std::iter::once(leaf(name)).chain(cases))
         }
         ItemKind::Variable { names, ty: t } => {

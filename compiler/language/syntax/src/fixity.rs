@@ -181,7 +181,7 @@ impl<'d> Grouper<'d> {
                 choices.for_each(|(_, types)| self.types(types));
             }
             ItemKind::Data { constructors, .. } => {
-                constructors.iter_mut().for_each(|(_, ty)| self.ty(ty));
+                constructors.iter_mut().flat_map(|(_, ty)| ty).for_each(|ty| self.ty(ty));
             }
             ItemKind::Message { header, ty, .. } => {
                 header.iter_mut().for_each(|e| self.expr(e));

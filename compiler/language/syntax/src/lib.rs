@@ -3,10 +3,11 @@
 //! [`parse`] turns a text into a [`Program`](ast::Program) and diagnostics; it never panics and
 //! never stops at the first error. Reading order: [`ast`] is the result; `token` and `lexer` split
 //! the text (`literal` handles escapes; `contextual` finds words that are not always reserved,
-//! `reading` the signs of records); `nesting` limits the height of trees; `grammar.lalrpop` defines
-//! the language; `actions` constructs the tree; [`fixity`] groups infix operators; `parser` calls
-//! these and recovers from errors; `traps` and `expected` word the errors; `dump` prints trees for
-//! tests. [`format()`] and [`print()`] convert a tree to text, [`Fragments`] parts of one.
+//! `reading` the signs of records, `relaxed` the spellings that EventML lacks); `nesting` limits
+//! the height of trees; `grammar.lalrpop` defines the language; `actions` constructs the tree;
+//! [`fixity`] groups infix operators; `parser` calls these and recovers from errors; `traps` and
+//! `expected` word the errors; `dump` prints trees for tests. [`format()`] and [`print()`] convert
+//! a tree to text, [`Fragments`] parts of one.
 
 #![allow(
     clippy::large_enum_variant,
@@ -26,6 +27,7 @@ mod parser;
 pub mod parts;
 mod printer;
 mod reading;
+mod relaxed;
 #[cfg(test)]
 mod tests;
 mod token;

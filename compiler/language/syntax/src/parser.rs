@@ -21,6 +21,7 @@ use crate::lexer::{self, Spanned};
 use crate::nesting;
 use crate::parts;
 use crate::reading::{Fields, Names, Reading, settle};
+use crate::relaxed;
 use crate::token::Token;
 use crate::traps::{self, Failure, Scene};
 pub use entry::{Entry, is_unfinished, parse_entries};
@@ -146,7 +147,9 @@ enum Kind {
     Program,
     /// Declarations in which the words of `contextual` are names.
     Names,
-    /// An expression or a type.
+    /// An expression at the prompt.
+    Entry,
+    /// An expression or a type in a configuration.
     Fragment,
 }
 
@@ -194,6 +197,11 @@ impl<'s> Session<'s> {
         let mut builder = Builder::new(file, offset);
         let (mut tokens, mut diagnostics) = lexer::lex(file, text, offset);
         traps::habits::break_off(file, offset, text, &mut tokens, &mut diagnostics);
+        reading.name_fields(text, &mut tokens);
+        // A node reads the fragments in a configuration itself, and knows only `~1`.
+        if kind != Kind::Fragment {
+            relaxed::join_signs(text, &mut tokens);
+        }
         if kind == Kind::Program {
             contextual::reserve(text, &mut tokens);
         }
@@ -276,7 +284,8 @@ impl<'s> Session<'s> {
     }
 
     /// Recovers from a failure. Returns the token at which to continue. It lies after `from`,
-    /// unless a token was removed or the rules for declarations after `main` were relaxed.
+    /// unless a token was removed or inserted, or the rules for declarations after `main` were
+    /// relaxed.
     fn recover(&mut self, from: usize, failure: &Failure) -> usize {
         let at = failure.at;
         let mut begin = self.declaration_start(from, at);
@@ -288,6 +297,9 @@ impl<'s> Session<'s> {
         }
         if found == Some(Token::Doc("")) && begin < at && !self.declaration_follows(at) {
             self.misplaced_doc(at);
+            return begin;
+        }
+        if found == Some(Token::Let) && self.missing_in(begin, failure) {
             return begin;
         }
         if let Some(message) = self.swallowed_message(begin, at)
@@ -511,6 +523,22 @@ impl<'s> Session<'s> {
             let error = Diagnostic::error(codes::SYNTAX, span, message);
             self.builder.settle(error.help("begin it with `(* ` instead of `(**`"));
         }
+    }
+
+    /// Reports a missing `in` before an indented `let`, and inserts it, so that the other errors of
+    /// the declaration are found too. Returns whether it did.
+    fn missing_in(&mut self, begin: usize, failure: &Failure) -> bool {
+        let at = failure.at;
+        let is_expected = failure.expected.iter().any(|terminal| terminal == "\"in\"");
+        if at <= begin || !is_expected || self.begins_line(at) {
+            return false;
+        }
+        // The declaration will be parsed again, which repeats its diagnostics.
+        self.builder.diagnostics.truncate(self.builder.settled);
+        self.report(begin..begin, failure);
+        let end = self.tokens.get(at - 1).expect("a token comes before the `let`").2;
+        self.tokens.insert(at, (end, Token::In, end));
+        true
     }
 
     fn missing_terminator(&mut self, begin: usize, at: usize) {

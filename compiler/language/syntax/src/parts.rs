@@ -347,10 +347,10 @@ fn in_overloads<'t>(overloads: &'t Overloads, visit: &mut dyn FnMut(Part<'t>)) {
     overloads.choices.iter().flat_map(|(_, types)| types).for_each(|ty| visit(Part::Type(ty)));
 }
 
-fn in_constructors<'t>(constructors: &'t [(Name, Type)], visit: &mut dyn FnMut(Part<'t>)) {
+fn in_constructors<'t>(constructors: &'t [(Name, Option<Type>)], visit: &mut dyn FnMut(Part<'t>)) {
     for (name, ty) in constructors {
         visit(Part::Name(name));
-        visit(Part::Type(ty));
+        ty.iter().for_each(|ty| visit(Part::Type(ty)));
     }
 }
 

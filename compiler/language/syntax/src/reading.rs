@@ -13,6 +13,7 @@ use smol_str::SmolStr;
 use crate::ast::{Expr, ExprKind, Item, ItemKind, Pattern, PatternKind, Program, Type, TypeKind};
 use crate::lexer::Spanned;
 use crate::parts::Part;
+use crate::relaxed;
 use crate::token::Token;
 
 /// The predefined names that can begin a list.
@@ -128,6 +129,14 @@ impl<'n> Reading<'n> {
     /// The reading of a text that adds nothing to these names.
     pub(crate) fn of(names: &'n Names) -> Self {
         Self { is_becomes_reserved: !names.bound.contains(":="), names: Some(names) }
+    }
+
+    /// Turns the reserved words that name fields into names.
+    pub(crate) fn name_fields<'s>(self, text: &'s str, tokens: &mut [Spanned<'s>]) {
+        if self.is_becomes_reserved {
+            let is_field = |word: &str| self.names.is_some_and(|names| names.fields.contains(word));
+            relaxed::name_fields(text, tokens, &is_field);
+        }
     }
 
     /// Replaces each `:=` that follows the name of a field in braces.

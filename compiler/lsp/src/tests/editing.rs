@@ -100,15 +100,21 @@ fn signatures_follow_the_arguments() {
 
 /// The text after applying the only fix of its first diagnostic, and the fix's title.
 fn fixed(editor: &mut Editor, text: &str) -> (String, String) {
-    let found = editor.open(text);
+    fixed_at(editor, URI, text)
+}
+
+/// Like [`fixed`], for a text with another address.
+fn fixed_at(editor: &mut Editor, uri: &str, text: &str) -> (String, String) {
+    editor.open_at(uri, text);
+    let found = editor.told("textDocument/publishDiagnostics");
     let range = found["diagnostics"][0]["range"].clone();
     let context = json!({ "diagnostics": [] });
-    let params = json!({ "textDocument": { "uri": URI }, "range": range, "context": context });
+    let params = json!({ "textDocument": { "uri": uri }, "range": range, "context": context });
     let actions = editor.answer("textDocument/codeAction", params);
     let action = &actions[0];
     let title = action["title"].as_str().unwrap_or_else(|| panic!("{text}: {found}")).to_owned();
     assert_eq!(action["diagnostics"][0]["code"], found["diagnostics"][0]["code"]);
-    (edited(text, &action["edit"]["changes"][URI]), title)
+    (edited(text, &action["edit"]["changes"][uri]), title)
 }
 
 #[test]
@@ -117,16 +123,6 @@ fn findings_with_one_way_out_are_mended() {
     for (wrong, right, title) in [
         ("let a = 1\nlet b = a ;;", "let a = 1 ;;\nlet b = a ;;", "Insert `;;`"),
         ("let abc = 1 ;;\nlet b = abd ;;", "let abc = 1 ;;\nlet b = abc ;;", "Replace with `abc`"),
-        (
-            "let f x = bag-map x ;;",
-            "import bag-map\n\nlet f x = bag-map x ;;",
-            "Add `import bag-map`",
-        ),
-        (
-            "specification s\nimport length\nlet f x = bag-map x ;;",
-            "specification s\nimport length bag-map\nlet f x = bag-map x ;;",
-            "Add `import bag-map`",
-        ),
         ("let f x = [x, 2] ;;", "let f x = [x; 2] ;;", "Replace with `;`"),
         ("let f x = x == 1 ;;", "let f x = x = 1 ;;", "Replace with `=`"),
         ("let f x = (x + 1 ;;", "let f x = (x + 1) ;;", "Insert `)`"),
@@ -154,6 +150,21 @@ fn findings_with_one_way_out_are_mended() {
     ] {
         let (changed, did) = fixed(&mut editor, wrong);
         assert_eq!((changed.as_str(), did.as_str()), (right, title));
+    }
+    editor.leave();
+}
+
+#[test]
+fn a_missing_import_is_added_to_a_file_of_eventml() {
+    let mut editor = Editor::ready(&["utf-8"]);
+    let uri = URI.replace(".evml", ".esh");
+    for (head, right) in [
+        ("", "import bag-map\n\n"),
+        ("specification s\nimport length\n", "specification s\nimport length bag-map\n"),
+    ] {
+        let text = |head: &str| format!("{head}let f x = bag-map x ;;");
+        let expected = (text(right), "Add `import bag-map`".to_owned());
+        assert_eq!(fixed_at(&mut editor, &uri, &text(head)), expected);
     }
     editor.leave();
 }

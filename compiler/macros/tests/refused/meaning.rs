@@ -11,7 +11,7 @@ mod counter {
 
         class Sum = State(fn slf => 0, fn slf => fn n => fn sum => sum + m, add::base);;
         let tell slf sum = {total::send client (sum, slf)};;
-        let clients = bag_map fst {(client, node)};;
+        let clients = bag_mop fst {(client, node)};;
         let positive n =
             if n > 0 then true
             else n;;

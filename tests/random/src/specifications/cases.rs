@@ -70,9 +70,13 @@ impl<'r> Writer<'r> {
                 [self.constructed("inl", left, depth), self.constructed("inr", right, depth)]
                     .concat()
             }
-            Ty::Declared(data @ (Declared::Shape | Declared::Tree)) => {
+            Ty::Declared(data @ (Declared::Shape | Declared::Role | Declared::Tree)) => {
                 let constructors = data.constructors().into_iter().rev();
-                constructors.flat_map(|(name, of)| self.constructed(name, &of, depth)).collect()
+                let arms = constructors.flat_map(|(name, of)| match of {
+                    Ty::Unit => vec![Arm::new(&self.constant_constructor(name), &[])],
+                    _ => self.constructed(name, &of, depth),
+                });
+                arms.collect()
             }
             Ty::Pair(first, second) => {
                 let firsts = self.partition(first, depth - 1);

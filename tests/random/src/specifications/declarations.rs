@@ -1,11 +1,8 @@
 //! The declarations of a specification.
 
-use std::collections::BTreeSet;
-
 use super::mixture::{ballot, entry, parameters};
 use super::{Class, Direction, Message, Origin, Size, Writer};
-use crate::prelude::{PRELUDE, words};
-use crate::signatures::{Function, SIGNATURES, Source};
+use crate::signatures::{Function, Source};
 use crate::types::Ty;
 
 impl Writer<'_> {
@@ -59,7 +56,7 @@ impl Writer<'_> {
             }
         }
         lines.push(format!("main {}\n", main.join("\n  || ")));
-        with_head(&lines.join("\n"))
+        self.with_head(&lines.join("\n"))
     }
 
     /// The declarations that every specification has.
@@ -270,9 +267,10 @@ impl Writer<'_> {
             let message = this.parameter(ty);
             let old = this.bind_old(state);
             let depth = this.one_of(&[2, 2, 3]);
-            let body = match if may_change { this.below(4) } else { 0 } {
+            let body = match if may_change { this.below(5) } else { 0 } {
                 0 => format!("({} : {sends})", this.expr(&sends, 3)),
                 1 | 2 => format!("({} : {state})", this.changed(&old, depth)),
+                3 => this.mixed_branches(&old, 2),
                 _ => this.transition(&old, &state.clone().and(sends), depth),
             };
             format!("  on {class} slf {message} ({} : {state}) = {body}", old.text)
@@ -298,23 +296,4 @@ impl Writer<'_> {
         });
         enables.collect()
     }
-}
-
-/// A specification with these declarations, after the imports and the prelude that they need.
-pub fn with_head(declarations: &str) -> String {
-    let mut used: BTreeSet<&str> = words(declarations).collect();
-    let mut prelude = String::new();
-    for (names, declaration) in PRELUDE.iter().rev() {
-        if names.iter().any(|name| used.contains(name)) {
-            used.extend(words(declaration));
-            prelude = format!("{declaration}\n{prelude}");
-        }
-    }
-    used.insert("imax");
-    used.retain(|word| SIGNATURES.library.contains(*word));
-    let imports = used.into_iter().collect::<Vec<_>>().join(" ");
-    format!(
-        "specification random\nimport {imports}\nimport type Digest Map Set Signed\n\
-         {prelude}{declarations}"
-    )
 }

@@ -41,7 +41,10 @@ impl<'r> Writer<'r> {
             Ty::Declared(Declared::Stamp) => format!("(stamp {})", part(self, &Ty::Int)),
             Ty::Declared(data) => {
                 let (name, of) = self.one_of(&data.constructors());
-                format!("({name} {})", part(self, &of))
+                match of {
+                    Ty::Unit => self.constant_constructor(name),
+                    _ => format!("({name} {})", part(self, &of)),
+                }
             }
             Ty::Record(record) => {
                 let mut fields = record.fields.clone();

@@ -29,9 +29,9 @@ pub struct Mixture {
     factors: u64,
 }
 
-/// A small record type.
+/// A small record type. The name of a field is a reserved word, also in Rust.
 pub fn entry() -> Ty {
-    Ty::record("Entry", [("epoch", Ty::Int), ("owner", Ty::Loc)])
+    Ty::record("Entry", [("epoch", Ty::Int), ("type", Ty::Loc)])
 }
 
 /// A record type with a collection.
@@ -137,6 +137,8 @@ fn element(rng: &mut Rng) -> Ty {
         entry().signed(),
         Ty::Declared(Declared::Shape),
         Ty::Declared(Declared::Shape),
+        Ty::Declared(Declared::Role),
+        Ty::Declared(Declared::Role),
         Ty::Declared(Declared::Tree),
         Ty::Declared(Declared::Stamp),
         Ty::Declared(Declared::Item),

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 
-use super::declarations::with_head;
 use super::{Detour, Direction, Message, Origin, Size, Writer};
 use crate::types::{Declared, Ty};
 
@@ -61,7 +60,7 @@ impl Writer<'_> {
             main.push("((\\slf. \\it. {(0, c, MSG (``in0``, it))}) o in0'base)".to_owned());
         }
         lines.push(format!("main {}\n", main.join("\n  || ")));
-        with_head(&lines.join("\n"))
+        self.with_head(&lines.join("\n"))
     }
 
     /// Declares parameters, fields and inputs of equal or rare types, so that a copy can name

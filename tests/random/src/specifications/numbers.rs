@@ -15,14 +15,17 @@ impl Writer<'_> {
         if self.risks(8) {
             return self.large_integer();
         }
-        self.one_of(&["0", "0", "1", "1", "2", "3", "5", "(~1)", "100"]).to_owned()
+        match self.one_of(&[0, 0, 1, 1, 2, 3, 5, -1_i64, 100]) {
+            number @ 0.. => number.to_string(),
+            number => self.negative(number.unsigned_abs()),
+        }
     }
 
     /// A literal near a power of two.
     fn large_integer(&mut self) -> String {
         let power = 1_u64 << self.one_of(&[10, 31, 32, 48, 59, 60, 61, 62, 62, 63, 63]);
         let number = (power - self.below(2) as u64).min(i64::MAX.unsigned_abs());
-        if self.one_in(4) { format!("(~{number})") } else { number.to_string() }
+        if self.one_in(4) { self.negative(number) } else { number.to_string() }
     }
 
     /// A calculation, if the type is `Int`.

@@ -44,6 +44,7 @@ impl Writer<'_> {
                 format!("(case {value} of inl {name} => {inner} of inr _ => 2)")
             }
             Ty::Declared(Declared::Shape) => format!("(if is_Line {value} then 1 else 0)"),
+            Ty::Declared(Declared::Role) => format!("(if {value} = Leader then 1 else 0)"),
             Ty::Declared(Declared::Tree) => format!("(heaviest {value})"),
             Ty::Declared(Declared::Stamp) => format!("(stamped {value})"),
             _ if ty.has_equality() => self.comparison_with_constant(value, ty),

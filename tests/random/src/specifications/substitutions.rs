@@ -4,7 +4,6 @@
 //! run shows its value. In this table, each word changes the value of its expression.
 
 use super::Writer;
-use super::declarations::with_head;
 
 /// The number of templates in a specification.
 const TEMPLATES_DRAWN: usize = 3;
@@ -174,7 +173,7 @@ impl Writer<'_> {
             main.extend(classes.iter().map(shown));
         }
         lines.push(format!("main {}\n", main.join("\n  || ")));
-        with_head(&lines.join("\n"))
+        self.with_head(&lines.join("\n"))
     }
 
     /// Declares a class for each word of a template, and returns these classes.

@@ -58,7 +58,7 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
         s: 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
           b.log:1 was skipped: it has no member that evc reads
         0 messages never arrived; no event inferred
-        invariant small: held
+        invariant small: held at each node by itself
     "#]]
     .assert_eq(&(ended.err + &ended.out));
 }

@@ -364,7 +364,7 @@ fn a_backup_of_pbft_accepts_the_batches_of_a_new_view_only_in_its_window() {
     };
     let Outcomes { mistaken, shipped } = run.outcomes("invariant invariant-4-8-2: ");
     assert_eq!(mistaken, ["violated"]);
-    assert_eq!(shipped, ["held"]);
+    assert_eq!(shipped, ["held at each node by itself"]);
 }
 
 #[test]

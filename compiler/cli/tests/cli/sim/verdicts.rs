@@ -60,7 +60,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
     let ended = sim(&folder, CLOCK, &ticks, &["--check", "slow", "--check", "forward"]);
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        invariant not_negative: held
+        invariant not_negative: held at each node by itself
         ordering forward: violated
           event 0 at n: now = 4
           event 2 at n: later = 1
@@ -94,7 +94,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
     let calm = sim(&folder, CLOCK, &[("n", "tick", "1"), ("m", "tick", "8")], &[]);
     assert_eq!(calm.status, Some(0), "{}", calm.err);
     expect![[r#"
-        invariant not_negative: held
+        invariant not_negative: held at each node by itself
         ordering forward: vacuous: it applies to no event of this run
         invariant rested: vacuous: it applies to no event of this run
         invariant divided: not evaluated: spec.evml:13:37: division by zero
@@ -132,7 +132,7 @@ fn a_broken_election_is_found() {
     let ended = run(&["sim", spec.to_str().unwrap(), "--config", CONFIG, "--seed", "1"]);
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        invariant leaders_vote: held
+        invariant leaders_vote: held at each node by itself
         guarantee one_leader: violated
           where e1 = event 7 at n2, e2 = event 8 at n3, i1 = (0, client, MSG(``leader``, (1, n2))), i2 = (0, client, MSG(``leader``, (1, n3))), s1 = {epoch := 1; succ := n3; voted := false; elected := false}, s2 = {epoch := 1; succ := n1; voted := false; elected := false}
           `location e1 = location e2` is false: `location e1` is n2 and `location e2` is n3

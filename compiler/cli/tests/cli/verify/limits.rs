@@ -59,8 +59,9 @@ main Tell @ {node}
 #[ignore = "slow"]
 fn processes_that_grow_without_end_are_not_followed_by_themselves() {
     let folder = folder("limits-growth");
-    let sums = "invariant small: held\nnever happens: the message `done`";
-    for (specification, lines) in [(SUMS, sums), (HANDLERS, "invariant positive: held")] {
+    let sums = "invariant small: held at each node by itself\nnever happens: the message `done`";
+    let handlers = "invariant positive: held at each node by itself";
+    for (specification, lines) in [(SUMS, sums), (HANDLERS, handlers)] {
         let ended = verify(&folder, specification, &[1], &[]);
         let last = "verified: in every state, with messages delayed or lost\n";
         let end = format!("{lines}\n{last}");
@@ -92,7 +93,7 @@ fn more_local_transitions_prove_more() {
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         compiled as defined: 1 local transition, all that were searched
-        invariant small: held
+        invariant small: held at each node by itself
         never happens: the message `done`
         verified: in every state, with messages delayed or lost
     "#]]
@@ -103,7 +104,7 @@ fn more_local_transitions_prove_more() {
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n` may stop, or crash and restart, any number of times
         compiled as defined: 1000 local transitions, all that were searched
-        invariant small: held
+        invariant small: held at each node by itself
         never happens: the message `done`
         verified: for any loss, duplication, delay and crash
     "#]]

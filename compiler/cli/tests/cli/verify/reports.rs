@@ -91,7 +91,7 @@ fn the_ring_of_three_is_verified() {
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop, or crash and restart, any number of times
         compiled as defined: 79 local transitions, all that were searched
-        invariant leaders_vote: held
+        invariant leaders_vote: held at each node by itself
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
@@ -103,7 +103,7 @@ fn the_ring_of_three_is_verified() {
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2` and `n3` may each stop, or crash and restart, any number of times
         compiled as defined: 37 local transitions, all that were searched
-        invariant leaders_vote: held
+        invariant leaders_vote: held at each node by itself
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held

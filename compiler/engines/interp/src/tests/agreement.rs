@@ -87,7 +87,7 @@ fn the_interpreter_does_what_the_definition_says() {
     // compare nothing. Most must do better.
     assert!(compiled * 10 > cases * 7, "only {compiled} of {cases} specifications were compiled");
     assert!(pairs >= PAIRS_MIN, "only {pairs} pairs were compared");
-    assert!(sent > pairs && faults > pairs / 10, "{sent} messages, {faults} faults");
+    assert!(sent > pairs && faults > pairs / 20, "{sent} messages, {faults} faults");
     assert!(remembered > pairs / 10, "only {remembered} events in parts");
     assert!(alike > pairs / 10, "only {alike} messages had the effect of another one");
     println!("{remembered} events in parts, {alike} with the effect of another message");

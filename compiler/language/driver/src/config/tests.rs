@@ -470,7 +470,7 @@ fn wrong_forms_inside_sections() {
             8 │ nodes = ["n1", "n2"]
               │         ^^^^^^^^^^^^ this is an array
               │
-              = expected an expression in quotes
+              = expected an expression in quotes, an integer or a boolean
                    found an array
               = help: write it as a string, as in `nodes = "…"`
 

@@ -38,10 +38,11 @@ fn analysed(text: &str, files: &[(&str, &str)]) -> Analysis {
 fn found_in_specification(text: &str, files: &[(&str, &str)]) -> Vec<Code> {
     let analysis = analysed(text, files);
     let mut found = analysis.diagnostics.clone();
-    if found.is_empty()
-        && let Err(more) = lower(&analysis)
-    {
-        found.extend(more);
+    if found.is_empty() {
+        found = match lower(&analysis) {
+            Ok(system) => crate::dropped::check(&analysis.hir, &system),
+            Err(more) => more,
+        };
     }
     found.into_iter().map(|finding| finding.code).collect()
 }

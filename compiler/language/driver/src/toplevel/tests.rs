@@ -91,3 +91,14 @@ fn names_in_scope_are_those_that_can_be_used() {
     assert!(!has("a'send") && !has("unknown"));
     assert_eq!(toplevel.messages().collect::<Vec<_>>(), ["a", "b", "extra"]);
 }
+
+#[test]
+fn the_specification_and_entries_have_the_short_spellings() {
+    let text = "input put : Int\noutput got : Int\nlet n = length [1] ;;";
+    let (memory, analysis) = loaded(&[("a.evml", text)]);
+    let mut toplevel = Toplevel::new(&memory, &analysis);
+    assert_eq!(enter(&mut toplevel, "take (max n (-2)) [-1]"), ["Int List"]);
+    let process = "process P = \\slf. 0 on put slf m s = if m > 0 then m else {got'send slf s}";
+    let declared = enter(&mut toplevel, process).concat();
+    assert!(declared.ends_with("P : Interface Class"), "{declared}");
+}

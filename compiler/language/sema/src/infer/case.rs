@@ -2,6 +2,7 @@
 
 use evc_base::Span;
 use evc_syntax::ast;
+use evc_syntax::parts::Part;
 use smol_str::SmolStr;
 
 use super::{Infer, Reason};
@@ -53,7 +54,13 @@ impl Infer {
         let mut same = None;
         let found_before = self.diagnostics.len();
         let mut checked: Vec<(Pat, Expr)> = Vec::new();
-        for (pat, body) in arms {
+        let has_some = self.scope.get("some").is_none()
+            && arms.iter().any(|(pat, _)| names_some(Part::Pattern(pat)));
+        for (at, (pat, body)) in arms.iter().enumerate() {
+            // Without `import none`, EventML reads `none` as a variable. Such a text keeps that
+            // meaning wherever it has one: a variable cannot precede another arm.
+            let is_whole = matches!(pat.kind, ast::PatternKind::Var(_));
+            self.matches_options = has_some || is_whole && at + 1 < arms.len();
             let mark = self.scope.mark();
             let before = self.diagnostics.len();
             let pat = self.arm_pat(pat, value.ty, &matched);
@@ -135,6 +142,15 @@ impl Infer {
         };
         Some((name.clone(), meant))
     }
+}
+
+/// Whether a pattern has the constructor `some`.
+fn names_some(part: Part<'_>) -> bool {
+    let Part::Pattern(pattern) = part else { return false };
+    let mut found =
+        matches!(&pattern.kind, ast::PatternKind::Constructor(name, _) if name.text == "some");
+    part.each_child(&mut |child| found |= names_some(child));
+    found
 }
 
 /// The inner `case` at the end of a `case`, if it takes all the arms after it.

@@ -15,6 +15,9 @@ impl Infer {
     /// An expression of an expected type.
     pub(super) fn check(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
         let span = expr.span;
+        if self.branches.ends.remove(&span) {
+            return self.open_end(expr, expected);
+        }
         match &expr.kind {
             ast::ExprKind::If(condition, yes, no) => {
                 let condition = self.check_bool(condition, "a condition is a `Bool`");

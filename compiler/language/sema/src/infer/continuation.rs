@@ -4,6 +4,7 @@
 //! They see everything in the scope of the specification's end, the library without imports, and
 //! locations by name. They may redefine any of these names without affecting the specification.
 
+use std::collections::BTreeSet;
 use std::mem::take;
 
 use evc_base::{Diagnostic, FileId, Span};
@@ -66,14 +67,22 @@ pub fn analyse_continuation(
     continuation: &Continuation<'_>,
     others: Others<'_>,
 ) -> (Continued, Vec<Diagnostic>) {
-    let mut infer = Infer::program(program, others);
-    let locations = infer.open(continuation.locations);
-    for (name, ty) in continuation.types {
-        infer.give_named(name, ty);
-    }
-    for item in continuation.items {
-        infer.release();
-        infer.item(item);
+    let declared = |mixed: &BTreeSet<Span>| {
+        let mut infer = Infer::program(program, others);
+        infer.branches.mixed.clone_from(mixed);
+        let locations = infer.open(continuation.locations);
+        for (name, ty) in continuation.types {
+            infer.give_named(name, ty);
+        }
+        for item in continuation.items {
+            infer.release();
+            infer.item(item);
+        }
+        (infer, locations)
+    };
+    let (mut infer, mut locations) = declared(&BTreeSet::new());
+    if !infer.branches.mixed.is_empty() {
+        (infer, locations) = declared(&infer.branches.mixed);
     }
     infer.release();
     let asked = continuation.asked.and_then(|asked| infer.ask(asked));

@@ -53,20 +53,33 @@ impl Infer {
         }
     }
 
-    /// `data D = C1 of T1 | C2 of T2`
-    fn data(&mut self, item: &ast::Item, name: &ast::Name, cases: &[(ast::Name, ast::Type)]) {
+    /// `data D = C1 of T1 | C2`
+    fn data(
+        &mut self,
+        item: &ast::Item,
+        name: &ast::Name,
+        cases: &[(ast::Name, Option<ast::Type>)],
+    ) {
         let (id, scheme) = self.add_type(item, name, &[]);
         self.declare_type(name, Alias::Known(scheme));
         let mut constructors: Vec<Constructor> = Vec::new();
         for (case, written) in cases {
-            let ty = self.with_variables(&[], |infer| infer.ty(written)).1;
-            self.name_record(case, written, ty);
+            let mut ty = self.atom(Con::Unit);
+            if let Some(written) = written {
+                ty = self.with_variables(&[], |infer| infer.ty(written)).1;
+                self.name_record(case, written, ty);
+            }
             if let Some(first) = constructors.iter().find(|other| other.name == case.text) {
                 self.report(problems::already_declared(case.span, &case.text, first.span));
                 continue;
             }
             self.refuse_reserved(case);
-            constructors.push(Constructor { name: case.text.clone(), ty, span: case.span });
+            constructors.push(Constructor {
+                name: case.text.clone(),
+                ty,
+                is_constant: written.is_none(),
+                span: case.span,
+            });
         }
         for (index, constructor) in constructors.iter().enumerate() {
             for (prefix, function) in DATA_FUNCTIONS {
@@ -116,6 +129,23 @@ impl Infer {
         let scheme = self.hir[id].scheme.clone();
         let (ty, args) = self.instance(span, &scheme);
         Expr { kind: ExprKind::Constant(id, args), ty, span }
+    }
+
+    /// The type and the index of the constructor without an argument that a name stands for. A node
+    /// reads a configuration without types, so there each constructor needs its argument.
+    pub(super) fn constant_constructor(&self, name: &str) -> Option<(TypeDefId, u32)> {
+        let Entry::Data(id, index, DataFunction::Build) = self.scope.get(name)? else {
+            return None;
+        };
+        let TypeDefKind::Data(constructors) = &self.hir[id].kind else { return None };
+        (constructors.get(index as usize)?.is_constant && !self.outer).then_some((id, index))
+    }
+
+    /// The value of such a constructor.
+    pub(super) fn constant_data(&mut self, span: Span, id: TypeDefId, index: u32) -> Expr {
+        let function = self.data_function(span, id, index, DataFunction::Build);
+        let unit = self.constant(span, ExprKind::Unit, Con::Unit);
+        self.call(span, function, [unit])
     }
 
     /// `C`, `is_C` or `get_C` of a constructor.

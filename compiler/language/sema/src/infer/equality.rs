@@ -241,6 +241,14 @@ impl Infer {
                 TypeDefKind::Constant { decider: Some(_), .. } | TypeDefKind::Unread => {
                     return None;
                 }
+                // An enumeration.
+                TypeDefKind::Data(constructors)
+                    if constructors.iter().all(|it| {
+                        matches!(self.hir.types.view(it.ty), View::Con(Con::Unit, _))
+                    }) =>
+                {
+                    return None;
+                }
                 TypeDefKind::Constant { library, .. } => library.is_some(),
                 TypeDefKind::Parameter { .. }
                 | TypeDefKind::Data(_)

@@ -130,6 +130,12 @@ impl Infer {
         if self.is_named_record(function, argument) {
             return self.infer(argument);
         }
+        // Values are printed as `Leader ()`, so that form is read too.
+        if let (ast::ExprKind::Name(name), ast::ExprKind::Unit) = (&function.kind, &argument.kind)
+            && self.constant_constructor(&name.text).is_some()
+        {
+            return self.infer(function);
+        }
         let function = self.infer(function);
         if let ast::ExprKind::Name(name) = &argument.kind
             && self.is_unknown_operator(&name.text)
@@ -241,12 +247,18 @@ impl Infer {
     }
 
     fn named_value(&mut self, span: Span, name: &str) -> Expr {
-        let Some(entry) = self.scope.get(name) else {
-            let found = self.type_as_value(span, name).or_else(|| self.included_value(span, name));
-            return found.unwrap_or_else(|| self.undeclared(span, name));
-        };
-        if let Some(constructor) = self.option_constructor(name) {
+        if self.scope.get(name).is_none()
+            && let Some(found) =
+                self.type_as_value(span, name).or_else(|| self.included_value(span, name))
+        {
+            return found;
+        }
+        let Some(entry) = self.entry(span, name) else { return self.undeclared(span, name) };
+        if let Some(constructor) = self.option_constructor(span, name) {
             return self.option_value(span, constructor);
+        }
+        if let Some((id, index)) = self.constant_constructor(name) {
+            return self.constant_data(span, id, index);
         }
         self.trace(span, name, entry);
         match entry {
@@ -334,7 +346,9 @@ impl Infer {
         if let Some(id) = self.unit.message(name) {
             return problems::message_as_value(span, &self.hir[id]);
         }
-        if self.library.has_value(name) {
+        if self.library.has_value(name)
+            && !(self.needs_no_imports(span) && self.declared.contains_key(name))
+        {
             return problems::not_imported(span, name);
         }
         if let Some(place) = self.declared.get(name) {
@@ -407,6 +421,8 @@ impl Infer {
                     let found = self.hir.types.show(function.ty);
                     let place = function.span;
                     let given = argument.span;
+                    let is_mod =
+                        matches!(&argument.kind, ast::ExprKind::Name(it) if it.text == "mod");
                     let report = match self.hir.types.view(function.ty) {
                         View::Con(Con::Class, _) => problems::class_applied(place, &found, given),
                         View::Con(Con::Deq, _) => {
@@ -414,6 +430,7 @@ impl Infer {
                                 matches!(function.kind, ExprKind::Builtin(Builtin::Decider));
                             problems::decider_applied(place, &found, given, is_builtin)
                         }
+                        _ if is_mod => problems::infix_remainder(place, &found, given),
                         _ => problems::not_a_function(place, &found, given),
                     };
                     self.report(report);

@@ -84,6 +84,30 @@ impl Infer {
         }
     }
 
+    /// Whether the text with a place sees the library without imports.
+    pub(super) fn needs_no_imports(&self, span: Span) -> bool {
+        self.includes.without_imports.contains(&span.file)
+    }
+
+    /// Whether a name that is not in scope may be the library's. A name that the text declares
+    /// never is, not even above that declaration.
+    pub(super) fn is_left_to_library(&self, span: Span, name: &str) -> bool {
+        self.needs_no_imports(span) && !self.declared.contains_key(name)
+    }
+
+    /// The meaning of a name: the one in scope, or else that of the library.
+    pub(super) fn entry(&self, span: Span, name: &str) -> Option<Entry> {
+        let of_library = || self.library.values.get(name).copied();
+        self.scope.get(name).or_else(|| self.is_left_to_library(span, name).then(of_library)?)
+    }
+
+    /// The type of the library that a name stands for without an import, with its place.
+    pub(super) fn library_type(&self, name: &ast::Name) -> Option<(Alias, Span)> {
+        let alias =
+            self.library.types.get(&name.text).filter(|_| self.needs_no_imports(name.span))?;
+        Some((alias.clone(), *self.library.type_places.get(&name.text)?))
+    }
+
     /// Adds a library definition to the scope.
     pub(super) fn import(&mut self, name: &ast::Name) {
         if self.refuse_fixed(name) || self.refuse_defined(name) {

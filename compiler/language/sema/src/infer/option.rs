@@ -15,14 +15,23 @@ pub(super) enum OptionConstructor {
 }
 
 impl Infer {
+    /// Whether the pattern `none` at a place is the library's constructor. Without an import, this
+    /// must not depend on the part of the library that has been read.
+    pub(super) fn is_none_constructor(&self, span: Span) -> bool {
+        match self.scope.get("none") {
+            Some(_) => self.option_constructor(span, "none") == Some(OptionConstructor::None),
+            None => self.matches_options && self.is_left_to_library(span, "none"),
+        }
+    }
+
     /// The constructor of the library that a name stands for, if it is one.
-    pub(super) fn option_constructor(&self, name: &str) -> Option<OptionConstructor> {
+    pub(super) fn option_constructor(&self, span: Span, name: &str) -> Option<OptionConstructor> {
         let constructor = match name {
             "some" => OptionConstructor::Some,
             "none" => OptionConstructor::None,
             _ => return None,
         };
-        let Entry::Global(id) = self.scope.get(name)? else { return None };
+        let Entry::Global(id) = self.entry(span, name)? else { return None };
         ((id.0 as usize) < self.hir.library).then_some(constructor)
     }
 

@@ -51,7 +51,11 @@ impl Infer {
                     self.literal_pat(pat, ty, reason, place, Con::Bool, PatKind::Bool(false))
                 }
                 "nil" => self.list_pat(pat, &[], ty, reason, place),
-                text if self.option_constructor(text) == Some(OptionConstructor::None) => {
+                text if self.constant_constructor(text).is_some() => {
+                    let unit = ast::Pattern { kind: ast::PatternKind::Unit, span: pat.span };
+                    self.constructor_pat(pat, name, &unit, ty, reason, place)
+                }
+                "none" if self.is_none_constructor(name.span) => {
                     self.note_constructor(name);
                     self.option_pat(pat, ty, reason, place);
                     let unit = self.atom(Con::Unit);
@@ -341,7 +345,9 @@ impl Infer {
             Some(Entry::Data(id, index, DataFunction::Build)) => {
                 return Some(Named::Data(id, index));
             }
-            _ if self.option_constructor(&name.text) == Some(OptionConstructor::Some) => {
+            _ if self.option_constructor(name.span, &name.text)
+                == Some(OptionConstructor::Some) =>
+            {
                 return Some(Named::Some);
             }
             None if name.text == "some" && place == Place::Arm => {

@@ -6,11 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use evc_base::Span;
+use evc_base::{Diagnostic, Span};
 use evc_syntax::ast::{self, StateKind};
 use evc_syntax::parts::Part;
 use smol_str::format_smolstr;
 
+use super::branches::ends;
 use super::given::{Given, Role};
 use super::{Infer, pairs};
 use crate::hir::{Builtin, Component, DefKind, Expr, ExprKind, Pat, PatKind, Referent};
@@ -21,6 +22,9 @@ use crate::ty::{Con, Scheme, TyId, View};
 /// The number of arguments of a handler: the location, a value of its class, and the state.
 const HANDLER_ARITY: usize = 3;
 
+/// The words by which a mismatch names an earlier branch.
+const BRANCH_LABELS: [&str; 2] = ["the other branch", "the first arm"];
+
 /// A handler with its types.
 struct Handler {
     class: Expr,
@@ -29,6 +33,8 @@ struct Handler {
     result: TyId,
     /// The place of its body.
     span: Span,
+    /// Whether its branches give different parts, so that its ends have to be completed.
+    is_mixed: bool,
 }
 
 /// The handlers of a process, divided by what they give.
@@ -122,17 +128,31 @@ impl Infer {
             let span = arg.span.to(body.span);
             ast::Expr { kind: ast::ExprKind::Lambda(arg.clone(), body.into()), span }
         });
+        let span = handler.body.span;
         if let [first, .., last] = &handler.args[..]
             && handler.args.len() > HANDLER_ARITY
         {
             self.report(problems::handler_arguments(first.span.to(last.span), handler.args.len()));
             let function = self.infer(&function);
-            return Handler { class, function, result, span: handler.body.span };
+            return Handler { class, function, result, span, is_mixed: false };
         }
         let before = self.diagnostics.len();
+        let is_mixed = self.branches.mixed.contains(&span);
+        if is_mixed {
+            self.branches.ends = ends(&handler.body);
+        }
         let function = self.given(&function, &role);
-        self.explain_branches(before, result, state);
-        Handler { class, function, result, span: handler.body.span }
+        self.branches.ends.clear();
+        let differs = |found: &Diagnostic| {
+            found.labels.iter().any(|label| BRANCH_LABELS.iter().any(|it| label.text.contains(it)))
+        };
+        if handler.args.len() == HANDLER_ARITY
+            && ends(&handler.body).len() > 1
+            && self.diagnostics.iter().skip(before).any(differs)
+        {
+            self.branches.mixed.insert(span);
+        }
+        Handler { class, function, result, span, is_mixed }
     }
 
     /// The class after `on` with the type of its values. The name of a message stands for its base.
@@ -158,29 +178,15 @@ impl Infer {
         found
     }
 
-    /// Adds a hint to a mismatch between branches of a handler that give different parts. The
-    /// mismatch comes after the first `before` diagnostics.
-    fn explain_branches(&mut self, before: usize, result: TyId, state: TyId) {
-        let types = &self.hir.types;
-        let state = format!("`{}`", types.show(state));
-        let is_part = |text: &str| text.contains(&state) || text.contains("Interface Bag");
-        let is_open = types.view(result) == View::Var;
-        for found in self.diagnostics.iter_mut().skip(before).filter(|_| !is_open) {
-            let is_branch = found.labels.iter().any(|label| {
-                label.text.contains("the other branch") || label.text.contains("the first arm")
-            });
-            if is_branch && found.notes.iter().any(|note| is_part(note)) {
-                found.help = Some(problems::SAME_PARTS.to_owned());
-            }
-        }
-    }
-
     /// Divides handlers by the types of their results: a state, a bag of `produced`, or both.
     fn divide(&mut self, handlers: Vec<Handler>, state: TyId, produced: TyId) -> Parts {
         let bag = self.hir.types.con(Con::Bag, [produced]);
         let both = self.hir.types.product(&[state, bag]);
         let mut parts = Parts::default();
-        for Handler { class, function, result, span } in handlers {
+        for Handler { class, mut function, result, span, is_mixed } in handlers {
+            if is_mixed && self.hir.types.unify(both, result).is_ok() {
+                self.complete_ends(&mut function, state, bag);
+            }
             if self.hir.types.unify(state, result).is_ok() {
                 parts.transitions.push((function, class));
             } else if self.hir.types.unify(bag, result).is_ok() {
@@ -189,11 +195,8 @@ impl Infer {
                 let [transition, output] = self.parts_of(function);
                 parts.transitions.push((transition, class.clone()));
                 parts.outputs.push((output, class));
-            } else if !self.ungrouped {
-                let [state, bag, found] =
-                    <[String; 3]>::try_from(self.hir.types.show_all(&[state, bag, result]))
-                        .expect("each type has a text");
-                self.report(problems::handler_result(span, &state, &bag, &found));
+            } else {
+                self.report_result(span, state, bag, result);
             }
         }
         parts

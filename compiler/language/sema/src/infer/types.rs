@@ -63,7 +63,8 @@ impl Infer {
     fn constructor(&mut self, name: &ast::Name, args: &[ast::Type]) -> TyId {
         self.note_type(name);
         let args: Vec<_> = args.iter().map(|arg| self.part(arg)).collect();
-        match self.aliases.get(&name.text).cloned() {
+        let declared = self.aliases.get(&name.text).cloned();
+        match declared.or_else(|| self.library_type(name).map(|(alias, _)| alias)) {
             Some(Alias::Known(scheme) | Alias::Fixed(scheme, _)) => {
                 if !self.arity(name, scheme.generics.len(), args.len()) {
                     return self.fresh();
@@ -102,7 +103,7 @@ impl Infer {
 
     /// The number of arguments of a type name, if it is one.
     pub(super) fn type_arity_of(&self, name: &str) -> Option<usize> {
-        match self.aliases.get(name) {
+        match self.aliases.get(name).or_else(|| self.library.types.get(name)) {
             Some(Alias::Known(scheme) | Alias::Fixed(scheme, _)) => Some(scheme.generics.len()),
             Some(Alias::Unread) => None,
             None if name == "Interface" => Some(0),

@@ -11,7 +11,7 @@ use crate::ty::TyId;
 impl Infer {
     /// Records the use of a value, with its type.
     pub(super) fn note_value(&mut self, span: Span, name: &str, ty: TyId) {
-        if let Some(entry) = self.scope.get(name) {
+        if let Some(entry) = self.entry(span, name) {
             let (referent, place) = self.meaning(name, entry);
             self.note(span, referent, place, Some(ty));
         } else if let Some(place) = self.declared.get(name).copied() {
@@ -22,7 +22,7 @@ impl Infer {
 
     /// Records a name in an `import`.
     pub(super) fn note_import(&mut self, name: &ast::Name) {
-        if let Some(entry) = self.scope.get(&name.text) {
+        if let Some(entry) = self.entry(name.span, &name.text) {
             let (referent, place) = self.meaning(&name.text, entry);
             self.note(name.span, referent, place, None);
         }
@@ -36,6 +36,7 @@ impl Infer {
     /// Records the use or declaration of a type name.
     pub(super) fn note_type(&mut self, name: &ast::Name) {
         let place = self.type_places.get(&name.text).copied();
+        let place = place.or_else(|| self.library_type(name).map(|(_, place)| place));
         self.note(name.span, Referent::Type, place, None);
     }
 

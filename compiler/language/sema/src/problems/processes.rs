@@ -3,11 +3,6 @@
 use evc_base::{Diagnostic, Span, codes};
 use evc_syntax::ast::Name;
 
-/// The hint for branches of a handler of which one gives more than the other.
-pub const SAME_PARTS: &str = "all branches of a handler must have the same type: write \
-                              `(s, {})` where nothing is sent, and `(s, {…})` where the state \
-                              stays";
-
 /// A name after `on` that is neither a message nor a class.
 pub fn unknown_handled(name: &Name, similar: Option<&str>) -> Diagnostic {
     let title = format!("unknown message `{}`", name.text);
@@ -24,6 +19,14 @@ pub fn handler_arguments(span: Span, count: usize) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "this handler has too many arguments")
         .expected("3: the location, the message and the state", count.to_string())
         .help("take the parts of a message with one pattern, as in `on ask slf (a, b) s = …`")
+}
+
+/// A branch of a handler whose bag may be the next state or the messages.
+pub fn ambiguous_branch(span: Span) -> Diagnostic {
+    Diagnostic::error(codes::TYPE_MISMATCH, span, "this bag may be the next state or the messages")
+        .here("the state of the process is a bag, too")
+        .expected("a pair of the next state and the messages", "a bag")
+        .help("write `(s, {})` to keep the state `s`, or `({}, {})` to empty it")
 }
 
 /// A handler that gives neither a state nor a bag nor both.

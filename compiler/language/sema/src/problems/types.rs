@@ -65,6 +65,11 @@ pub fn decider_applied(span: Span, found: &str, argument: Span, is_builtin: bool
     Diagnostic { help: Some(help.to_owned()), ..not_a_function(span, found, argument) }
 }
 
+/// `a mod b`, which applies `a`.
+pub fn infix_remainder(span: Span, found: &str, argument: Span) -> Diagnostic {
+    Diagnostic { help: Some("write `mod a b`".to_owned()), ..not_a_function(span, found, argument) }
+}
+
 /// An application of something that is not a function.
 pub fn not_a_function(span: Span, found: &str, argument: Span) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "only a function can be given an argument")

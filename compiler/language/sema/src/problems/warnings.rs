@@ -176,3 +176,11 @@ pub fn negative_delay(span: Span) -> Diagnostic {
         .here("a number of milliseconds from now")
         .help("write `0` or use the form without a delay, with one quote before `send`")
 }
+
+/// A variable of a pattern with the name of a constructor.
+pub fn hidden_constructor(span: Span, name: &str, help: String) -> Diagnostic {
+    let title = format!("the variable `{name}` hides a constructor");
+    Diagnostic::warning(codes::HIDDEN_CONSTRUCTOR, span, title)
+        .here("matches every value")
+        .help(help)
+}

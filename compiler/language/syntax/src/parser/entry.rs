@@ -141,7 +141,7 @@ impl Attempt {
         text: &str,
         offset: u32,
     ) -> Result<Self, Box<Diagnostic>> {
-        let mut session = Session::open(Kind::Fragment, reading, file, text, offset)?;
+        let mut session = Session::open(Kind::Entry, reading, file, text, offset)?;
         let all = 0..session.tokens.len();
         let expr = session.read(Token::StartExpr, all.clone(), false).err();
         let mut session = Session::open(kind, reading, file, text, offset)?;
@@ -176,7 +176,7 @@ fn read(
     // The parser needs a terminator, even if the user omitted it.
     let terminated = format!("{text};;");
     let sessions = attempt.and_then(|attempt| {
-        let expr = Session::open(Kind::Fragment, reading, file, text, offset)?;
+        let expr = Session::open(Kind::Entry, reading, file, text, offset)?;
         let program = Session::open(kind, reading, file, &terminated, offset)?;
         Ok((attempt, (expr, program)))
     });

@@ -262,15 +262,18 @@ impl Printer {
         concat(label.into_iter().chain([types]))
     }
 
-    fn data(&mut self, n: &Name, constructors: &[(Name, Type)]) -> Doc {
+    fn data(&mut self, n: &Name, constructors: &[(Name, Option<Type>)]) -> Doc {
         let mut cases = Vec::new();
         for (at, (constructor, ty)) in constructors.iter().enumerate() {
             cases.push(Doc::Line);
             if at > 0 {
                 cases.extend([token("|"), Doc::Space]);
             }
-            cases.extend([name(constructor), Doc::Space, token("of"), Doc::Space]);
-            cases.push(align([self.ty(ty, Tightness::Whole)]));
+            cases.push(name(constructor));
+            if let Some(ty) = ty {
+                cases.extend([Doc::Space, token("of"), Doc::Space]);
+                cases.push(align([self.ty(ty, Tightness::Whole)]));
+            }
         }
         after("data", [name(n), Doc::Space, opening("="), nest(2, cases)])
     }

@@ -2,8 +2,8 @@
 //!
 //! The lexer drops only comments and white space, so nothing else lies between two tokens.
 
-use crate::lexer;
 use crate::token::{Token, comment_length};
+use crate::{lexer, relaxed};
 
 /// The kind of a source token, as far as the printer needs it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,7 +67,9 @@ pub(super) struct Remark<'s> {
 
 /// The tokens of a text without errors, followed by [`Sort::End`], and its comments, in order.
 pub(super) fn read(text: &str) -> (Vec<Piece<'_>>, Vec<Remark<'_>>) {
-    let mut tokens = lexer::lex(evc_base::FileId(0), text, 0).0.into_iter().peekable();
+    let (mut tokens, _) = lexer::lex(evc_base::FileId(0), text, 0);
+    relaxed::join_signs(text, &mut tokens);
+    let mut tokens = tokens.into_iter().peekable();
     let mut reader = Reader { text, at: 0, pieces: Vec::new(), remarks: Vec::new() };
     let mut gap = Gap::default();
     while let Some((start, token, mut end)) = tokens.next() {

@@ -6,8 +6,11 @@
 //! there are the same, which is always true for formatted text; otherwise it moves to the nearest
 //! place. So comments are never lost or reordered, and formatting again does not move them.
 
+use evc_base::FileId;
+
 use super::doc::{Comment, Doc, Leaf, Role};
 use super::source::{self, Piece, Position, Remark, Sort};
+use crate::{lexer, relaxed};
 
 /// Adds to a document what only the source contains.
 pub(super) fn weave(doc: &mut Doc, text: &str) {
@@ -15,11 +18,29 @@ pub(super) fn weave(doc: &mut Doc, text: &str) {
     let mut leaves = Vec::new();
     doc.leaves(&mut leaves);
     let places = align(&mut leaves, &pieces);
+    enclose_negative_arguments(&mut leaves);
     put(&mut leaves, remarks, &places);
     // No token follows the last comments on their line, even if a `;;` did in the source.
     let begins_line = |leaf: &Leaf| leaf.first && leaf.blank || leaf.text.is_empty();
     for leaf in leaves.iter_mut().filter(|leaf| begins_line(leaf)) {
         leaf.before.iter_mut().for_each(|comment| comment.own_line = true);
+    }
+}
+
+/// Puts `-1` in parentheses after an operand, where it would be a subtraction.
+fn enclose_negative_arguments(leaves: &mut [&mut Leaf]) {
+    let mut follows_operand = false;
+    let mut follows_op = false;
+    for leaf in leaves {
+        let digits = leaf.text.strip_prefix('-');
+        if follows_operand && digits.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))
+        {
+            leaf.text = format!("({})", leaf.text).into();
+        }
+        let (tokens, _) = lexer::lex(FileId(0), &leaf.text, 0);
+        follows_operand =
+            follows_op || relaxed::ends_operand(&tokens) || leaf.is_glued && leaf.text != ".";
+        follows_op = leaf.text == "op";
     }
 }
 

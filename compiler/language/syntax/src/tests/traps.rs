@@ -450,8 +450,8 @@ fn operands() {
             "let x = _y ;;",
             "let x = _ ;;",
             "let x = 1_000 ;;",
-            "let x = -1 ;;",
-            "let x = f (-1) ;;",
+            "let x = -y ;;",
+            "let x = f (-y) ;;",
             "let x = ~ y ;;",
             r#"let s = "abc ;;
 let t = ) ;;"#,
@@ -473,10 +473,10 @@ let t = ) ;;"#,
             let x = 1_000 ;;
                 EV0010 1:10 `_`: the digits of a number cannot be separated
                   help: write the number without `_`
-            let x = -1 ;;
+            let x = -y ;;
                 EV0012 1:9 `-`: the operator `-` has no left operand
                   help: write `~1` or `~(x)` for a negative number
-            let x = f (-1) ;;
+            let x = f (-y) ;;
                 EV0012 1:12 `-`: the operator `-` has no left operand
                   help: write `~1` or `~(x)` for a negative number
             let x = ~ y ;;
@@ -592,7 +592,7 @@ parameter x Int
 let good = 1 ;;
 let d = if a then b ;;
 let e = 1 + if a then b else c ;;
-data D = A | B of Int
+data D = A of | B of Int
 let rec g x = g x ;;
 let [h] = 'c' ;;
 type T = {e}
@@ -614,8 +614,10 @@ main good ;",
               help: write `else` and the value for that case
             EV0010 8:13 `if`: `if` cannot be an operand of `+`
               help: put it in parentheses: `(if …)`
-            EV0010 9:12 `|`: a constructor needs an argument type
-              help: write `A of Unit` for a constructor without content
+            EV0010 9:15 `|`: unexpected `|`
+              expected a type
+                 found `|`
+              help: write a type before `|`
             EV0010 10:1 `let rec`: the language has no `let rec`
               help: write `letrec` for a function that calls itself
             EV0013 11:5 `[h]`: a list cannot be matched here

@@ -88,13 +88,6 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
     let (_, first, _) = scene.before.iter().find(|token| token.1 != Token::Comment)?;
     let found = scene.found.as_ref().map(|token| token.1);
     match (first, found) {
-        (Token::Data, _) if allowed.only("of") => {
-            let constructor = scene.previous(0).map_or("A", |token| scene.slice(token));
-            Trap::new(
-                "a constructor needs an argument type",
-                format!("write `{constructor} of Unit` for a constructor without content"),
-            )
-        }
         (Token::Data, Some(Token::Ident(_) | Token::TyVar(_))) if allowed.only("=") => Trap::new(
             "a `data` type cannot have parameters",
             "write a concrete type for the argument of each constructor",

@@ -131,7 +131,7 @@ impl<'c> Generator<'c> {
             },
             7 => ItemKind::Data {
                 name: self.new_name(),
-                constructors: self.some(1, |g| (g.new_name(), g.ty(2))),
+                constructors: self.some(1, |g| (g.new_name(), g.maybe().then(|| g.ty(2)))),
             },
             8 => ItemKind::Variable { names: self.some(1, Self::new_name), ty: self.ty(2) },
             _ => self.message(),

@@ -110,14 +110,7 @@ fn declarations_without_a_word() {
 #[test]
 fn data_and_parameters() {
     check_all_errors(
-        &[
-            "parameter x = 1",
-            "let x :: Int = 1 ;;",
-            "type T = A | B",
-            "data T = A | B of Int",
-            "data List a = Nil of a",
-            "data T = A of Int | B",
-        ],
+        &["parameter x = 1", "let x :: Int = 1 ;;", "type T = A | B", "data List a = Nil of a"],
         expect![[r#"
             parameter x = 1
                 EV0010 1:13 `=`: a parameter has a type, not a value
@@ -128,15 +121,9 @@ fn data_and_parameters() {
             type T = A | B
                 EV0010 1:12 `|`: `|` separates the constructors of a `data` type
                   help: write `data D = A of T | B of U`
-            data T = A | B of Int
-                EV0010 1:12 `|`: a constructor needs an argument type
-                  help: write `A of Unit` for a constructor without content
             data List a = Nil of a
                 EV0010 1:11 `a`: a `data` type cannot have parameters
                   help: write a concrete type for the argument of each constructor
-            data T = A of Int | B
-                EV0010 1:22 ``: a constructor needs an argument type
-                  help: write `B of Unit` for a constructor without content
         "#]],
     );
 }

@@ -1,0 +1,76 @@
+//! The forms that have a short spelling and a long one. The same random choices give both.
+
+use std::collections::BTreeSet;
+
+use super::{Old, Spelling, Writer};
+use crate::prelude::{PRELUDE, words};
+use crate::signatures::SIGNATURES;
+use crate::types::Ty;
+
+impl Writer<'_> {
+    /// The literal of a negative number.
+    pub fn negative(&self, magnitude: u64) -> String {
+        match self.spelling {
+            Spelling::Short => format!("(-{magnitude})"),
+            Spelling::Long => format!("(~{magnitude})"),
+        }
+    }
+
+    /// A constructor that is declared without `of`, as an expression or a pattern.
+    pub fn constant_constructor(&self, name: &str) -> String {
+        match self.spelling {
+            Spelling::Short => name.to_owned(),
+            Spelling::Long => format!("({name} ())"),
+        }
+    }
+
+    /// The body of a handler whose branches give a state, messages, or both.
+    pub fn mixed_branches(&mut self, old: &Old, depth: u32) -> String {
+        let sends = Ty::Instruction.bag();
+        let (short, long) = match self.below(if depth == 0 { 3 } else { 9 }) {
+            0 => {
+                let messages = format!("({} : {sends})", self.expr(&sends, 2));
+                (messages.clone(), format!("({}, {messages})", old.text))
+            }
+            1 => {
+                let state = format!("({} : {})", self.changed(old, 2), old.ty);
+                (state.clone(), format!("({state}, {{}})"))
+            }
+            2 => {
+                let both = old.ty.clone().and(sends);
+                return format!("({} : {both})", self.transition(old, &both, 1));
+            }
+            3 | 4 => return self.case(1, &|this| this.mixed_branches(old, 0)),
+            _ => {
+                let condition = self.expr(&Ty::Bool, 2);
+                let yes = self.mixed_branches(old, depth - 1);
+                let no = self.mixed_branches(old, depth - 1);
+                return format!("(if {condition} then {yes} else {no})");
+            }
+        };
+        match self.spelling {
+            Spelling::Short => short,
+            Spelling::Long => long,
+        }
+    }
+
+    /// A specification with these declarations, after the imports and the prelude that they need.
+    pub fn with_head(&self, declarations: &str) -> String {
+        let mut used: BTreeSet<&str> = words(declarations).collect();
+        let mut prelude = String::new();
+        for (names, declaration) in PRELUDE.iter().rev() {
+            if names.iter().any(|name| used.contains(name)) {
+                used.extend(words(declaration));
+                prelude = format!("{declaration}\n{prelude}");
+            }
+        }
+        used.insert("imax");
+        used.retain(|word| SIGNATURES.library.contains(*word));
+        let names = used.into_iter().collect::<Vec<_>>().join(" ");
+        let imports = match self.spelling {
+            Spelling::Short => String::new(),
+            Spelling::Long => format!("import {names}\nimport type Digest Map Set Signed\n"),
+        };
+        format!("specification random\n{imports}{prelude}{declarations}")
+    }
+}
