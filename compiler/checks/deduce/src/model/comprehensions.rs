@@ -20,7 +20,7 @@ impl Model<'_> {
         template: &Term,
         args: Vec<Outcome>,
     ) -> Value {
-        let (order, clauses) = template.body().args().split_first().unwrap();
+        let (order, clauses) = template.body().args().split_first().expect("the order comes first");
         let is_ordered = order.sort().is_unit();
         let call = (term.op().clone(), args.iter().map(|arg| arg.value.clone()).collect());
         if !is_ordered && let Some(known) = self.chosen.get(&call) {

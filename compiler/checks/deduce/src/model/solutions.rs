@@ -221,7 +221,11 @@ fn contains(pattern: &Term, part: &Term) -> bool {
 fn projected(pattern: &Term, part: &Term, value: Value) -> Value {
     match pattern.op() {
         Op::Construct(variant) if pattern != part => {
-            let at = pattern.args().iter().position(|field| contains(field, part)).unwrap();
+            let at = pattern
+                .args()
+                .iter()
+                .position(|field| contains(field, part))
+                .expect("the pattern has the part");
             projected(&pattern.args()[at], part, select(pattern.sort(), &value, *variant, at))
         }
         _ => value,

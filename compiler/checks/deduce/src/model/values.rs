@@ -55,7 +55,7 @@ pub(crate) fn variant(sort: &Sort, value: &Value) -> usize {
     match value {
         Value::Inr(_) => 1,
         Value::Data(name, _) => {
-            sort.variants().iter().position(|it| it.name == name.as_str()).unwrap()
+            sort.variants().iter().position(|it| it.name == name.as_str()).expect("the sort has it")
         }
         _ => 0,
     }
@@ -66,7 +66,7 @@ pub(crate) fn select(sort: &Sort, whole: &Value, own: usize, field: usize) -> Va
     match whole {
         _ if variant(sort, whole) != own => missing(inner),
         Value::Inl(part) | Value::Inr(part) | Value::Data(_, part) => (**part).clone(),
-        Value::Record(record) => record.get(name).unwrap().clone(),
+        Value::Record(record) => record.get(name).expect("the sort has this field").clone(),
         Value::Tuple(parts) if field == 0 || parts.len() == 2 => parts[field].clone(),
         Value::Tuple(parts) => Value::tuple(parts[1..].to_vec()),
         Value::Signed(signed) if field == 0 => Value::Loc(*signed.signer()),
