@@ -1,6 +1,7 @@
 //! An SMT solver as a child process. This is the only module of the crate with I/O.
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
+use std::panic::RefUnwindSafe;
 use std::path::PathBuf;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::Arc;
@@ -71,7 +72,7 @@ impl Program {
 
 /// The answers that solvers have given, perhaps in an earlier program. A query is a whole script,
 /// so a change of any of its premises gives another one.
-pub trait Cache: Send + Sync {
+pub trait Cache: Send + Sync + RefUnwindSafe {
     /// The answer that was put there for the concatenation of some texts.
     fn get(&self, query: &[&str]) -> Option<String>;
 
