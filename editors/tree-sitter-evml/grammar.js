@@ -47,6 +47,7 @@ module.exports = grammar({
         $.enabling,
         $.refinement,
         $.carry,
+        $.volatile,
         $.type_definition,
         $.data_definition,
         $.abstract_type,
@@ -117,6 +118,8 @@ module.exports = grammar({
 
     // `by` and its function belong to the expression.
     carry: ($) => seq("carry", repeat1($._operand), "from", $._expression, ";;"),
+
+    volatile: ($) => seq("volatile", $._selectable, repeat(seq(",", $._selectable)), ";;"),
 
     type_definition: ($) =>
       seq(
@@ -269,6 +272,7 @@ module.exports = grammar({
         $._selectable, $.component, $.type_variable,
         $.integer, $.real, $.string, $.token, $.token_list,
         "input", "output", "internal", "action", "fair", "strongly", "enable", "refines", "carry",
+        "volatile",
         $.bag, $.set, $.sequence, $.comprehension, "_",
       ),
 

@@ -32,6 +32,7 @@ pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
 /// `consistency` about leaders for the claim that there is only one.
 pub fn locality(reference: &Reference, claim: Claim) -> &'static str {
     match reference.kind(claim) {
+        _ if reference.is_global_invariant(claim) => "",
         "invariant" | "ordering" | "consistency" => " at each node by itself",
         _ => "",
     }

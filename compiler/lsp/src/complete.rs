@@ -71,6 +71,7 @@ pub const KEYWORDS: &[&str] = &[
     "type",
     "typeof",
     "variable",
+    "volatile",
     "where",
     "with",
     "Local",

@@ -6,7 +6,7 @@
   "specification" "parameter" "constant" "[set]" "[map]" "input" "internal" "output" "type" "data"
   "abstype" "variable" "import" "export" "assume" "guarantee" "options" "include" "infix" "infixr"
   "let" "letrec" "class" "class*" "classrec" "main" "where" "and" "with" "in" "of" "on" "interface"
-  "action" "fair" "strongly" "enable" "after" "within" "as" "from" "refines" "carry" "process"
+  "action" "fair" "strongly" "enable" "after" "within" "as" "from" "refines" "carry" "volatile" "process"
   "invariant" "ordering" "consistency" "convergence" "progress" "memory"
   "condition" "forall" "exists" "typeof"
 ] @keyword

@@ -88,7 +88,7 @@ codes! {
     DEPENDS_ON_EVENT = 311, "an action enabled by the event itself";
     NEVER_ENABLED = 312, "an action that never happens";
     SIGNS_FOR_ANOTHER = 313, "a signature for another location";
-    NOT_A_STATE = 314, "a convergence of a class that is not a state";
+    NOT_A_STATE = 314, "a property about states, of a class that is not a state";
     SIGNATURE_IGNORED = 315, "a signed message whose signature no class checks";
     BAD_CARRY = 316, "a `carry` that cannot apply";
     FIRST_EVENT_PAST = 317, "a new class for the first event, which never acts on an upgraded node";
@@ -96,6 +96,7 @@ codes! {
     BAD_DEADLINE = 319, "a deadline where its time has no meaning";
     HIDDEN_CONSTRUCTOR = 320, "a variable that hides a constructor";
     DROPPED_STATE = 321, "a process whose state is not kept";
+    BAD_VOLATILE = 322, "a `volatile` that cannot apply";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";

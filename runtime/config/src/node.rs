@@ -514,7 +514,7 @@ impl Config {
         let what = format!("the message `{}`", initial.header);
         let body = self.evaluate(&what, &initial.text, initial.line, known)?;
         match schema.message(&initial.header, &body) {
-            Ok(msg) if schema.is_action(&msg) => {
+            Ok(msg) if schema.is_action(&msg) || initial.header.is_restarted() => {
                 Err(self.at(initial.line, Problem::Action(initial.header.clone())))
             }
             Ok(msg) => Ok((initial.to, schema.mark(msg, initial.signed))),

@@ -249,10 +249,15 @@ fn byzantine(field: Field<'_>) -> Read<Byzantine> {
     Ok(Byzantine::read(text.as_str(), |start, end| text.place(start, end)))
 }
 
-/// The evml text for the value of a parameter: a string, or an integer or a boolean of TOML.
+/// The evml text for the value of a parameter: a string, or an integer, a boolean or an array of
+/// TOML.
 fn parameter(field: Field<'_>) -> Read<Text> {
+    if let Some(elements) = field.as_array() {
+        let elements: Read<Vec<Text>> = elements.into_iter().map(parameter).collect();
+        return Ok(Text::list(field.span, &elements?));
+    }
     let Some(literal) = field.as_literal() else {
-        return field.text("an expression in quotes, an integer or a boolean");
+        return field.text("an expression in quotes, an integer, a boolean or an array");
     };
     let mut offsets = vec![field.span.start as usize; literal.len()];
     offsets.push(field.span.end as usize);

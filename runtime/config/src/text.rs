@@ -35,6 +35,22 @@ impl Text {
         Self::new(file, value.to_owned(), literal::offsets(raw, range.start), range.start)
     }
 
+    /// The list of some expressions, for the TOML array at a place.
+    pub(crate) fn list(array: Span, elements: &[Self]) -> Self {
+        let start = array.start as usize;
+        let mut list = Self { file: array.file, text: "[".to_owned(), offsets: vec![start] };
+        for (index, element) in elements.iter().enumerate() {
+            // An element such as `\x. x` would reach beyond a separator.
+            let opening = if index == 0 { "(" } else { "; (" };
+            list.text += &format!("{opening}{})", element.text);
+            list.offsets.extend(std::iter::repeat_n(element.at(0), opening.len()));
+            list.offsets.extend(&element.offsets);
+        }
+        list.text.push(']');
+        list.offsets.extend([array.end as usize - 1, array.end as usize]);
+        list
+    }
+
     /// The text.
     pub fn as_str(&self) -> &str {
         &self.text

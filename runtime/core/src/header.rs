@@ -53,6 +53,18 @@ impl Header {
         Self::new(["evc", "upgraded"])
     }
 
+    /// The header of the message that a node receives first when it has restarted with its state,
+    /// if its specification declares it or has volatile state.
+    pub fn restarted() -> Self {
+        Self::new(["evc", "restarted"])
+    }
+
+    /// Whether it is [`Self::restarted`]. Like an action, that message cannot be sent.
+    #[inline]
+    pub fn is_restarted(&self) -> bool {
+        matches!(self.tokens(), [evc, word] if word.as_str() == "restarted" && evc.as_str() == "evc")
+    }
+
     /// Its tokens.
     pub fn tokens(&self) -> &[Tok] {
         &self.0

@@ -133,9 +133,18 @@ data! {
     [] Digest;
     [T] Signed<T>;
     [T] Vec<T>;
-    [T] Bag<T>;
     [A, B] Sum<A, B>;
     [K, V] Map<K, V>;
+}
+
+impl<T: Datum> Parameter for Bag<T> {
+    fn from_value(value: &Value) -> Option<Self> {
+        Datum::from_value(&value.as_bag_parameter())
+    }
+
+    fn into_value(self) -> Value {
+        self.to_value()
+    }
 }
 
 /// As for [`Datum`], only a macro can cover all tuples.

@@ -238,6 +238,12 @@ pub fn distinct(messages: &[(&str, &Header)]) -> Result<(), String> {
     Ok(())
 }
 
+/// The message that a node receives when it has restarted with its state, if the specification
+/// notices restarts.
+pub fn restart<S: Schema>(schema: &S) -> Option<S::Msg> {
+    schema.message(&Header::restarted(), &Value::Unit).ok()
+}
+
 /// A message as a value.
 pub fn to_value<S: Schema>(schema: &S, msg: &S::Msg, authentic: bool) -> Value {
     let header = schema.header(msg).clone();

@@ -107,7 +107,7 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
     nodes: Vec<Node<P>>,
     places: Places,
     in_flight: InFlight<P::Msg>,
-    /// The boot messages of nodes that are about to boot, in order.
+    /// The first messages of nodes that are about to boot, or have just restarted, in order.
     boots: VecDeque<Ticket>,
     /// The messages that are about to be duplicated.
     copies: VecDeque<Ticket>,
@@ -505,10 +505,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Puts a boot message in flight, if nodes boot.
     fn boot(&mut self, node: NodeId) {
         if self.boot {
-            let mut flight = self.flight(0, Some(node), node, None, self.schema.boot());
-            flight.linked = false;
-            self.boots.push_back(self.in_flight.keep(flight));
+            self.begin_with(node, self.schema.boot());
         }
+    }
+
+    /// Puts the message in flight that a node handles before all others.
+    fn begin_with(&mut self, node: NodeId, msg: P::Msg) {
+        let mut flight = self.flight(0, Some(node), node, None, msg);
+        flight.linked = false;
+        self.boots.push_back(self.in_flight.keep(flight));
+    }
+
+    /// Whether a node has still to handle the message of its boot or of its restart.
+    fn is_beginning(&self, node: NodeId) -> bool {
+        let mut first = self.boots.iter().filter_map(|ticket| self.in_flight.get(*ticket));
+        first.any(|flight| flight.to == node && !self.forgotten(flight))
     }
 
     /// Builds a message that departs after `delay_ms`, before the network has affected it.

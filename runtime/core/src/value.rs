@@ -122,6 +122,16 @@ impl Value {
         Self::Bag(elements.into_iter().collect())
     }
 
+    /// The value for a parameter whose type is a bag. A configuration may give a list instead,
+    /// because an array of TOML stands for both.
+    #[must_use]
+    pub fn as_bag_parameter(&self) -> Self {
+        match self {
+            Self::List(elements) => Self::Bag(elements.clone()),
+            other => other.clone(),
+        }
+    }
+
     /// Calls `visit` with each value directly inside this one, in order.
     pub fn each_inside(&self, visit: &mut dyn FnMut(&Value)) {
         match self {

@@ -70,6 +70,7 @@ forms! { item, ITEMS, ItemKind:
     Action = Message { direction: Direction::Action, fairness: None, .. },
     FairAction = Message { fairness: Some(Fairness::Weak), .. },
     StronglyFairAction = Message { fairness: Some(Fairness::Strong), .. },
+    Volatile = Volatile(_),
     Import = Import(_),
     ImportType = ImportType(_),
     Export = Export(_),

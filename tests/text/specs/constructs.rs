@@ -94,6 +94,8 @@ const NAMED: &[&str] = &[
     "interface = h",
     "internal",
     "invariant",
+    "invariant .. all",
+    "invariant .. and",
     "let",
     "let .. in",
     "let infix",
@@ -130,6 +132,7 @@ const NAMED: &[&str] = &[
     "unit in patterns",
     "variable",
     "variable in patterns",
+    "volatile",
     "wait",
     "where",
     "x : A -> B",
@@ -229,6 +232,7 @@ impl Constructs {
             | ItemKind::Guarantee(_)
             | ItemKind::Options(_)
             | ItemKind::TypeOf(_)
+            | ItemKind::Volatile(_)
             | ItemKind::Fixity(_) => {}
             ItemKind::Error(_) => unreachable!("a sound tree has no error"),
         }
@@ -509,9 +513,12 @@ fn item_name(kind: &ItemKind) -> &'static str {
         ItemKind::Process(_) => "process",
         ItemKind::Enable { .. } => "enable",
         ItemKind::Carry { .. } => "carry",
+        ItemKind::Volatile(_) => "volatile",
         ItemKind::Refines { .. } => "refines",
         ItemKind::Property(property) => match property.kind {
             PropertyKind::Invariant => "invariant",
+            PropertyKind::PairInvariant => "invariant .. and",
+            PropertyKind::MapInvariant => "invariant .. all",
             PropertyKind::Ordering => "ordering",
             PropertyKind::Consistency => "consistency",
             PropertyKind::Convergence => "convergence",

@@ -123,12 +123,15 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
     let crashing: Vec<Loc> =
         all.iter().copied().filter(|node| failures.crashes.includes(*node)).collect();
     let kept: Vec<Loc> = all.iter().copied().filter(|node| failures.kept.contains(node)).collect();
+    let notices_restarts = deployment.analysis.hir.notices_restarts();
+    // Whether a restart with the state is only a delay.
+    let is_slow = links == Links::Unordered && !notices_restarts;
     let nodes = match delays {
         Delays::Timed => "none stops or crashes".to_owned(),
-        Delays::Any if links == Links::Unordered && kept.len() == all.len() => {
+        Delays::Any if is_slow && kept.len() == all.len() => {
             format!("{nodes} stop, or restart with the state that it had, any number of times")
         }
-        Delays::Any if links == Links::Unordered && !kept.is_empty() => {
+        Delays::Any if is_slow && !kept.is_empty() => {
             let fresh: Vec<Loc> =
                 crashing.into_iter().filter(|node| !kept.contains(node)).collect();
             let others = (crash > 0 && !fresh.is_empty())
@@ -142,6 +145,7 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
         Delays::Any if crash == 0 || crashing.is_empty() => format!("{nodes} stop; none restarts"),
         Delays::Any => {
             let state = match recovery {
+                Recovery::Kept if notices_restarts => " with its durable state".to_owned(),
                 Recovery::Kept => " with the state that it had".to_owned(),
                 Recovery::Fresh if kept.is_empty() => String::new(),
                 Recovery::Fresh => format!(", with the state kept at {}", named(&kept)),

@@ -5,6 +5,7 @@
 //! single steps: `residual` says what is left to be true after one, and `decision` whether the run
 //! violates the claim, with the values that `range` finds. [`Automaton`] puts these together.
 //! Along single runs, [`Joins`] follow a violation faster if it has the form of a `rule`.
+//! [`Linearizable`] and [`GlobalInvariant`] are deterministic automata for claims of these forms.
 //!
 //! | term | is |
 //! |---|---|
@@ -31,6 +32,7 @@ mod colours;
 mod decision;
 mod form;
 mod formula;
+mod global;
 mod instance;
 mod joins;
 mod keys;
@@ -52,6 +54,7 @@ pub use colours::{NEW_COLOUR, Renaming};
 pub use decision::{Samples, Truth};
 pub use form::{Form, Reading};
 pub use formula::Formula;
+pub use global::{Changes, GlobalInvariant};
 pub use instance::{Arguments, Candidates, instantiate};
 pub use joins::{Effect, Joins};
 pub use linearizable::Linearizable;

@@ -149,11 +149,14 @@ fn trace_events<'e>(
     for (node, entry) in explanation.events() {
         let record = trace.records().get(events.len());
         let is_recorded = match entry.event.as_ref().map(|event| &event.trigger) {
-            // A restart is an event only if the node boots.
-            Some(Trigger::Restart(recovery)) => {
-                *recovery == Recovery::Fresh
-                    && record.is_some_and(|it| it.loc == node && it.header == Header::boot())
-            }
+            // A restart is an event only if the node boots, or notices that it has kept its state.
+            Some(Trigger::Restart(recovery)) => record.is_some_and(|it| {
+                let header = match recovery {
+                    Recovery::Fresh => Header::boot(),
+                    Recovery::Kept => Header::restarted(),
+                };
+                it.loc == node && it.header == header
+            }),
             _ => true,
         };
         if is_recorded {

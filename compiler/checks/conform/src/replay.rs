@@ -7,7 +7,7 @@ use evc_deployment::Remembered;
 use evc_deployment::history::Journal;
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::sim::{Options, Step, World};
-use evc_runtime::trace::{Choice, Happening, Incident, Posted, Record, Recovery, Trace};
+use evc_runtime::trace::{Choice, Happening, Incident, Posted, Record, Trace};
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Schema, Value};
 
 use crate::explanation::Explanation;
@@ -192,7 +192,7 @@ impl Replay {
                 self.choose(Choice::Crash(node));
                 let pending = self.world.summary().pending;
                 self.choose(Choice::Recover(node, *recovery));
-                if *recovery == Recovery::Kept || self.world.summary().pending == pending {
+                if self.world.summary().pending == pending {
                     return;
                 }
                 Choice::Deliver(self.number())

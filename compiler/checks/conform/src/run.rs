@@ -168,8 +168,10 @@ impl<'m> Run<'m> {
         let setting = &self.model.setting;
         let is_fresh = matches!(trigger, Trigger::Restart(Recovery::Fresh));
         let boots = setting.boot && (is_fresh || matches!(trigger, Trigger::Boot));
-        let message =
-            trigger.message().cloned().or_else(|| boots.then(|| self.model.schema.boot()));
+        let message = match trigger {
+            Trigger::Restart(Recovery::Kept) => evc_runtime::schema::restart(&self.model.schema),
+            _ => trigger.message().cloned().or_else(|| boots.then(|| self.model.schema.boot())),
+        };
         let mut machine = match setting.nodes.iter().find(|(other, _)| is_fresh && *other == node) {
             Some((_, origin)) => origin.clone(),
             None => state.after.machine.clone(),

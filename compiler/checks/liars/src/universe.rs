@@ -59,7 +59,9 @@ impl<'a> Universe<'a> {
         let honest = deployment.without_liars();
         let program = honest.program(system)?;
         let is_sent = |index: &usize| {
-            matches!(system.messages[*index].direction, Direction::Input | Direction::Internal)
+            let message = &system.messages[*index];
+            matches!(message.direction, Direction::Input | Direction::Internal)
+                && !message.is_restart()
         };
         let mut universe = Self {
             deployment,

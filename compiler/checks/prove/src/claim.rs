@@ -17,6 +17,7 @@ use smol_str::SmolStr;
 
 mod contract;
 mod formula;
+mod global;
 mod hosts;
 mod intrinsics;
 mod property;

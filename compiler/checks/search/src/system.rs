@@ -11,7 +11,7 @@ use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs};
 use crate::state::{InFlight, Node, Output, State};
-use crate::timing::{Deadlines, Tick, Timing};
+use crate::timing::{Deadlines, Tick, Timing, Trigger};
 
 #[cfg(test)]
 mod tests;
@@ -59,6 +59,16 @@ impl<M> Choice<M> {
     }
 }
 
+impl<M: Clone + Ord> Choice<M> {
+    /// The trigger of its step.
+    fn trigger(&self, deadlines: &Deadlines<M>) -> Trigger<M> {
+        match self {
+            Self::Boot(_) => Trigger::Boot,
+            _ => deadlines.trigger(self.action()),
+        }
+    }
+}
+
 /// The result of a choice.
 #[derive(Clone)]
 pub struct Taken<P: Process> {
@@ -100,6 +110,8 @@ pub(crate) enum Move {
 pub struct System<P: Process> {
     initial: State<P>,
     pub(crate) boot: Option<P::Msg>,
+    /// Whether a node that restarts with its state handles the boot message again.
+    has_reboots: bool,
     pub(crate) network: Network,
     failures: Arc<Failures>,
     pub(crate) outputs: Outputs,
@@ -144,6 +156,7 @@ impl<P: Process> System<P> {
         let mut system = Self {
             initial: state,
             boot,
+            has_reboots: false,
             network,
             failures: Arc::default(),
             outputs,
@@ -165,6 +178,13 @@ impl<P: Process> System<P> {
         }
         self.failures = failures.into();
         self
+    }
+
+    /// The same system, in which a node that restarts with its state first handles `boot`. That is
+    /// also the boot message, if the model has one.
+    #[must_use]
+    pub fn with_reboots(self, boot: P::Msg) -> Self {
+        Self { boot: Some(boot), has_reboots: true, ..self }
     }
 
     /// The same system, in which some actions are deadlines if its network has a drift.
@@ -196,7 +216,7 @@ impl<P: Process> System<P> {
                 Some(deadlines.restart(*loc, self.initial.process(*loc)?))
             }
             _ if choice.is_step() => {
-                Some(deadlines.step(choice.loc(), choice.action(), before, after))
+                Some(deadlines.step(choice.loc(), choice.trigger(deadlines), before, after))
             }
             _ => None,
         }
@@ -294,11 +314,19 @@ impl<P: Process> System<P> {
     }
 
     /// Whether a node may crash while the budget lasts. A node that keeps its state notices a crash
-    /// only on ordered links.
+    /// only on ordered links, or if it boots again.
     pub(crate) fn may_crash(&self, node: Loc) -> bool {
         let Failures { crashing, kept, .. } = &*self.failures;
         crashing.as_ref().is_none_or(|nodes| nodes.contains(&node))
-            && (self.network.links == Links::Fifo || !kept.contains(&node))
+            && (self.network.links == Links::Fifo || self.has_reboots || !kept.contains(&node))
+    }
+
+    /// Whether a node may restart with its state, and then handles the boot message.
+    pub(crate) fn reboots(&self, node: Loc) -> bool {
+        self.has_reboots
+            && self.network.crash > 0
+            && self.may_crash(node)
+            && self.recovery(node) == Recovery::Kept
     }
 
     /// The state with which a node restarts.
@@ -375,7 +403,7 @@ impl<P: Process> System<P> {
     fn is_in_time(&self, state: &State<P>, made: Move) -> bool {
         let Some(deadlines) = &self.deadlines else { return true };
         let choice = self.choice(state, made);
-        !choice.is_step() || state.timing.allows(choice.loc(), &deadlines.trigger(choice.action()))
+        !choice.is_step() || state.timing.allows(choice.loc(), &choice.trigger(deadlines))
     }
 
     /// The choices in a state if there were no deadlines.
@@ -475,6 +503,8 @@ impl<P: Process> System<P> {
                 if self.recovery(loc) == Recovery::Fresh {
                     next.in_flight.remove_to(loc, true);
                     next.nodes[node] = self.initial.nodes[node].clone();
+                } else if self.reboots(loc) {
+                    next.nodes[node].boots = next.nodes[node].listens();
                 }
                 next.in_flight.cut(loc, self.network);
                 next.crashed += 1;

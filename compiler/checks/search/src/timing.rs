@@ -54,6 +54,8 @@ pub(crate) enum Trigger<M> {
     Message,
     Action(M),
     Takeover,
+    /// A boot. That of a node with its state precedes the deadlines that are due.
+    Boot,
     /// The node has crashed, and begins with its initial state.
     Restart,
 }
@@ -83,17 +85,18 @@ impl<M: Clone + Ord> Deadlines<M> {
     pub(crate) fn step<P: Process<Msg = M>>(
         &self,
         loc: Loc,
-        action: Option<&M>,
+        trigger: Trigger<M>,
         before: &P,
         after: Option<&P>,
     ) -> Tick<M> {
+        let action = if let Trigger::Action(action) = &trigger { Some(action) } else { None };
         let offers = after.map(|after| {
             let known = self.paced(before).timers;
             let mut offers = self.paced(after);
             offers.begun.retain(|timer| Some(timer) == action || !known.contains_key(timer));
             offers
         });
-        Tick { loc, trigger: self.trigger(action), offers }
+        Tick { loc, trigger, offers }
     }
 
     /// The tick of a node that begins again with a process.
@@ -131,7 +134,7 @@ impl<M: Clone + Ord> Timing<M> {
     pub(crate) fn allows(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
         let has_none_due = || self.due.iter().all(|(at, _)| *at != loc);
         match trigger {
-            Trigger::Takeover | Trigger::Restart => true,
+            Trigger::Takeover | Trigger::Boot | Trigger::Restart => true,
             Trigger::Message => has_none_due(),
             Trigger::Action(action) => {
                 let action = (loc, action.clone());

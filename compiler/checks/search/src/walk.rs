@@ -213,7 +213,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         !pending.waits
             && node.listens
             && node.boots == matches!(pending.work, Work::Boot)
-            && self.is_in_time(node.loc, pending.action())
+            && (node.boots || self.is_in_time(node.loc, pending.action()))
     }
 
     /// Whether the deadlines let a node take an action, or else handle a message.
@@ -531,6 +531,9 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         if self.system.recovery(loc) == Recovery::Fresh {
             self.pending.retain(|it| it.to != node || it.flight().is_some_and(|it| !it.local));
             self.nodes[node] = self.installed(node);
+            self.begin(node);
+        } else if self.system.reboots(loc) && self.nodes[node].listens && !self.nodes[node].boots {
+            self.nodes[node].boots = true;
             self.begin(node);
         }
         self.constrain(|flight| match flight.turn {

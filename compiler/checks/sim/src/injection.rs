@@ -105,8 +105,8 @@ impl Injector {
             return None;
         }
         let pending = world.pending();
-        if pending.iter().any(|pending| pending.header == Header::boot() && pending.from.is_some())
-        {
+        let is_first = |header: &Header| *header == Header::boot() || header.is_restarted();
+        if pending.iter().any(|pending| is_first(&pending.header) && pending.from.is_some()) {
             return None;
         }
         let passes = |pending: &&Pending| {

@@ -40,7 +40,9 @@ pub(crate) fn require_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome 
 fn are_ignored(reference: &Reference, claim: Claim) -> bool {
     let has_assumptions = !reference.assumptions(claim).is_empty();
     match claim {
-        Claim::Property(id) if reference.is_convergence(claim) => {
+        Claim::Property(id)
+            if reference.is_convergence(claim) || reference.is_global_invariant(claim) =>
+        {
             let (constrained, single) = suppositions(reference.hir(), &reference.hir()[id]);
             has_assumptions || !constrained.is_empty() || !single.is_empty()
         }

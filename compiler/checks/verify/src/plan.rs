@@ -108,7 +108,9 @@ fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
 
 /// Whether a deterministic automaton decides a claim.
 fn is_refinement(reference: &Reference, claim: Claim) -> bool {
-    matches!(claim, Claim::Refinement(_)) || Linearizable::is(reference, claim)
+    matches!(claim, Claim::Refinement(_))
+        || Linearizable::is(reference, claim)
+        || reference.is_global_invariant(claim)
 }
 
 /// The state of a verification.

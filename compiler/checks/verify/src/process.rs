@@ -53,6 +53,17 @@ pub struct DifferentialProcess {
     recorder: Option<Recorder>,
     /// The classifier of its faults, if it makes observations.
     classifier: Option<Arc<FaultClassifier>>,
+    /// Its restarts, if it notices them.
+    restarts: Option<Box<Restarts>>,
+}
+
+/// The restarts of a process. A search gives it the boot message after each, as at its first start.
+#[derive(Clone)]
+struct Restarts {
+    /// The message of a restart.
+    msg: Message,
+    /// Whether the process has started, so that a boot message stands for a restart.
+    has_started: bool,
 }
 
 #[derive(Clone)]
@@ -252,6 +263,12 @@ impl Process for DifferentialProcess {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        let msg = match self.restarts.as_deref() {
+            Some(Restarts { msg: restart, has_started: true }) if msg.index.is_none() => {
+                restart.clone()
+            }
+            _ => msg,
+        };
         let pending = self.recorder.as_ref().map(|recorder| recorder.begin(&msg));
         let done = self.step_both(msg, pending.as_ref().map(|pending| &pending.history), fx);
         if let (Some(recorder), Some(pending)) = (&mut self.recorder, pending) {
@@ -262,6 +279,7 @@ impl Process for DifferentialProcess {
             *self = Self::new(None, self.unhandled);
             fx.send(loc, report);
         }
+        self.restarts.iter_mut().for_each(|restarts| restarts.has_started = true);
         Ok(())
     }
 
@@ -293,7 +311,14 @@ impl DifferentialProcess {
             unhandled,
             recorder: None,
             classifier: None,
+            restarts: None,
         }
+    }
+
+    /// The same process, which handles `restart` in the place of a boot message, except at its
+    /// first start if it `boots`.
+    pub(crate) fn restarting(self, restart: Message, boots: bool) -> Self {
+        Self { restarts: Some(Restarts { msg: restart, has_started: !boots }.into()), ..self }
     }
 
     /// An interpreted process on its own. It has this type too, so the checker is compiled once.
@@ -376,9 +401,10 @@ impl DifferentialProcess {
     }
 
     /// The parts that distinguish it from other processes.
-    fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>) {
+    fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
         let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
-        (self.machine.as_ref(), generated)
+        let has_started = self.restarts.as_ref().is_some_and(|restarts| restarts.has_started);
+        (self.machine.as_ref(), generated, has_started)
     }
 }
 

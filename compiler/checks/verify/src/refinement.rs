@@ -1,11 +1,11 @@
 //! The rounds for a claim that a deterministic automaton decides: that every run is also a run of
-//! another specification, or is linearizable.
+//! another specification, is linearizable, or keeps a global invariant.
 //!
 //! A search visits the pairs of a state of the system and one of the automaton. A step that the
 //! automaton refuses is a violation. Usually the other specification is one process, whose steps
 //! are the values of classes of the refining specification. That process is explored on its own
-//! first. The states of a distributed specification, and the histories of calls, are computed when
-//! the search reaches them.
+//! first. The states of a distributed specification, the histories of calls, and the values of the
+//! nodes are computed when the search reaches them.
 //!
 //! The order of all observed steps matters to the automaton, and so do their locations. So partial
 //! order and symmetry reduce only the steps that it does not see, such as those of replicas.
@@ -13,13 +13,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use evc_claims::{Linearizable, Observed, Refused, Samples, Seen};
+use evc_claims::{Changes, GlobalInvariant, Linearizable, Observed, Refused, Samples, Seen};
 use evc_hir as hir;
 use evc_interp::Message;
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Send};
 use evc_search::{
-    Ample, Automaton, Bisimulation, Faults, LabelId, Limit, LocalReachability, Monitor,
+    Ample, Automaton, Bisimulation, Coverage, Faults, LabelId, Limit, LocalReachability, Monitor,
     NoAutomaton, Observer, Options, Progress, Report, Symmetry, Verdict, Visibility,
 };
 
@@ -70,6 +70,8 @@ struct Steps {
     labels: BTreeMap<Seen, LabelId>,
     /// For each label, the steps that it takes in a refined specification, or why they are unknown.
     taken: Vec<Result<Vec<RefinedStep>, Refused>>,
+    /// For a global invariant, the part of each step that matters.
+    changes: Option<Changes>,
     /// `None` if the steps are only numbered.
     specification: Option<Specification>,
     rules: Monitor,
@@ -88,11 +90,15 @@ enum Specification {
     /// The index of the refinement, and its processes.
     Distributed(usize, Box<Distributed>),
     Linearizable(Box<Linearizable>),
+    Global(Box<GlobalInvariant>),
 }
 
 impl Refinement {
     /// The classes that a claim observes.
     pub(crate) fn observed(reference: &Reference, claim: Claim) -> Result<Vec<Observed>, Refused> {
+        if reference.is_global_invariant(claim) {
+            return GlobalInvariant::observed(reference, claim);
+        }
         let Claim::Refinement(at) = claim else {
             return Ok(Linearizable::new(reference, claim)?.observed.into());
         };
@@ -125,6 +131,9 @@ impl Refinement {
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
+        if let Some(searched) = search.false_initially(task, claim)? {
+            return Ok(searched.into());
+        }
         if round.reason != Reason::Corrected {
             search.reductions = search.reduce(task, round, meter);
         }
@@ -154,7 +163,7 @@ impl Refinement {
             }
             Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
             Verdict::Verified => {
-                Evidence::Unviolated { applies: steps.applies(), samples: Samples::new() }
+                Evidence::Unviolated { applies: steps.applies(), samples: steps.samples() }
             }
             Verdict::Incomplete(Limit::Reduced) => {
                 return Ok(Ending::Again(Reason::NoTransactions));
@@ -217,6 +226,12 @@ impl Refinement {
                     })
                 }
             }
+            _ if task.reference.is_global_invariant(claim) => {
+                global_invariant(task, claim)?.map(|invariant| {
+                    steps.changes = Some(invariant.changes.clone());
+                    Specification::Global(invariant.into())
+                })
+            }
             _ => Linearizable::new(&task.reference, claim)
                 .map(|spec| Specification::Linearizable(spec.into())),
         };
@@ -227,12 +242,37 @@ impl Refinement {
         }))
     }
 
+    /// The result for a global invariant that the first state does not satisfy.
+    fn false_initially(&mut self, task: &Task<'_>, claim: Claim) -> Outcome<Option<Searched>> {
+        let Some(Specification::Global(invariant)) = &mut self.steps.specification else {
+            return Ok(None);
+        };
+        let network = task.bounds.network;
+        let suspect =
+            Suspect { network, claim: Some(claim), end: End::Any, choices: &[], is_shortest: true };
+        let confirmed = match invariant.holds_initially() {
+            Ok(true) => return Ok(None),
+            Ok(false) => task.confirm(&suspect)?,
+            Err(reason) => Err(reason),
+        };
+        Ok(Some(match confirmed {
+            Ok(found) => Searched {
+                claims: vec![(claim, Evidence::Violated)],
+                found: Some(found),
+                coverage: Coverage { states: 1, ..Coverage::default() },
+                ..Searched::default()
+            },
+            Err(reason) => Searched::refused(&[claim], &reason),
+        }))
+    }
+
     /// Finds the reductions for a round. A trial only merges processes.
     fn reduce(&self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Reductions {
         let bounds = &task.bounds;
         let is_large = round.trial.is_none() && round.method == Method::Reduced;
         // The analyses take steps that no run has, which the observer of the search must not see.
         let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
+        steps.changes.clone_from(&self.steps.changes);
         let mut reductions = Reductions::default();
         if Self::analyses(task)
             && let Some(reachability) = self.local_reachability(task, round, &mut steps, meter)
@@ -294,6 +334,7 @@ impl Steps {
             taken: Vec::new(),
             seen: Vec::new(),
             labels: BTreeMap::new(),
+            changes: None,
             specification: None,
             rules: Monitor::default(),
             obstacle: None,
@@ -337,8 +378,17 @@ impl Steps {
     fn applies(&self) -> Applies {
         Applies::known(match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
+            Some(Specification::Global(invariant)) => invariant.applies,
             _ => self.has_step,
         })
+    }
+
+    /// The types of which the automaton has tried only the values that occur.
+    fn samples(&self) -> Samples {
+        match &self.specification {
+            Some(Specification::Global(invariant)) => invariant.samples.clone(),
+            _ => Samples::new(),
+        }
     }
 
     /// The label of a step that has none yet.
@@ -369,7 +419,18 @@ impl Observer<DifferentialProcess> for Steps {
         let is_reported = has_report(sends);
         let mut seen = self.observations.take(loc, msg, sends);
         seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
-        if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
+        let is_seen = match &self.changes {
+            // The values of a node that has reported a fault are unknown.
+            Some(_) if is_reported => {
+                seen.values.clear();
+                true
+            }
+            Some(changes) => changes.reduce(&mut seen, msg.index.is_none()),
+            None => {
+                is_reported || !seen.outputs.is_empty() || !seen.values.iter().all(Vec::is_empty)
+            }
+        };
+        if !is_seen {
             return Vec::new();
         }
         let label = self.labels.get(&seen).copied().unwrap_or_else(|| self.add(seen));
@@ -389,6 +450,7 @@ impl Observer<DifferentialProcess> for Steps {
                 taken.and_then(|steps| processes.after(stage, steps))
             }
             Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
+            Some(Specification::Global(invariant)) => invariant.after(stage, seen),
             Some(Specification::Single(..)) => {
                 self.has_step = true;
                 return self.rules.await_step(false);
@@ -407,6 +469,20 @@ impl Observer<DifferentialProcess> for Steps {
     fn rules(&self) -> &Monitor {
         &self.rules
     }
+}
+
+/// The automaton of a global invariant, or why there is none.
+fn global_invariant(task: &Task<'_>, claim: Claim) -> Outcome<Result<GlobalInvariant, Refused>> {
+    let Task { deployment, reference, bounds, .. } = task;
+    let resets = bounds.network.forgets();
+    if resets && !deployment.config.boot {
+        let reason = "with `boot = false`, no event shows that a node has lost its state";
+        return Ok(Err(Refused::new(reason)));
+    }
+    let nodes = deployment.config.internal();
+    let first = reference.first_values(claim, nodes, &deployment.liars).map_err(Refused::new);
+    let messages = task.messages()?;
+    Ok(first.map(|first| GlobalInvariant::new(reference, claim, first, messages, resets)))
 }
 
 /// The automaton of a refined specification that is one process, and the numbers of its actions; or

@@ -544,7 +544,8 @@ fn is(schema: &Messages, msg: &Message, pending: &Pending) -> bool {
     is_signed && *schema.header(msg) == pending.header && schema.body(msg) == pending.value
 }
 
-/// Whether a pending message is a boot message.
+/// Whether a pending message is that of a boot or a restart.
 fn is_boot(pending: &Pending) -> bool {
-    pending.header == Header::boot() && pending.value == Value::Unit
+    let is_restart = pending.header.is_restarted() && pending.from.is_some();
+    is_restart || pending.header == Header::boot() && pending.value == Value::Unit
 }

@@ -10,7 +10,7 @@ use evc_runtime::{Header, Loc};
 use evc_search::Delays;
 
 use crate::bounds::Bounds;
-use crate::error::{Conflict, Outcome};
+use crate::error::{Conflict, Outcome, input};
 use crate::upgrade::Upgrade;
 
 /// The runs that a verification is about. [`Settings::resolve`](crate::Settings::resolve) makes it.
@@ -58,6 +58,15 @@ impl Scope {
         }
         if self.liars.iter().any(|set| !set.is_empty()) {
             return Err(Conflict::UpgradeWithLiars.into());
+        }
+        let [was_aware, is_aware] =
+            [old, &self.deployment].map(|it| it.analysis.hir.notices_restarts());
+        if was_aware && !is_aware && !self.deployment.environment.kept.is_empty() {
+            return Err(input(
+                "only the old version notices restarts, so a search would leave them out: declare \
+                 `input restarted, ``evc restarted`` : Unit` in the new one, or verify without \
+                 `recovery = kept`",
+            ));
         }
         self.upgrade = Some(Upgrade::new(old, &mut self.deployment, held)?);
         Ok(())

@@ -115,6 +115,10 @@ impl Settings {
             }
         }
         let mut reductions = &BTreeSet::from(ReductionKind::ALL) - &settings.without;
+        if deployment.analysis.hir.notices_restarts() {
+            // Its verdict is about any number of crashes.
+            reductions.remove(&ReductionKind::Proof);
+        }
         if network.drift.is_some() {
             if !deployment.configuration.forget.is_empty() {
                 return Err(Conflict::ForgottenDeadlines.into());
@@ -179,8 +183,10 @@ impl Settings {
             deployment.config.internal().filter(|node| failures.crashes.includes(*node));
         let all_keep = crashing.all(|node| failures.kept.contains(&node));
         // If neither the order nor the timing of messages matters, a node that crashes and keeps
-        // its state is the same as a slow node.
-        let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
+        // its state is the same as a slow node, unless it notices its restart.
+        let is_slow = all_keep
+            && (links, delays) == (Links::Unordered, Delays::Any)
+            && !deployment.analysis.hir.notices_restarts();
         Network {
             links,
             delays,

@@ -106,18 +106,30 @@ impl Setup<'_> {
             (None, Some(program_cache)) => program_cache.nodes(program, create)?,
             (None, None) => create()?,
         };
-        let prepared = |loc, node: DifferentialProcess| prepare(loc, node.within(&followed));
+        let boots = deployment.config.boot;
+        let restart = evc_runtime::schema::restart(&self.schema()).filter(|_| network.crash > 0);
+        if restart.is_some() && boots {
+            refuse_faulting_boots(&nodes, &schema.boot())?;
+        }
+        let prepared = |loc, node: DifferentialProcess| match &restart {
+            Some(restart) => {
+                prepare(loc, node.within(&followed).restarting(restart.clone(), boots))
+            }
+            None => prepare(loc, node.within(&followed)),
+        };
         let model = Model {
             nodes: nodes
                 .into_iter()
                 .map(|(loc, node)| (loc, node.map(|node| prepared(loc, node))))
                 .collect(),
             initial: Vec::new(),
-            boot: deployment.config.boot.then(|| schema.boot()),
+            boot: boots.then(|| schema.boot()),
             network,
             outputs: Outputs::Forgotten,
         };
-        let system = self.environment(System::new(model).map_err(input)?)?;
+        let system = System::new(model).map_err(input)?;
+        let system = if restart.is_some() { system.with_reboots(schema.boot()) } else { system };
+        let system = self.environment(system)?;
         let system = match lies {
             Some(lies) => system.with_lies(lies.clone()).map_err(input)?,
             None => system,
@@ -185,4 +197,17 @@ impl Setup<'_> {
         };
         messages.into_iter().zip(self.deployment.arrivals()).map(timed).collect()
     }
+}
+
+/// Refuses processes whose boot faults. A fault changes nothing, so a search could not tell their
+/// restart from their first start.
+fn refuse_faulting_boots(nodes: &[(Loc, Option<DifferentialProcess>)], boot: &Message) -> Outcome {
+    for (loc, process) in nodes {
+        if let Some(Err(fault)) = process.as_ref().map(|it| it.sends_after(boot.clone())) {
+            return Err(input(format!(
+                "restarts cannot be searched, because `{loc}` faults when it boots: {fault}"
+            )));
+        }
+    }
+    Ok(())
 }

@@ -9,6 +9,7 @@
 
 use std::collections::BTreeSet;
 
+use evc_deployment::Environment;
 use evc_hir::MessageId;
 use evc_reference::handlers::Handler;
 use evc_runtime::value::Msg;
@@ -47,6 +48,10 @@ impl Unreached {
         let given = inputs.chain(lies.map(|(lie, _)| (lie.to, lie.msg.clone())));
         let mut addressed: BTreeSet<(Loc, Header)> = occurring.addressed.clone();
         addressed.extend(given.map(|(to, msg)| (to, schema.header(&msg).clone())));
+        // A search gives a process its restart in the place of a boot message.
+        let Environment { crashes, kept, .. } = &task.deployment.environment;
+        let restarting = kept.iter().filter(|node| crashes.count > 0 && crashes.includes(**node));
+        addressed.extend(restarting.map(|node| (*node, Header::restarted())));
         let mut sent = task.outputs.headers();
         sent.extend(addressed.iter().map(|(_, header)| header.clone()));
         if task.reference.hir().has_local() {

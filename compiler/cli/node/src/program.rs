@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use evc_base::SourceMap;
 use evc_interp::{Messages, Program};
-use evc_ir::System;
+use evc_ir::{Param, System, Ty};
 use evc_net::program::{Instance, Specification};
 use evc_net::{Config, NodeMain, Predecessor};
 use evc_runtime::{Fault, Loc, Value};
@@ -59,6 +59,11 @@ pub struct Closures(Program);
 
 impl Closures {
     fn new(system: &System, sources: &SourceMap, values: Vec<Value>) -> Result<Self, String> {
+        let typed = |(value, param): (Value, &Param)| match param.ty {
+            Ty::Bag(_) => value.as_bag_parameter(),
+            _ => value,
+        };
+        let values = values.into_iter().zip(&system.params).map(typed).collect();
         let program = Program::new(system, values, sources).map_err(|error| error.to_string())?;
         Ok(Self(program.stored(system, sources)))
     }

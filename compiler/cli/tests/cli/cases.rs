@@ -61,6 +61,7 @@ evc_tests::test_each! {
     deadlines,
     delayed_answers,
     false_parts,
+    global_invariants,
     goals,
     goals_shortest,
     #[ignore = "slow"]
@@ -104,6 +105,8 @@ evc_tests::test_each! {
     patterns,
     progress_after_restart,
     #[ignore = "slow"]
+    proofs_about_states,
+    #[ignore = "slow"]
     proofs_assumed,
     #[ignore = "slow"]
     proofs_at_clients,
@@ -141,6 +144,7 @@ evc_tests::test_each! {
     vacuity_with_reductions,
     #[ignore = "slow"]
     vacuous_claims,
+    volatile,
 }
 
 /// The folders of all cases, from the root.

@@ -41,6 +41,7 @@ evc_tests::test_each! {
     proofs,
     properties,
     readme,
+    restarts,
     rust,
     service,
     simulation,

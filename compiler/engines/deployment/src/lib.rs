@@ -141,7 +141,6 @@ impl Deployment {
         sources: &SourceMap,
     ) -> Result<Self, DeploymentError> {
         analysis.hir.instantiate_propositions();
-        let names: Vec<_> = analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
         let initial = |message: &spec::Initial| nodes::initial(message, &configuration, sources);
         let arrival = |message: &spec::Initial| Some((initial(message)?, message.at.clone()));
         let client = |client: &spec::Client| Client {
@@ -150,7 +149,7 @@ impl Deployment {
             at: client.at.clone(),
         };
         Ok(Self {
-            values: config.values(&names)?,
+            values: nodes::values(&analysis.hir, &config)?,
             environment: Environment::new(&configuration.environment, &config)
                 .map_err(DeploymentError::Failures)?,
             arrivals: configuration.messages.iter().filter_map(arrival).collect(),
@@ -298,8 +297,7 @@ impl Deployment {
         let mut given = self.configuration.parameters.iter_mut();
         let given = given.find(|(id, _)| *id == parameter);
         given.expect("the configuration sets it").1 = value;
-        let names = self.analysis.hir.params.iter().map(|param| param.name.as_str());
-        self.values = self.config.values(&names.collect::<Vec<_>>())?;
+        self.values = nodes::values(&self.analysis.hir, &self.config)?;
         self.remembered = OnceLock::new();
         Ok(())
     }

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use evc_base::{Diagnostic, SourceMap, Span, codes};
 use evc_config::node::Config;
-use evc_config::node::{Initial, Parameter, Place, PublicKey, Tls};
-use evc_hir::{Builtin, Expr, ExprKind, ParamId};
+use evc_config::node::{ConfigError, Initial, Parameter, Place, PublicKey, Tls};
+use evc_hir::ty::{Con, View};
+use evc_hir::{Builtin, Expr, ExprKind, Hir, Param, ParamId};
 use evc_runtime::{Header, Loc, Value};
 use evc_spec::{self as spec, Configuration};
 
@@ -103,4 +104,14 @@ fn first_cons(expr: &Expr) -> Option<Span> {
         }
     });
     found
+}
+
+/// The values of the parameters of a specification, as nodes compute them.
+pub(crate) fn values(hir: &Hir, config: &Config) -> Result<Vec<Value>, ConfigError> {
+    let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();
+    let typed = |(value, param): (Value, &Param)| match hir.types.view(param.ty) {
+        View::Con(Con::Bag, _) => value.as_bag_parameter(),
+        _ => value,
+    };
+    Ok(config.values(&names)?.into_iter().zip(&hir.params).map(typed).collect())
 }

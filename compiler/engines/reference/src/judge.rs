@@ -241,6 +241,12 @@ impl Reference {
         self.program.hir[id].kind == PropertyKind::Convergence
     }
 
+    /// Whether a claim is an invariant about the values of several nodes at one moment.
+    pub fn is_global_invariant(&self, claim: Claim) -> bool {
+        let Claim::Property(id) = claim else { return false };
+        self.program.hir[id].kind.is_global_invariant()
+    }
+
     /// Whether a convergence relates the values at two locations.
     pub fn relates_two(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
@@ -478,7 +484,7 @@ struct Judge<'a> {
     assumed: BTreeMap<DefId, Assumed>,
     /// Whether the run is an excerpt: only the values of the observed classes are known.
     is_excerpt: bool,
-    /// The values of the class of a convergence at each location, if only these are known.
+    /// The values of the class of a property at each node, if only these are known.
     states: Option<Vec<(Loc, Bag)>>,
 }
 

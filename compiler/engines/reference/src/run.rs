@@ -160,6 +160,11 @@ impl Run {
         Ok(run)
     }
 
+    /// The run before any event, in a system with these liars.
+    pub(crate) fn without_events(liars: &[Loc]) -> Self {
+        Self { liars: liars.to_vec(), ..Self::default() }
+    }
+
     /// The same run, with the locations at which nodes were started. Without this call, only the
     /// locations with events are known.
     #[must_use]
@@ -218,14 +223,30 @@ impl Run {
     /// The nodes that still run at the end, each with the messages that its process has received. A
     /// location is not a node if no process was started there.
     pub(crate) fn at_the_end(&self) -> Vec<(Loc, &[Msg])> {
-        let End { nodes, stopped, lives, .. } = &self.end;
-        let inside = self.lives.iter().filter(|life| !life.is_outside).map(|life| life.loc);
-        let all: BTreeSet<Loc> = nodes.iter().copied().chain(inside).collect();
+        let End { stopped, lives, .. } = &self.end;
+        let all = self.nodes();
         let received = |loc: &Loc| {
             let life = lives.get(loc).and_then(|life| self.lives.get(*life));
             life.map_or(&[][..], |life| &life.received)
         };
         all.iter().filter(|loc| !stopped.contains(loc)).map(|loc| (*loc, received(loc))).collect()
+    }
+
+    /// The locations at which nodes were started, or have events.
+    pub(crate) fn nodes(&self) -> BTreeSet<Loc> {
+        let inside = self.lives.iter().filter(|life| !life.is_outside).map(|life| life.loc);
+        self.end.nodes.iter().copied().chain(inside).collect()
+    }
+
+    /// Whether a location is a liar.
+    pub(crate) fn is_liar(&self, loc: Loc) -> bool {
+        self.liars.contains(&loc)
+    }
+
+    /// The indexes of the events of a node, in order. An output is none.
+    pub(crate) fn events_of(&self, node: Loc) -> impl Iterator<Item = usize> {
+        let all = self.places.get(&node).into_iter().flatten().copied();
+        all.filter(|at| self.event(*at).send.is_none())
     }
 
     /// The last event since the process of a location started or restarted, by index.
@@ -273,6 +294,7 @@ impl Run {
         let mut outputs = outputs.peekable();
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
         run.others.clone_from(&self.others);
+        run.liars.clone_from(&self.liars);
         run.changed.clone_from(&self.changed);
         run.altered.clone_from(&self.altered);
         run.outputs.clone_from(&self.outputs);

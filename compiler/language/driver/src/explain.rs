@@ -86,6 +86,7 @@ const PAGES: &[(Code, &str)] = &[
     (codes::BAD_DEADLINE, include_str!("../explain/EV0319.md")),
     (codes::HIDDEN_CONSTRUCTOR, include_str!("../explain/EV0320.md")),
     (codes::DROPPED_STATE, include_str!("../explain/EV0321.md")),
+    (codes::BAD_VOLATILE, include_str!("../explain/EV0322.md")),
     (codes::CONFIG_SYNTAX, include_str!("../explain/EV0401.md")),
     (codes::UNKNOWN_LOCATION, include_str!("../explain/EV0402.md")),
     (codes::MISSING_PARAMETER, include_str!("../explain/EV0403.md")),

@@ -81,6 +81,7 @@ impl Reader<'_> {
                 ItemKind::Message { .. }
                 | ItemKind::Enable { .. }
                 | ItemKind::Carry { .. }
+                | ItemKind::Volatile(_)
                 | ItemKind::Include { .. }
                 | ItemKind::Refines { .. } => misplaced.push(item.span),
                 _ => whole.items.push(item),

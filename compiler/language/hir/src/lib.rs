@@ -107,6 +107,13 @@ impl Hir {
         self.enables.iter().any(|enable| enable.is_deadline)
     }
 
+    /// Whether a node notices that it restarts with its state: the text has volatile state, or
+    /// declares the input for a restart.
+    pub fn notices_restarts(&self) -> bool {
+        let is_restart = |tokens: &[SmolStr]| tokens == Message::RESTARTED;
+        self.messages.iter().any(|message| message.header.literal().is_some_and(is_restart))
+    }
+
     /// Whether `Local` occurs in the main class or in a definition.
     pub fn has_local(&self) -> bool {
         let mut found = false;
@@ -366,6 +373,9 @@ pub struct Message {
 }
 
 impl Message {
+    /// The header of the input that a node receives when it has restarted with its state.
+    pub const RESTARTED: [&str; 2] = ["evc", "restarted"];
+
     /// Whether it is an action that eventually happens if it stays enabled. A strongly fair one
     /// does, too.
     pub fn is_fair(&self) -> bool {
@@ -576,11 +586,15 @@ pub struct Property {
     pub class: Expr,
     /// Whether the class stands for `State (…)`, rather than `Memory (…)` or another form.
     pub is_state: bool,
-    /// The pattern for the value at the first event.
+    /// The pattern for the value at the first event or node, or for the map of all nodes' values.
     pub first: Pat,
-    /// The pattern for the value at the second event, or at another location in a convergence. An
-    /// invariant has none, and a convergence may have none.
+    /// The pattern for the value at the second event or node.
     pub second: Option<Pat>,
+    /// The nodes of a global invariant, a `Loc Bag` without variables; `None` for all nodes.
+    pub nodes: Option<Expr>,
+    /// For an invariant about the map of all nodes' values, the function that builds this map from
+    /// a function of the location and a bag of locations.
+    pub tabulation: Option<Expr>,
     /// The class that a progress or memory property is about.
     pub with: Option<With>,
     /// The statement, a `Prop`.
@@ -636,6 +650,8 @@ pub struct PropertyText {
     pub second: String,
     /// The class with its arguments.
     pub class: String,
+    /// The nodes after `@`.
+    pub nodes: String,
     /// The pattern for the value of the class after `with`.
     pub input: String,
     /// The class after `with`.

@@ -1,12 +1,12 @@
 //! The propositions that the forms of properties stand for (`properties.md` of the manual).
 //!
-//! Each form but `convergence` says: for all events and values that satisfy some hypotheses, the
-//! body holds. The search and the prover translate these hypotheses, and [`crate::semantics`]
-//! prints them. The judge of `evc-reference` must not use them: it evaluates the forms by its own
-//! code, and so checks these definitions.
+//! Each form but `convergence` and the global invariants says: for all events and values that
+//! satisfy some hypotheses, the body holds. The search and the prover translate these hypotheses,
+//! and [`crate::semantics`] prints them. The judge of `evc-reference` must not use them: it
+//! evaluates the forms by its own code, and so checks these definitions.
 
 use crate::ty::{Con, TyId, View};
-use crate::{Expr, Hir, Pat, Property, PropertyKind, With};
+use crate::{DefId, DefKind, Expr, ExprKind, Hir, Pat, Property, PropertyKind, StateKind, With};
 
 /// A variable for an event. The variants are in the order of time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,7 +67,7 @@ pub struct Observation<'h> {
 
 impl Property {
     /// The hypotheses under which the body has to hold, for all values of [`Self::variables`].
-    /// `None` for a `convergence`, which is about the end of a run and not about events.
+    /// `None` for a `convergence` and a global invariant, which are about states and not events.
     pub fn hypotheses(&self) -> Option<Vec<Hypothesis<'_>>> {
         let first = Hypothesis::Observes(self.first_value());
         let mut hypotheses = vec![Hypothesis::Happens(Event::First)];
@@ -86,7 +86,9 @@ impl Property {
                 hypotheses.extend(self.later_value());
                 hypotheses.push(Hypothesis::Exists(self.progress()));
             }
-            PropertyKind::Convergence => return None,
+            PropertyKind::Convergence
+            | PropertyKind::PairInvariant
+            | PropertyKind::MapInvariant => return None,
         }
         Some(hypotheses)
     }
@@ -154,6 +156,34 @@ impl Property {
 }
 
 impl Hir {
+    /// The `State` with the transitions of a class, if the class is the memory of a process, or the
+    /// name of a `Memory` that is not generic, applied to its arguments.
+    pub fn state_of_memory(&self, class: &Expr) -> Option<Expr> {
+        let kind = match &class.kind {
+            ExprKind::Apply(function, argument) => {
+                ExprKind::Apply(self.state_of_memory(function)?.into(), argument.clone())
+            }
+            // `P'state` follows `P'memory`, and has the same type variables.
+            ExprKind::Global(id, types) if self[*id].kind == DefKind::ProcessState => {
+                let is_memory = self[*id].name.ends_with("'memory");
+                is_memory.then(|| ExprKind::Global(DefId(id.0 + 1), types.clone()))?
+            }
+            ExprKind::Global(id, types)
+                if types.is_empty() && self[*id].kind != DefKind::LetRec =>
+            {
+                return self.state_of_memory(&self[*id].body);
+            }
+            ExprKind::Lambda(pat, body) => {
+                ExprKind::Lambda(pat.clone(), self.state_of_memory(body)?.into())
+            }
+            ExprKind::State(StateKind::Memory, initial, transitions) => {
+                ExprKind::State(StateKind::State, initial.clone(), transitions.clone())
+            }
+            _ => return None,
+        };
+        Some(Expr { kind, ty: class.ty, span: class.span })
+    }
+
     /// The type of the values of a class.
     ///
     /// # Panics

@@ -163,6 +163,13 @@ pub enum Header {
     Computed(Expr),
 }
 
+impl Message {
+    /// Whether a node receives it when it has restarted. It is an input, but cannot be sent.
+    pub fn is_restart(&self) -> bool {
+        self.header.literal().is_some_and(|tokens| tokens == ["evc", "restarted"])
+    }
+}
+
 impl Header {
     /// The tokens, if they do not depend on parameters.
     pub fn literal(&self) -> Option<&[SmolStr]> {

@@ -4,7 +4,7 @@ use evc_base::{FileId, Span};
 
 use crate::hir::{
     Constant, ConstantId, Def, DefKind, Direction, ExprKind, Fairness, Hir, Message, Param,
-    ParamId, Property, PropertyKind, TypeDef, TypeDefKind,
+    ParamId, Property, TypeDef, TypeDefKind,
 };
 use crate::ty::{Con, Scheme, View};
 
@@ -184,13 +184,5 @@ fn definition(hir: &Hir, def: &Def) -> Option<String> {
 }
 
 fn property(property: &Property) -> String {
-    let kind = match property.kind {
-        PropertyKind::Invariant => "invariant",
-        PropertyKind::Ordering => "ordering",
-        PropertyKind::Consistency => "consistency",
-        PropertyKind::Convergence => "convergence",
-        PropertyKind::Progress => "progress",
-        PropertyKind::Memory => "memory",
-    };
-    format!("{kind} {} in {}", property.name, property.text.class)
+    format!("{} {} in {}", property.kind.keyword(), property.name, property.text.class)
 }

@@ -32,6 +32,9 @@ pub(crate) enum PresentKind {
     Message(SmolStr),
     /// `State (…)`
     State,
+    /// `Memory (…)` or `Prior (…)`, which do not show the effect of the event. Only [`parts`]
+    /// reports these.
+    Earlier,
     /// A recursive class or `Prior(self)`: engines evaluate these at events only.
     Recursive,
     /// Any other class.
@@ -44,6 +47,11 @@ const STEPS_MAX: u32 = 10_000;
 
 /// The parts of a class that depend on the event itself.
 pub(crate) fn present(hir: &Hir, class: &Expr) -> Vec<Present> {
+    parts(hir, class).into_iter().filter(|part| part.kind != PresentKind::Earlier).collect()
+}
+
+/// The parts from which a class computes its values at an event.
+pub(crate) fn parts(hir: &Hir, class: &Expr) -> Vec<Present> {
     let mut search = Search { hir, seen: BTreeSet::new(), left: STEPS_MAX, found: Vec::new() };
     search.class(&Closure { expr: class, scope: None, from: None }, &mut Vec::new());
     search.found.dedup_by(|one, other| one.span == other.span && one.kind == other.kind);
@@ -91,11 +99,10 @@ impl<'h> Search<'h> {
         self.left = left;
         let inner = |expr| Closure { expr, scope: at.scope.clone(), from: at.from };
         match &at.expr.kind {
-            ExprKind::State(StateKind::Memory, ..)
-            | ExprKind::Form(ClassForm::Prior, _)
-            | ExprKind::Null
-            | ExprKind::Any(_)
-            | ExprKind::Error => {}
+            ExprKind::Null | ExprKind::Any(_) | ExprKind::Error => {}
+            ExprKind::State(StateKind::Memory, ..) | ExprKind::Form(ClassForm::Prior, _) => {
+                self.add(at, PresentKind::Earlier);
+            }
             ExprKind::State(StateKind::State, ..) => self.add(at, PresentKind::State),
             ExprKind::Component(id, component) => {
                 let name = &self.hir[*id].name;

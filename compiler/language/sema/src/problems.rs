@@ -12,6 +12,7 @@ mod records;
 mod recursion;
 mod types;
 mod variables;
+mod volatile;
 mod warnings;
 
 pub use actions::*;
@@ -26,4 +27,5 @@ pub use records::*;
 pub use recursion::*;
 pub use types::*;
 pub use variables::*;
+pub use volatile::*;
 pub use warnings::*;

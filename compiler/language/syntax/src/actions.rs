@@ -333,8 +333,42 @@ impl Builder {
         {
             self.irrefutable(pattern);
         }
-        let property = Property { kind, name, first, second, class, args, with, body: *body };
+        let body = *body;
+        let property = Property { kind, name, first, second, class, args, nodes: None, with, body };
         Box::new(ItemKind::Property(property))
+    }
+
+    /// An invariant. `all m` is no pattern that it could have otherwise, so `all` is not reserved.
+    #[allow(clippy::boxed_local, reason = "the parser keeps large values in boxes")]
+    pub(crate) fn invariant(
+        &mut self,
+        name: Name,
+        first: Box<Pattern>,
+        second: Option<Box<Pattern>>,
+        observed: Box<(Name, Vec<Pattern>)>,
+        nodes: Option<Box<Expr>>,
+        body: Box<Expr>,
+    ) -> Box<ItemKind> {
+        let (kind, first) = match first.kind {
+            _ if second.is_some() => (PropertyKind::PairInvariant, first),
+            PatternKind::Constructor(word, map) if word.text == "all" => {
+                (PropertyKind::MapInvariant, map)
+            }
+            _ => (PropertyKind::Invariant, first),
+        };
+        let mut item = self.property(kind, name, first, second, observed, None, body);
+        match (&mut *item, nodes) {
+            (_, Some(nodes)) if kind == PropertyKind::Invariant => {
+                let title = "only an invariant about several nodes can name its nodes";
+                let help = "write `on a and b` for any two of these nodes, or `on all m` for the \
+                            map of their values";
+                self.diagnostics
+                    .push(Diagnostic::error(codes::SYNTAX, nodes.span, title).help(help));
+            }
+            (ItemKind::Property(property), nodes) => property.nodes = nodes.map(|nodes| *nodes),
+            _ => unreachable!("it was built as a property"),
+        }
+        item
     }
 
     /// An argument of a constant.

@@ -228,6 +228,8 @@ pub enum ItemKind {
         /// The function from the location and the old value to the new one.
         by: Option<Expr>,
     },
+    /// `volatile X, P.f`
+    Volatile(Vec<Volatile>),
     /// `refines F where … with a from X and b from Y`
     Refines {
         /// The file's name without its ending.
@@ -372,6 +374,15 @@ pub struct Handler {
     pub span: Span,
 }
 
+/// A state that a restart forgets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Volatile {
+    /// The process or class.
+    pub class: Name,
+    /// The field of its state; `None` for the whole state.
+    pub field: Option<Name>,
+}
+
 /// A field of a record with its type, pattern or value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Field<T> {
@@ -389,15 +400,16 @@ pub struct Property {
     pub kind: PropertyKind,
     /// Its name.
     pub name: Name,
-    /// The pattern for the value at the first event.
+    /// The pattern for the value at the first event or node, or for the map of all nodes' values.
     pub first: Pattern,
-    /// The pattern for the value at the second event, or at another location in a convergence. An
-    /// invariant has none, and a convergence may have none.
+    /// The pattern for the value at the second event or node.
     pub second: Option<Pattern>,
     /// The class observed.
     pub class: Name,
     /// The patterns of its arguments.
     pub args: Vec<Pattern>,
+    /// The nodes after `@`, in an invariant about several nodes.
+    pub nodes: Option<Expr>,
     /// `with q in X`, for progress and memory.
     pub with: Option<PropertyWith>,
     /// The statement.
@@ -409,6 +421,10 @@ pub struct Property {
 pub enum PropertyKind {
     /// Every observed value satisfies the body.
     Invariant,
+    /// At every moment, the values at any two different nodes satisfy the body.
+    PairInvariant,
+    /// At every moment, the map from the nodes to their values satisfies the body.
+    MapInvariant,
     /// Any two values in local order satisfy the body.
     Ordering,
     /// The same statement as an ordering, for any two values.
@@ -425,13 +441,18 @@ impl PropertyKind {
     /// The keyword that declares such a property.
     pub fn keyword(self) -> &'static str {
         match self {
-            Self::Invariant => "invariant",
+            Self::Invariant | Self::PairInvariant | Self::MapInvariant => "invariant",
             Self::Ordering => "ordering",
             Self::Consistency => "consistency",
             Self::Convergence => "convergence",
             Self::Progress => "progress",
             Self::Memory => "memory",
         }
+    }
+
+    /// Whether it is a global invariant: one about the values of several nodes at one moment.
+    pub fn is_global_invariant(self) -> bool {
+        matches!(self, Self::PairInvariant | Self::MapInvariant)
     }
 }
 

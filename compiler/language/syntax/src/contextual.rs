@@ -1,6 +1,6 @@
 //! Words that are reserved only where a declaration begins: `action`, `fair`, `strongly`, `enable`,
-//! `refines`, `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a
-//! declaration. Everywhere else they are names, so a text that uses them as names keeps its
+//! `refines`, `carry`, `volatile`, `convergence` and `process`; and `after`, `from` and `by` inside
+//! such a declaration. Everywhere else they are names, so a text that uses them as names keeps its
 //! meaning.
 //!
 //! A declaration without `;;` ends where the next one begins. In such a declaration a type can
@@ -18,7 +18,7 @@ const CARRIED_TOKENS_MAX: usize = 32;
 const HEAD_TOKENS_MAX: usize = 200;
 
 /// The words that can also continue a declaration without `;;`, whatever follows them.
-const AMBIGUOUS: [&str; 3] = ["enable", "carry", "strongly"];
+const AMBIGUOUS: [&str; 4] = ["enable", "carry", "strongly", "volatile"];
 
 /// Turns names into keywords where the context reserves them.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
@@ -85,6 +85,7 @@ fn word(name: &str) -> Option<Token<'static>> {
         "enable" => Token::Enable,
         "refines" => Token::Refines,
         "carry" => Token::Carry,
+        "volatile" => Token::Volatile,
         "convergence" => Token::Convergence,
         "process" => Token::Process,
         _ => return None,
@@ -265,6 +266,7 @@ impl<'s> Scan<'s> {
                 | Token::Enable
                 | Token::Refines
                 | Token::Carry
+                | Token::Volatile
                 | Token::Convergence
                 | Token::Process
         );
@@ -398,6 +400,11 @@ fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
             };
             let mut operands = (2..CARRIED_TOKENS_MAX).map_while(next).take_while(is_operand);
             is_named(1) && operands.any(|token| token == Token::Ident("from"))
+        }
+        Some(Token::Ident("volatile")) => {
+            let is_end = next(2) == Some(Token::Semicolon) && next(3) == Some(Token::Semicolon);
+            let continues = matches!(next(2), Some(Token::Dot | Token::FieldDot | Token::Comma));
+            is_named(1) && (is_end || continues)
         }
         Some(Token::Ident("convergence")) => is_named(1) && next(2) == Some(Token::On),
         Some(Token::Ident("process")) => is_named(1) && is_before_equal(tokens, at + 1),

@@ -204,6 +204,13 @@ fn item_kind(kind: &ItemKind) -> Node {
         ItemKind::Carry { part, from, by } => {
             list("carry", [part, from].into_iter().chain(by).map(expr))
         }
+        ItemKind::Volatile(states) => list(
+            "volatile",
+            states.iter().map(|Volatile { class, field }| match field {
+                Some(field) => list(".", [leaf(class), leaf(field)]),
+                None => leaf(class),
+            }),
+        ),
         ItemKind::Refines { file, args, steps } => refines(file, args, steps),
         ItemKind::AbsType { name, ty: t, bindings } => {
             let bindings = bindings.iter().map(|b| binding("let", b, []));
@@ -322,15 +329,8 @@ fn binding<const N: usize>(head: &str, b: &Binding, body: [Node; N]) -> Node {
 }
 
 fn property(p: &Property) -> Node {
-    let word = match p.kind {
-        PropertyKind::Invariant => "invariant",
-        PropertyKind::Ordering => "ordering",
-        PropertyKind::Consistency => "consistency",
-        PropertyKind::Convergence => "convergence",
-        PropertyKind::Progress => "progress",
-        PropertyKind::Memory => "memory",
-    };
-    let on = list("on", std::iter::once(&p.first).chain(&p.second).map(pattern));
+    let on = if p.kind == PropertyKind::MapInvariant { "on-all" } else { "on" };
+    let on = list(on, std::iter::once(&p.first).chain(&p.second).map(pattern));
     let observed = list("in", std::iter::once(leaf(&p.class)).chain(p.args.iter().map(pattern)));
     let with = p.with.iter().map(|with| {
         let condition =
@@ -338,7 +338,9 @@ fn property(p: &Property) -> Node {
         let input = with.pattern.iter().map(pattern);
         list("with", input.chain([leaf(&with.class)]).chain(condition))
     });
-    list(word, [leaf(&p.name), on, observed].into_iter().chain(with).chain([expr(&p.body)]))
+    let nodes = p.nodes.iter().map(|nodes| list("@", [expr(nodes)]));
+    let head = [leaf(&p.name), on, observed].into_iter().chain(nodes).chain(with);
+    list(p.kind.keyword(), head.chain([expr(&p.body)]))
 }
 
 fn pattern(p: &Pattern) -> Node {

@@ -211,6 +211,7 @@ impl<'d> Grouper<'d> {
                 self.expr(class);
             }
             ItemKind::Import(_)
+            | ItemKind::Volatile(_)
             | ItemKind::ImportType(_)
             | ItemKind::Export(_)
             | ItemKind::Assume(_)
@@ -248,6 +249,7 @@ impl<'d> Grouper<'d> {
     }
 
     fn property(&mut self, property: &mut Property) {
+        property.nodes.iter_mut().for_each(|nodes| self.expr(nodes));
         let outside = self.scope.enter();
         self.pattern(&mut property.first);
         property.second.iter_mut().for_each(|p| self.pattern(p));

@@ -147,6 +147,10 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
             args.iter().for_each(|arg| in_include(arg, visit));
         }
         ItemKind::TypeOf(name) => visit(Part::Name(name)),
+        ItemKind::Volatile(states) => {
+            let names = states.iter().flat_map(|it| [&it.class].into_iter().chain(&it.field));
+            names.for_each(|name| visit(Part::Name(name)));
+        }
         ItemKind::Let(binding)
         | ItemKind::LetRec(binding)
         | ItemKind::Class { binding, .. }
@@ -219,6 +223,7 @@ fn in_property<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
     property.second.iter().for_each(|pattern| visit(Part::Pattern(pattern)));
     visit(Part::Name(&property.class));
     property.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
+    property.nodes.iter().for_each(|nodes| visit(Part::Expr(nodes)));
     if let Some(with) = &property.with {
         with.pattern.iter().for_each(|pattern| visit(Part::Pattern(pattern)));
         visit(Part::Name(&with.class));

@@ -97,6 +97,8 @@ pub enum Token<'s> {
     Refines,
     /// `carry`, where a declaration begins.
     Carry,
+    /// `volatile`, where a declaration begins.
+    Volatile,
     /// `by` in a `carry`.
     By,
     /// `convergence`, where a property begins.
@@ -486,6 +488,7 @@ impl Token<'_> {
                 | Self::Enable
                 | Self::Refines
                 | Self::Carry
+                | Self::Volatile
                 | Self::Process
                 | Self::Specification
                 | Self::Main

@@ -20,7 +20,7 @@ const RULES: [RegExp, string | null][] = [
   [/"(?:[^"\\]|\\.)*"?|``[^`]*(?:``)?|`[^`]*`?/y, "string"],
   [/[a-zA-Z_][\w-]*''?(?:base|send|broadcast|bcast|verify|state|memory)(?![\w'-])/y, "labelName"],
   // These words are keywords only at the start of a declaration.
-  [/^(?:process|action|enable|carry|lemma|refines|response|convergence)(?= )/y, "keyword"],
+  [/^(?:process|action|enable|carry|volatile|lemma|refines|response|convergence)(?= )/y, "keyword"],
   ...[...keywords.patterns, ...types.patterns, ...literals.patterns].flatMap((rule): [RegExp, string][] => {
     const token = TOKENS.find(([start]) => rule.name.startsWith(start))?.[1];
     return rule.match && token ? [[new RegExp(rule.match, "y"), token]] : [];

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use super::{NodeId, Schedule, World};
 use crate::loc::Loc;
 use crate::process::Process;
-use crate::schema::Schema;
+use crate::schema::{self, Schema};
 use crate::trace::{Happening, Incident, Recovery};
 
 /// The crash of a node, which then handles no messages.
@@ -219,6 +219,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             node.process = node.origin.clone();
             node.life += 1;
             self.boot(number);
+        } else if let Some(restart) = schema::restart(&self.schema)
+            && !self.is_beginning(number)
+        {
+            self.begin_with(number, restart);
         }
         self.offer(number, false);
         if recovery == Recovery::Kept {

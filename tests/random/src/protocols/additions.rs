@@ -33,3 +33,64 @@ pub fn add_keyed_calls(protocol: &mut Protocol, rng: &mut Rng) {
     );
     protocol.add(&declarations, "Null");
 }
+
+/// Adds an invariant about two nodes, and one about all.
+pub fn add_global_invariants(protocol: &mut Protocol, rng: &mut Rng) {
+    let mut declarations = String::new();
+    for is_map in [false, true] {
+        let (class, parts): (_, &[&str]) = match rng.below(3) {
+            0 => (pick(&["R'state", "R'memory"], rng), &[".one", ".other"]),
+            _ => (pick(&["S", "T", "K k", "P'state", "P'memory", "Same", "Twice"], rng), &[""]),
+        };
+        let nodes = pick(&["", "", " @ nodes", " @ {home}", " @ {home; next home; ann}"], rng);
+        let x = format!("x{}", pick(parts, rng));
+        let y = format!("y{}", pick(parts, rng));
+        let relation = pick(&["<", "<=", "<=", "<>", "="], rng);
+        let bound = 1 + rng.below(3);
+        declarations += &match (is_map, rng.below(3)) {
+            (false, 0) => format!("invariant two on x and y in {class}{nodes} == {x} * {y} = 0"),
+            (false, _) => format!(
+                "invariant two on x and y in {class}{nodes} == {x} = 0 or {x} {relation} {y} + 1"
+            ),
+            (true, 0) => format!(
+                "invariant whole on all m in {class}{nodes} == \
+                 forall (l, x) in m : l = home or {x} {relation} {bound}"
+            ),
+            (true, _) => format!(
+                "invariant whole on all m in {class}{nodes} == \
+                 map-size {{l -> x | (l, x) in m, {x} > 0}} < {bound}"
+            ),
+        };
+        declarations += " ;;\n";
+    }
+    let twice =
+        pick(&["(\\slf. \\p. \\r. {p; r.one}) o (P'state, R'state)", "P'state @ {home}"], rng);
+    protocol.add(&format!("class Twice = {twice} ;;\n{declarations}"), "Null");
+}
+
+/// Adds volatile state, a process that counts its lives, and crashes that keep the other state.
+pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
+    let send = pick(&["x'send (next slf)", "y'send slf", "out'send ann"], rng);
+    let mut states = vec![pick(&["Life.other", "Life.other", "Life"], rng)];
+    states.extend(["P", "R.one", "R.other", "K"].into_iter().filter(|_| rng.below(2) == 0));
+    let declarations = format!(
+        "input restarted, ``evc restarted`` : Unit\n\
+         process Life = \\slf. {{one := 0; other := 0}}\n\
+         on go slf n s = {{s with other := n}}\n\
+         on restarted slf () s =\n\
+         ({{s with one := wrap (s.one + 1)}}, {{{send} (wrap (s.one + s.other))}}) ;;\n\
+         volatile {} ;;\n\
+         ordering lives on x then y in Life'state == x.one <= y.one /\\ x.other <= y.other ;;\n",
+        states.join(", ")
+    );
+    protocol.add(&declarations, "Life");
+    let options = &mut protocol.options;
+    for name in ["--delays", "--crashes", "--recovery"] {
+        if let Some(at) = options.iter().position(|option| option == name) {
+            options.drain(at..at + 2);
+        }
+    }
+    let crashes = pick(&["1", "1", "a", "2 of a"], rng);
+    let recovery = pick(&["kept", "kept", "a=kept"], rng);
+    options.extend(["--crashes", crashes, "--recovery", recovery].map(str::to_owned));
+}

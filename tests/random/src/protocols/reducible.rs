@@ -128,10 +128,12 @@ impl<'r> Writer<'r> {
         let perform = self.pick(&["(0, s)", "(n, s)", "(s, n)"]);
         let step = self.pick(&["n", "s", "wrap (n + 1)"]);
         let steps = self.sometimes(step, place);
+        let nodes_of_pair = if step == "n" { " @ {home; spare}" } else { "" };
         let specification = format!(
             "{DECLARATIONS}process P = \\slf. 0\n{handlers}{reactions};;\n{claims}\
              class Calls = (\\slf. \\n. {{(n, n)}}) o go'base ;;\nclass Results = {results} ;;\n\
              let atomic = linearizable Calls Results 0 (\\n. \\s. {perform}) ;;\nguarantee atomic\n\
+             invariant two on x and y in P'state{nodes_of_pair} == x < 2 or y = 0 ;;\n\
              class Steps = {steps} ;;\nrefines g with step from Steps ;;\nmain P @ nodes\n"
         );
         let configuration = self.requests(nodes);

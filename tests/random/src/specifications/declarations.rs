@@ -33,7 +33,11 @@ impl Writer<'_> {
         let mut main = Vec::new();
         if has_process {
             lines.push(format!("output shown : {state}"));
-            let (declaration, class) = self.process(&state);
+            let is_volatile = size == Size::Small && self.one_in(5);
+            if is_volatile {
+                lines.push("input restarted, ``evc restarted`` : Unit".to_owned());
+            }
+            let (declaration, class) = self.process(&state, is_volatile);
             lines.push(declaration);
             main.push(class);
         }
@@ -220,7 +224,7 @@ impl Writer<'_> {
     }
 
     /// The declaration of a process, and the class of its instructions.
-    fn process(&mut self, state: &Ty) -> (String, String) {
+    fn process(&mut self, state: &Ty, is_volatile: bool) -> (String, String) {
         let argument = self.one_in(6).then(|| self.element_type());
         let mut messages = self.messages.clone();
         messages.retain(|message| message.direction != Direction::Output);
@@ -238,7 +242,8 @@ impl Writer<'_> {
                 let (class, ty) = this.any_class(1);
                 lines.push(this.handler(&format!("({class})"), &ty, state, false));
             }
-            lines.push("  on out0 slf _ s = {shown'send c s} ;;".to_owned());
+            lines.push("  on out0 slf _ s = {shown'send c s}".to_owned());
+            lines.push(if is_volatile { this.volatile(&first, state) } else { "  ;;".to_owned() });
             lines.join("\n")
         });
         let class = match &argument {

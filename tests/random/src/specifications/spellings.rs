@@ -54,6 +54,41 @@ impl Writer<'_> {
         }
     }
 
+    /// The end of the process `Server`, whose state a restart resets, as a whole or in one field.
+    /// `first` is its function for the first state. The process may also handle the restart.
+    pub fn volatile(&mut self, first: &str, state: &Ty) -> String {
+        let fields = match state {
+            Ty::Record(record) => record.fields.iter().map(|(name, _)| name.to_string()).collect(),
+            _ => Vec::new(),
+        };
+        let (part, reset) = match self.any_of(&fields).filter(|_| !self.one_in(3)) {
+            Some(field) => (
+                format!(".{field}"),
+                format!("{{kept with {field} := (({first}) slf : {state}).{field}}}"),
+            ),
+            None => (String::new(), format!("({first}) slf")),
+        };
+        let handler = self.one_in(2).then(|| {
+            self.scoped(|this| {
+                this.bind_location();
+                let old = this.bind_old(state);
+                let both = state.clone().and(Ty::Instruction.bag());
+                (format!("({} : {state})", old.text), this.transition(&old, &both, 2))
+            })
+        });
+        let head = "  on restarted slf _";
+        match (self.spelling, handler) {
+            (Spelling::Short, None) => format!("  ;;\nvolatile Server{part} ;;"),
+            (Spelling::Short, Some((old, body))) => {
+                format!("{head} {old} = {body} ;;\nvolatile Server{part} ;;")
+            }
+            (Spelling::Long, None) => format!("{head} (kept : {state}) = ({reset} : {state}) ;;"),
+            (Spelling::Long, Some((old, body))) => {
+                format!("{head} (kept : {state}) = let {old} = {reset} in {body} ;;")
+            }
+        }
+    }
+
     /// A specification with these declarations, after the imports and the prelude that they need.
     pub fn with_head(&self, declarations: &str) -> String {
         let mut used: BTreeSet<&str> = words(declarations).collect();

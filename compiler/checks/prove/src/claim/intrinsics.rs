@@ -190,6 +190,17 @@ impl Translation {
         Ok(Intrinsic::Class { relation, class, span })
     }
 
+    /// `value-at class`, for a class of the specification.
+    pub(super) fn value_at(&mut self, class: &Expr) -> Translated<Expr> {
+        let intrinsic = self.of_class(Relation::Value, class)?;
+        let loc = self.hir.types.atom(Con::Loc);
+        let value = self.hir.value_type(class);
+        let mut function = Expr { ty: self.hir.types.arrow(loc, value), ..class.clone() };
+        let id = self.parameterise(&mut function);
+        self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
+        Ok(function)
+    }
+
     /// Whether an expression uses no intrinsic but deciders. Call it after
     /// [`Self::resolve_intrinsics`].
     pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {

@@ -26,6 +26,9 @@ struct Clause {
 impl Translation {
     /// The claim of a property under some assumptions.
     pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Translated<Claim> {
+        if property.kind.is_global_invariant() {
+            return self.claim(assumed, |this| this.global_invariant(property));
+        }
         let Some(hypotheses) = property.hypotheses() else {
             return refuse(property.span, "it is about the end of a run");
         };

@@ -237,6 +237,9 @@ impl<P: Process> LocalReachability<P> {
             }
             if at >= combined.rows {
                 self.act(node, &row, observer, goes_on)?;
+                if self.cache.system().reboots(self.cache.loc(node)) {
+                    self.step(node, row.clone(), MessageId::boot(node), observer, goes_on)?;
+                }
             }
             for (position, message) in messages(&row).enumerate().filter(|_| at >= combined.rows) {
                 let mut without = row.clone();

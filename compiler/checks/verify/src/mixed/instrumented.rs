@@ -25,7 +25,9 @@ impl Instrumented {
         let universe = task.universe()?;
         let mut claims = claims.to_vec();
         claims.retain(|claim| !task.reference.is_convergence(*claim));
-        let has_automaton = |claim: &&Claim| !matches!(claim, Claim::Refinement(_));
+        let has_automaton = |claim: &&Claim| {
+            !matches!(claim, Claim::Refinement(_)) && !task.reference.is_global_invariant(**claim)
+        };
         let monitor = |claim: &Claim| {
             Some((*claim, Monitor::new(&task.reference, universe.clone(), *claim).ok()?))
         };

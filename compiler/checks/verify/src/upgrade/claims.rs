@@ -175,7 +175,8 @@ impl SilenceAnalysis<'_> {
 
     fn property(&self, property: &Property) -> Dependence {
         let is_with_changed = !with(property).all(|expr| self.is_unchanged(expr));
-        if property.kind == PropertyKind::Convergence || is_with_changed {
+        let is_about_states = property.hypotheses().is_none();
+        if is_about_states || is_with_changed {
             return Dependence::UNKNOWN;
         }
         let events = if property.kind == PropertyKind::Invariant { 1 } else { SEVERAL };

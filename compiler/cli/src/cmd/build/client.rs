@@ -28,6 +28,7 @@ pub fn text(
     let table = Table::of(&session.program()?.schema());
     let declared = |direction| -> Vec<_> {
         let messages = session.system.messages.iter().zip(&table.messages);
+        let messages = messages.filter(|(message, _)| !message.is_restart());
         messages.filter(|(message, _)| message.direction == direction).map(|(_, it)| it).collect()
     };
     let parameters = session.config.type_parameters.iter().cloned().collect();

@@ -86,6 +86,7 @@ const EXAMPLES: &[Example] = &[
     small("ping-pong/ping-pong", "two"),
     medium("raft/raft", "full"),
     Example { checks: &["settled"], ..large("raft-server/raft-server", "full") },
+    Example { expected: Expected::Violation, runs: 2000, ..small("recovery/recovery", "recovery") },
     Example { expected: Expected::Convergence, ..small("replicas/replicas", "full") },
     medium("ring-automaton/election", "election-full"),
     medium("ring-automaton/ring", "ring-full"),

@@ -56,6 +56,8 @@ struct Comparison {
 }
 
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
+const STATES: Comparison = Comparison { generate: about_states, ..VERDICTS };
+const PROOFS_ABOUT_STATES: Comparison = Comparison { generate: about_states, ..PROOFS };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
 const UPGRADES: Comparison =
@@ -82,6 +84,21 @@ const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::
 /// A protocol with repeated messages, or with interchangeable replicas.
 fn reducible(rng: &mut Rng) -> Protocol {
     if rng.below(2) == 0 { reducible::repeating(rng) } else { reducible::replicated(rng) }
+}
+
+/// A protocol with global invariants. It has other claims only if it has volatile state, too.
+fn about_states(rng: &mut Rng) -> Protocol {
+    let mut protocol = protocol(rng);
+    if rng.below(2) == 0 {
+        evc_random::add_restarts(&mut protocol, rng);
+    } else {
+        let words = ["guarantee", "invariant", "ordering", "consistency", "memory", "progress"];
+        let is_claim = |line: &&str| words.iter().any(|word| line.starts_with(word));
+        let lines = protocol.specification.lines().filter(|line| !is_claim(line));
+        protocol.specification = lines.map(|line| format!("{line}\n")).collect();
+    }
+    evc_random::add_global_invariants(&mut protocol, rng);
+    protocol
 }
 
 /// A protocol with lemmas, or with the proof of a refinement.
@@ -192,6 +209,16 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs", "vacuous, all runs"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn verdicts_on_global_invariants_and_restarts_are_those_of_the_definition() {
+    let tally = compare(0..PROTOCOLS, "states", STATES);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in ["held, all runs", "violated, all runs"] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 2), "{tally:?}");
     }
 }
 
@@ -351,7 +378,7 @@ fn no_run_violates_a_proved_claim() {
     if !has_solver() {
         return;
     }
-    for comparison in [PROOFS, PROOFS_OF_FORMULAS] {
+    for comparison in [PROOFS, PROOFS_OF_FORMULAS, PROOFS_ABOUT_STATES] {
         let tally = compare(0..PROTOCOLS / 2, "proofs", comparison);
         assert_eq!(tally.differences, 0, "see above");
         for verdict in ["proved", "violated"] {
@@ -404,6 +431,20 @@ fn proved_formulas_for_long() {
 #[ignore = "campaign"]
 fn verdicts_for_long() {
     compare_for_long("verdicts-for-long", VERDICTS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn states_for_long() {
+    compare_for_long("states-for-long", STATES);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn proofs_about_states_for_long() {
+    if has_solver() {
+        compare_for_long("proofs-about-states-for-long", PROOFS_ABOUT_STATES);
+    }
 }
 
 #[test]

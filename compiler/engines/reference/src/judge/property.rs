@@ -22,6 +22,7 @@ use crate::partial::Gap;
 use crate::past::Here;
 
 mod convergence;
+mod global;
 
 /// The intermediate result of a statement.
 struct Tally {
@@ -142,6 +143,9 @@ impl Judge<'_> {
         if property.kind == PropertyKind::Convergence {
             return self.last_values(&applied, tally);
         }
+        if property.kind.is_global_invariant() {
+            return self.moments(&applied, tally);
+        }
         let run = self.run;
         for events in run.locations() {
             let outcome = match property.kind {
@@ -150,7 +154,9 @@ impl Judge<'_> {
                 | PropertyKind::Consistency
                 | PropertyKind::Progress
                 | PropertyKind::Memory => self.pairs(&applied, events, tally),
-                PropertyKind::Convergence => unreachable!("it is not about events"),
+                PropertyKind::Convergence
+                | PropertyKind::PairInvariant
+                | PropertyKind::MapInvariant => unreachable!("it is not about events"),
             };
             match outcome {
                 Err(Trouble::Spent) => return Err(Trouble::Spent),

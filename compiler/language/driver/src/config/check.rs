@@ -6,7 +6,7 @@ use std::ops::Range;
 use evc_base::{Diagnostic, FileId, Severity, Span, codes};
 use evc_config::{Document, Failures, Format, Given, Parameter, Places, Text, Verify, Word};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Hir, ParamId, TypeDefId, TypeDefKind};
+use evc_hir::{Expr, ExprKind, Hir, ParamId, TypeDefId, TypeDefKind};
 use evc_runtime::stack;
 use evc_sema::{ExprContext, OuterExpr};
 use smol_str::SmolStr;
@@ -212,7 +212,7 @@ impl Checker {
                 if self.is_open(ty) {
                     return;
                 }
-                let value = self.value(text, ty, given);
+                let value = self.parameter_value(text, ty, given);
                 if self.errors() == errors {
                     self.configuration.parameters.push((id, value));
                 }
@@ -225,6 +225,37 @@ impl Checker {
                 self.found.push(found.here("a type").help(help));
             }
             Given::Unread => {}
+        }
+    }
+
+    /// The value of a parameter. A list may stand for a bag, so that an array of TOML can.
+    fn parameter_value(&mut self, text: &Text, ty: TyId, given: &[ParamId]) -> Value {
+        let is_list = text.as_str().starts_with('[') && text.as_str().ends_with(']');
+        let types = &mut self.configuration.hir.types;
+        let (View::Con(Con::Bag, &[element]), true) = (types.view(ty), is_list) else {
+            return self.value(text, ty, given);
+        };
+        let list = types.con(Con::List, [element]);
+        let value = self.value(text, list, given);
+        let span = value.expr.span;
+        Value { expr: Expr { kind: ExprKind::ToBag(value.expr.into()), ty, span }, ..value }
+    }
+
+    /// Reports the use of a bag that is given as a list. A node computes values without types, so
+    /// it would see the list.
+    fn refuse_listed_bags(&mut self, text: &Text) {
+        let Configuration { file, hir, parameters, .. } = &self.configuration;
+        for (id, value) in parameters {
+            let name = &hir[*id].name;
+            let is_listed =
+                matches!(value.expr.kind, ExprKind::ToBag(_)) && value.text.as_str().ends_with(']');
+            if is_listed && words(*file, text.as_str(), 0).iter().any(|(_, word)| word == name) {
+                let message =
+                    format!("`{name}` is given as an array, so other values cannot use it");
+                let found = Diagnostic::error(codes::CONFIG_SYNTAX, text.span(), message);
+                let help = format!("give it as a bag in quotes, as in `{name} = \"{{a; b}}\"`");
+                self.found.push(found.label(value.text.span(), "the array").help(help));
+            }
         }
     }
 
@@ -336,6 +367,7 @@ impl Checker {
 
     /// Reads an expression of the type `expected`. The parameters `given` already have values.
     pub(super) fn value(&mut self, text: &Text, expected: TyId, given: &[ParamId]) -> Value {
+        self.refuse_listed_bags(text);
         let file = self.configuration.file;
         let forms = Expression::new(file, text);
         for (name, range) in &forms.locations {

@@ -462,7 +462,7 @@ fn wrong_forms_inside_sections() {
     );
     check_instead(
         "\"{n1; n2}\"",
-        "[\"n1\", \"n2\"]",
+        "{ n1 = 1 }",
         expect![[r#"
             error[EV0401]: `nodes` has the wrong form
               ┌─ c.toml:8:9
@@ -470,7 +470,7 @@ fn wrong_forms_inside_sections() {
             8 │ nodes = ["n1", "n2"]
               │         ^^^^^^^^^^^^ this is an array
               │
-              = expected an expression in quotes, an integer or a boolean
+              = expected an expression in quotes, an integer, a boolean or an array
                    found an array
               = help: write it as a string, as in `nodes = "…"`
 

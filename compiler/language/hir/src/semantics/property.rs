@@ -46,20 +46,15 @@ fn head(class: &Expr) -> Option<&ExprKind> {
 fn tag(property: &Property) -> &'static str {
     let condition = property.with.as_ref().and_then(|with| with.condition.as_ref());
     match property.kind {
-        PropertyKind::Invariant => "invariant",
-        PropertyKind::Ordering => "ordering",
-        PropertyKind::Consistency => "consistency",
-        PropertyKind::Convergence => "convergence",
         PropertyKind::Progress if condition.is_some() => "progress2",
-        PropertyKind::Progress => "progress",
-        PropertyKind::Memory => "memory",
+        kind => kind.keyword(),
     }
 }
 
 /// The expressions of a property.
 pub(super) fn parts(property: &Property) -> Vec<&Expr> {
     let mut parts = vec![&property.class, &property.body];
-    parts.extend(&property.assumptions);
+    parts.extend(property.assumptions.iter().chain(&property.nodes));
     if let Some(with) = &property.with {
         parts.push(&with.class);
         parts.extend(with.condition.iter().map(|(_, condition)| condition));
@@ -103,7 +98,7 @@ impl<'a> Writer<'a> {
 
     fn write(&self, statement: &mut Statement) {
         let Some(hypotheses) = self.property.hypotheses() else {
-            return self.write_convergence(statement);
+            return self.write_about_states(statement);
         };
         statement.line(&format!("forall {} : Event.", self.events(&hypotheses)));
         self.write_variables(statement);
@@ -125,30 +120,38 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// The statement of a convergence, which is about times and locations instead of events.
-    fn write_convergence(&self, statement: &mut Statement) {
+    /// The statement of a convergence or a global invariant, which is about times and locations
+    /// instead of events.
+    fn write_about_states(&self, statement: &mut Statement) {
         let property = self.property;
         let [t1, t2, l1, l2, v1, v2] =
             ["t1", "t2", "l1", "l2", "v1", "v2"].map(|name| self.fresh(name));
         self.write_variables(statement);
-        statement.line(&format!("exists {t1} : Time. forall {t2} : Time."));
-        let (locs, values) = match property.second {
-            Some(_) => (format!("{l1} {l2}"), format!("{v1} {v2}")),
-            None => (l1.clone(), v1.clone()),
-        };
-        statement.line(&format!("forall {locs} : Loc."));
-        statement.line(&format!("forall {values} : {}.", self.show(property.first.ty)));
-        let class = self.expr(&property.class);
         let mut hypotheses = self.assumed();
-        hypotheses.push(format!("{t1} <= {t2}"));
-        let mut bindings = vec![(property.text.first.as_str(), v1.clone())];
+        if property.kind == PropertyKind::Convergence {
+            statement.line(&format!("exists {t1} : Time. forall {t2} : Time."));
+            hypotheses.push(format!("{t1} <= {t2}"));
+        } else {
+            statement.line(&format!("forall {t2} : Time."));
+        }
+        let mut class = self.expr(&property.class);
+        if property.nodes.is_some() {
+            class = format!("({class} @ {})", property.text.nodes);
+        }
         let has = |value: &str, loc: &str| format!("{class} has {value} at {loc} and {t2}");
-        if property.second.is_some() {
-            hypotheses.push(format!("{l1} <> {l2}"));
-            hypotheses.push(has(&v1, &l1));
-            hypotheses.push(has(&v2, &l2));
+        let ty = self.show(property.first.ty);
+        let mut bindings = vec![(property.text.first.as_str(), v1.clone())];
+        if property.kind == PropertyKind::MapInvariant {
+            statement.line(&format!("forall {v1} : {ty}."));
+            hypotheses.push(format!("{v1} maps each location to a value of {class} at {t2}"));
+        } else if property.second.is_some() {
+            statement.line(&format!("forall {l1} {l2} : Loc."));
+            statement.line(&format!("forall {v1} {v2} : {ty}."));
+            hypotheses.extend([format!("{l1} <> {l2}"), has(&v1, &l1), has(&v2, &l2)]);
             bindings.push((property.text.second.as_str(), v2));
         } else {
+            statement.line(&format!("forall {l1} : Loc."));
+            statement.line(&format!("forall {v1} : {ty}."));
             hypotheses.push(has(&v1, &l1));
         }
         statement.implication(&hypotheses, &bound(&bindings, &property.text.body));
@@ -316,6 +319,7 @@ fn words(text: &PropertyText) -> BTreeSet<String> {
         &text.first,
         &text.second,
         &text.class,
+        &text.nodes,
         &text.input,
         &text.with,
         &text.state,

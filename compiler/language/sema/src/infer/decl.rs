@@ -35,6 +35,7 @@ impl Infer {
                 self.enable(item, action, after, *is_deadline, class);
             }
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
+            ItemKind::Volatile(states) => self.volatile(states),
             ItemKind::Variable { names, ty } => {
                 let ty = self.ty(ty);
                 for name in names {

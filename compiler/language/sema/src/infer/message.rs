@@ -11,6 +11,34 @@ use crate::problems;
 use crate::ty::{Con, TyId, Types};
 
 impl Infer {
+    /// The input for a restart, if a text has it so far.
+    pub(super) fn known_restart(&self) -> Option<MessageId> {
+        self.headers.get(&Message::RESTARTED.map(SmolStr::from)[..]).copied()
+    }
+
+    /// The input for a restart. If no text has declared it yet, it is declared at `span`.
+    pub(super) fn restart(&mut self, span: Span) -> MessageId {
+        if let Some(id) = self.known_restart() {
+            return id;
+        }
+        let id = MessageId(self.hir.messages.len() as u32);
+        let tokens = Message::RESTARTED.map(SmolStr::from).to_vec();
+        self.headers.insert(tokens.clone(), id);
+        let ty = self.atom(Con::Unit);
+        self.hir.messages.push(Message {
+            name: "restarted".into(),
+            direction: Direction::Input,
+            input_of: vec![self.unit.include],
+            header: Header::Literal(tokens),
+            fairness: None,
+            ty,
+            include: self.unit.include,
+            doc: None,
+            span,
+        });
+        id
+    }
+
     /// One message declaration.
     pub(super) fn message(
         &mut self,
@@ -29,6 +57,12 @@ impl Infer {
         self.settle_comparisons();
         if header.literal().is_some_and(|tokens| tokens == ["evc", "boot"]) {
             self.report(problems::reserved_header(name.span));
+        }
+        if header.literal().is_some_and(|tokens| tokens == Message::RESTARTED) {
+            let unit = self.atom(Con::Unit);
+            if direction != Direction::Input || self.hir.types.unify(unit, ty).is_err() {
+                self.report(problems::restart_is_input(name.span, &name.text));
+            }
         }
         let id = match self.known_message(&header, direction, name.span) {
             Some(id) => {

@@ -43,13 +43,21 @@ impl Infer {
         if let Some(first) = self.properties.names.insert(name.text.clone(), name.span) {
             self.report(problems::property_twice(name.span, &name.text, first));
         }
+        let nodes = property.nodes.as_ref().map(|nodes| self.nodes(nodes));
         let mark = self.scope.mark();
         let (class, variables) = self.observed(property);
         let value = self.observed_type(&class, &property.class.text);
         let with = property.with.as_ref();
         let with = with.map(|with| self.with(with, value, property.class.span));
-        let because = Some((property.class.span, "the class has values of this type".into()));
-        let first = self.pat(&property.first, value, &because);
+        let is_map = property.kind == PropertyKind::MapInvariant;
+        let tabulated = is_map.then(|| self.tabulation(property.class.span, value));
+        let (tabulation, map) = tabulated.unzip();
+        let because = match map {
+            Some(_) => "`all` stands for a map from the nodes to the values of this class",
+            None => "the class has values of this type",
+        };
+        let because = Some((property.class.span, because.into()));
+        let first = self.pat(&property.first, map.unwrap_or(value), &because);
         let second = property.second.as_ref().map(|pat| self.pat(pat, value, &because));
         if property.kind == PropertyKind::Memory {
             self.bind_input(with.as_ref());
@@ -59,6 +67,9 @@ impl Infer {
         self.settle_comparisons();
         if property.kind == PropertyKind::Convergence && self.is_sound() {
             self.refuse_passing(&class, &property.class);
+        }
+        if property.kind.is_global_invariant() && self.is_sound() {
+            self.require_current(&class, &property.class);
         }
         let defined = unfolded(&self.hir, &class).map(|defined| &defined.kind);
         let is_state = matches!(defined, Some(ExprKind::State(StateKind::State, ..)));
@@ -70,6 +81,8 @@ impl Infer {
             is_state,
             first,
             second,
+            nodes,
+            tabulation,
             with,
             body,
             assumptions: self.properties.assumptions.clone(),
@@ -165,8 +178,65 @@ impl Infer {
         let passing = past::present(&self.hir, class);
         let mut passing = passing.into_iter().filter(|part| part.kind != PresentKind::State);
         if let Some(part) = passing.next() {
-            self.report(problems::has_no_last_value(name.span, &name.text, &part));
+            self.report(problems::has_no_last_value(name.span, &name.text, "a convergence", &part));
         }
+    }
+
+    /// Refuses the class of a global invariant, unless it is a `Memory`, or its values at the last
+    /// event of a node are those of the node's current state.
+    fn require_current(&mut self, class: &Expr, name: &ast::Name) {
+        if self.hir.state_of_memory(class).is_some() {
+            return;
+        }
+        let parts = past::parts(&self.hir, class);
+        let others = parts.iter().filter(|part| part.kind != PresentKind::State);
+        match others.min_by_key(|part| part.kind == PresentKind::Earlier) {
+            Some(part) if part.kind == PresentKind::Earlier => {
+                self.report(problems::lags_behind(name.span, &name.text, part));
+            }
+            Some(part) => {
+                let form = "an invariant about several nodes";
+                self.report(problems::has_no_last_value(name.span, &name.text, form, part));
+            }
+            None => {}
+        }
+    }
+
+    /// The nodes after `@`.
+    fn nodes(&mut self, nodes: &ast::Expr) -> Expr {
+        let loc = self.atom(Con::Loc);
+        let bag = self.hir.types.con(Con::Bag, [loc]);
+        self.check(nodes, bag, &Some((nodes.span, "`@` takes a bag of locations".into())))
+    }
+
+    /// `\value. \nodes. {node -> value node | node in nodes}` for values of a type, and the type of
+    /// that map.
+    fn tabulation(&mut self, span: Span, value: TyId) -> (Expr, TyId) {
+        let name = |text: &str| ast::Name { text: text.into(), span };
+        let used = |text| ast::Expr { kind: ast::ExprKind::Name(name(text)), span };
+        let bound = |text| ast::Pattern { kind: ast::PatternKind::Var(name(text)), span };
+        // No text has names with blanks, so no `variable` declaration applies to these.
+        let [function, nodes, node] = ["the value", "the nodes", "the node"];
+        let entry = ast::ExprKind::Apply(used(function).into(), used(node).into());
+        let entry = ast::Collected::Map(used(node), ast::Expr { kind: entry, span });
+        let clauses = vec![ast::Clause::Generator(bound(node), used(nodes))];
+        let map = ast::Expr { kind: ast::ExprKind::Comprehension(entry.into(), clauses), span };
+        let whole = [nodes, function].into_iter().fold(map, |body, argument| ast::Expr {
+            kind: ast::ExprKind::Lambda(bound(argument), body.into()),
+            span,
+        });
+        let loc = self.atom(Con::Loc);
+        let result = self.fresh();
+        let types = &mut self.hir.types;
+        let bag = types.con(Con::Bag, [loc]);
+        let rest = types.arrow(bag, result);
+        let of_location = types.arrow(loc, value);
+        let expected = types.arrow(of_location, rest);
+        let uses = self.hir.uses.len();
+        let tabulation = self.check(&whole, expected, &None);
+        self.settle_waiting();
+        self.hir.uses.truncate(uses);
+        (tabulation, result)
     }
 
     /// Whether a type is a function that finally returns a class.
@@ -226,6 +296,7 @@ impl Infer {
             first: print.pattern(&property.first),
             second: property.second.as_ref().map(|pat| print.pattern(pat)).unwrap_or_default(),
             class: print.application(&property.class, &property.args),
+            nodes: property.nodes.as_ref().map(|nodes| print.expr(nodes)).unwrap_or_default(),
             body: print.expr(&property.body),
             ..PropertyText::default()
         };

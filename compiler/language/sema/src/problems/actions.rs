@@ -52,6 +52,7 @@ pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
             "a `State` has its value after the event".to_owned(),
             "write `Memory (…)` with the same arguments: its value before the event".to_owned(),
         ),
+        PresentKind::Earlier => unreachable!("it depends only on earlier events"),
         PresentKind::Recursive => (
             "a class that refers to itself is evaluated at events only".to_owned(),
             "keep the values that enable the action in a `Memory (…)`".to_owned(),

@@ -45,8 +45,20 @@ pub fn observes_no_class(span: Span, name: &str, found: &str, lacking: bool) -> 
         })
 }
 
-/// A convergence of a class that has values only at certain events.
-pub fn has_no_last_value(span: Span, name: &str, part: &Present) -> Diagnostic {
+/// A global invariant of a class that shows the effect of an event only at the next event.
+pub fn lags_behind(span: Span, name: &str, part: &Present) -> Diagnostic {
+    let title = format!("`{name}` does not show the current state");
+    let found = Diagnostic::error(codes::NOT_A_STATE, span, title).here("lags one event behind");
+    let found = match part.inside {
+        Some(inside) => found.label(inside, "this is the value before the last event"),
+        None => found,
+    };
+    found.help("compose it of states after the event: `State (…)`, or `P'state` of a process `P`")
+}
+
+/// A property about states, of a class that has values only at certain events. `form` is the
+/// property's kind, with its article.
+pub fn has_no_last_value(span: Span, name: &str, form: &str, part: &Present) -> Diagnostic {
     let title = format!("`{name}` has no value between events");
     let what = match &part.kind {
         PresentKind::Message(class) => format!("`{class}` observes an event"),
@@ -57,7 +69,7 @@ pub fn has_no_last_value(span: Span, name: &str, part: &Present) -> Diagnostic {
         Some(inside) => found.label(inside, what),
         None => found,
     };
-    found.help("a convergence is about states: remember the value in a `State (…)`")
+    found.help(format!("{form} is about states: remember the value in a `State (…)`"))
 }
 
 /// An assumption or guarantee that is not a `Prop`.

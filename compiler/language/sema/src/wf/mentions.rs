@@ -93,6 +93,7 @@ impl Mentions {
         let conditions = with.clone().filter_map(|with| with.condition.as_ref());
         let parts = [&property.class, &property.body].into_iter().chain(&property.assumptions);
         parts
+            .chain(&property.nodes)
             .chain(with.map(|with| &with.class))
             .chain(conditions.map(|(_, condition)| condition))
             .for_each(|part| self.expr(hir, part, None));

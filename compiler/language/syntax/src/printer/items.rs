@@ -20,6 +20,19 @@ fn variables(vars: &[Name]) -> Option<Doc> {
     }
 }
 
+/// `volatile X, P.f`
+fn volatile(states: &[Volatile]) -> Doc {
+    let mut docs = Vec::new();
+    for Volatile { class, field } in states {
+        if !docs.is_empty() {
+            docs.extend([token(","), Doc::Fill]);
+        }
+        docs.push(name(class));
+        docs.extend(field.iter().flat_map(|field| [token("."), name(field)]));
+    }
+    after("volatile", [nest(2, docs)])
+}
+
 impl Printer {
     /// A declaration, followed by `;;` if its syntax requires it.
     pub(super) fn item(&mut self, kind: &ItemKind) -> Doc {
@@ -33,6 +46,7 @@ impl Printer {
             | ItemKind::Process(_)
             | ItemKind::Enable { .. }
             | ItemKind::Carry { .. }
+            | ItemKind::Volatile(_)
             | ItemKind::Refines { .. }
             | ItemKind::Property(_) => true,
             ItemKind::Parameter { .. }
@@ -98,6 +112,7 @@ impl Printer {
                 self.enable(action, if *is_deadline { "within" } else { "after" }, after, class)
             }
             ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
+            ItemKind::Volatile(states) => volatile(states),
             ItemKind::Import(list) => after("import", [names(list)]),
             ItemKind::ImportType(list) => after("import", [after("type", [names(list)])]),
             ItemKind::Export(list) => after("export", [names(list)]),
@@ -323,16 +338,22 @@ impl Printer {
     }
 
     fn property(&mut self, p: &Property) -> Doc {
-        let (word, between) = match p.kind {
-            PropertyKind::Invariant => ("invariant", "then"),
-            PropertyKind::Ordering => ("ordering", "then"),
-            PropertyKind::Consistency => ("consistency", "and"),
-            PropertyKind::Convergence => ("convergence", "and"),
-            PropertyKind::Progress => ("progress", "then"),
-            PropertyKind::Memory => ("memory", "then"),
+        let word = p.kind.keyword();
+        let between = match p.kind {
+            PropertyKind::Ordering | PropertyKind::Progress | PropertyKind::Memory => "then",
+            PropertyKind::Invariant
+            | PropertyKind::PairInvariant
+            | PropertyKind::MapInvariant
+            | PropertyKind::Consistency
+            | PropertyKind::Convergence => "and",
         };
         let mut head = vec![Doc::Fill, token("on"), Doc::Space];
-        head.push(self.pattern(&p.first, Tightness::Whole));
+        match p.kind {
+            PropertyKind::MapInvariant => {
+                head.extend([token("all"), Doc::Space, self.argument(&p.first)]);
+            }
+            _ => head.push(self.pattern(&p.first, Tightness::Whole)),
+        }
         if let Some(second) = &p.second {
             head.extend([Doc::Fill, token(between), Doc::Space]);
             head.push(self.pattern(second, Tightness::Whole));
@@ -340,6 +361,9 @@ impl Printer {
         head.extend([Doc::Fill, token("in"), Doc::Space, name(&p.class)]);
         for arg in &p.args {
             head.extend([Doc::Space, self.argument(arg)]);
+        }
+        if let Some(nodes) = &p.nodes {
+            head.extend([Doc::Space, token("@"), Doc::Space, self.atom(nodes)]);
         }
         // Operators that a condition or body declares are local to it, so no scope is needed.
         if let Some(with) = &p.with {

@@ -43,6 +43,7 @@ const WORDS: &[&str] = &[
     "type",
     "typeof",
     "variable",
+    "volatile",
 ];
 
 /// Words that begin declarations in other languages, and what to write instead.

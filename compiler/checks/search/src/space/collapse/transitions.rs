@@ -196,6 +196,11 @@ impl CollapsedStates {
                 let passing = messages(row).filter(|flight| !cache.is_local(*flight));
                 [fresh.number()].into_iter().chain(passing.map(Id::number)).collect()
             }
+            Recovery::Kept if cache.system().reboots(crashed) => {
+                let process = NodeState::of(row).process();
+                let state = NodeState::new(process, cache.listens(process));
+                [state.number()].into_iter().chain(messages(row).map(Id::number)).collect()
+            }
             Recovery::Kept => row.to_vec(),
         };
         let after = cut(cache, &after, |from| from != crashed);

@@ -1,20 +1,23 @@
 //! Contexts: features that both verifications of a law get, so that the law meets them. A context
 //! changes no verdict, or only leaves it open.
 
-use evc_random::{Protocol, add_keyed_calls, add_leases, add_local, variants};
+use evc_random::{
+    Protocol, add_global_invariants, add_keyed_calls, add_leases, add_local, add_restarts, variants,
+};
 use evc_runtime::rng::Rng;
 
 use super::input::Input;
 use super::laws::{Instance, Relation, pick};
 
-/// A random protocol, which may also have deadlines, `Local`, and calls with keys.
+/// A random protocol, which may also have deadlines, `Local`, calls with keys, global invariants,
+/// and restarts.
 pub fn protocol(rng: &mut Rng) -> Protocol {
     let mut protocol = evc_random::protocol(rng);
     if rng.below(3) == 0 {
         protocol = Input::new(protocol).without("--delays").protocol;
         add_leases(&mut protocol, rng);
     }
-    for add in [add_local, add_keyed_calls] {
+    for add in [add_local, add_keyed_calls, add_global_invariants, add_restarts] {
         if rng.below(4) == 0 {
             add(&mut protocol, rng);
         }

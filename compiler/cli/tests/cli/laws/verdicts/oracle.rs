@@ -365,6 +365,7 @@ impl<'a> Player<'a> {
     }
 }
 
+/// Whether a message is that of a boot or a restart, which its node handles first.
 fn is_boot(own: &Pending) -> bool {
-    own.header == Header::boot()
+    own.header == Header::boot() || own.header.is_restarted()
 }

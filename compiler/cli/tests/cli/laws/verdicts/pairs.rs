@@ -19,7 +19,7 @@ struct Feature {
     is_in: fn(&Instance) -> bool,
 }
 
-const FEATURES: [Feature; 23] = [
+const FEATURES: [Feature; 25] = [
     Feature { name: "liars", is_in: |it| has_option(it, "--byzantine") },
     Feature { name: "upgrades", is_in: |it| either(it, |input| input.old.is_some()) },
     Feature { name: "deadlines", is_in: |it| has_text(it, " within ") },
@@ -32,6 +32,8 @@ const FEATURES: [Feature; 23] = [
     Feature { name: "`Local`", is_in: |it| has_text(it, "Local (") },
     Feature { name: "refinements", is_in: |it| has_text(it, "\nrefines ") },
     Feature { name: "linearizability", is_in: has_calls },
+    Feature { name: "global invariants", is_in: |it| has_text(it, "\ninvariant two ") },
+    Feature { name: "volatile state", is_in: |it| has_text(it, "\nvolatile ") },
     Feature { name: "fairness", is_in: |it| has_text(it, "fair action ") },
     Feature { name: "proof", is_in: |it| compares(it, "proof") },
     Feature { name: "alike", is_in: |it| compares(it, "alike") },

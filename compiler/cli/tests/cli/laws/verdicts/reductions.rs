@@ -34,7 +34,8 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
     let mut words = Vec::new();
     for claim in reduced.claims.clone() {
         let name = reduced.reference.name(claim).to_string();
-        let is_refinement = matches!(claim, Claim::Refinement(_)) || name == "atomic";
+        let is_refinement =
+            matches!(claim, Claim::Refinement(_)) || ["atomic", "two"].contains(&&*name);
         let findings = reduced.search(&[claim])?;
         let expected = plain.search(&[claim])?;
         same_verdict(&findings, &expected)

@@ -114,7 +114,7 @@ impl Judge<'_> {
 
     /// The values that a class would have after these messages at an event that it does not
     /// observe.
-    fn after(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
+    pub(super) fn after(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
         // No class observes the message with which a node boots.
         let nothing = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
         let mut past = Past::of(loc, [received, &[nothing]].concat());
@@ -155,7 +155,7 @@ impl Judge<'_> {
 }
 
 /// The type of the values of a class.
-fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
+pub(super) fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
     match judge.reference.program.hir.types.view(class.ty) {
         View::Con(Con::Class, [element]) => *element,
         _ => class.ty,
@@ -163,21 +163,22 @@ fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
 }
 
 impl Reference {
-    /// Checks a convergence for the values that its class has at some locations, as if they stayed
-    /// so for ever. Quantifiers over infinite types try the values that occur in `states` or in
+    /// Checks a convergence or a global invariant for the values that its class has at some nodes,
+    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in `states` or in
     /// `messages`.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
     /// # Panics
-    /// If the claim is no convergence.
+    /// If the claim is of another kind.
     pub fn judge_states(
         &self,
         claim: Claim,
         states: &[(Loc, Vec<Value>)],
         messages: &[Msg],
     ) -> Verdict {
-        assert!(self.is_convergence(claim), "only a convergence is about states");
+        let is_about_states = self.is_convergence(claim) || self.is_global_invariant(claim);
+        assert!(is_about_states, "other claims are about events");
         let Claim::Property(id) = claim else { unreachable!("it is a property") };
         let property: &Property = &self.program.hir[id];
         stack::allow(WORK_MAX);

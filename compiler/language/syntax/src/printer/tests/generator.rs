@@ -200,6 +200,10 @@ impl<'c> Generator<'c> {
                 ty: self.ty(2),
                 bindings: self.some(1, |g| g.binding(0, 3)),
             },
+            26 if self.pick(3) == 0 => ItemKind::Volatile(self.some(1, |g| Volatile {
+                class: g.new_name(),
+                field: g.maybe().then(|| g.new_name()),
+            })),
             26 if self.maybe() => ItemKind::Carry {
                 part: self.part(),
                 from: self.part(),
@@ -334,8 +338,10 @@ impl<'c> Generator<'c> {
     }
 
     fn property(&mut self) -> Property {
-        let kind = match self.pick(6) {
+        let kind = match self.pick(8) {
             0 => PropertyKind::Invariant,
+            5 => PropertyKind::PairInvariant,
+            6 => PropertyKind::MapInvariant,
             1 => PropertyKind::Ordering,
             2 => PropertyKind::Consistency,
             3 => PropertyKind::Progress,
@@ -359,7 +365,7 @@ impl<'c> Generator<'c> {
             _ => None,
         };
         let has_second = match kind {
-            PropertyKind::Invariant => false,
+            PropertyKind::Invariant | PropertyKind::MapInvariant => false,
             PropertyKind::Convergence => self.maybe(),
             _ => true,
         };
@@ -371,6 +377,7 @@ impl<'c> Generator<'c> {
             second,
             class: self.new_name(),
             args: self.some(0, |g| g.pattern(1, false)),
+            nodes: (kind.is_global_invariant() && self.maybe()).then(|| self.expr(2)),
             with,
             body: self.expr(4),
         }
