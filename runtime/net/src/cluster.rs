@@ -48,7 +48,7 @@ use crate::journal::{CompanionHandle, DataError, Predecessor};
 use crate::link::LinkContext;
 use crate::listener::{ConnectionSource, Listener};
 use crate::metrics::{self, MetricSources};
-use crate::node::Node;
+use crate::node::{Durability, Node};
 use crate::observe::{Observer, Reporter};
 use crate::recorder::Recorder;
 use crate::routes::Routes;
@@ -322,13 +322,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             link_context,
             admission: Arc::clone(&admission),
             connects_early: !config.restart || start.journal.is_some(),
-            numbers: start.counts.sent.clone(),
+            numbers: start.counts.next_numbers(),
             local_dialers: BTreeMap::new(),
         };
         let signs = schema.has_signed_values() || !config.signers.is_empty();
         let has_fast_path = !signs && options.data.is_none() && options.trace.is_none();
+        let restart = start.journal.as_ref().and_then(|_| evc_runtime::schema::restart(&**schema));
         let node = Node {
             has_fast_path,
+            restart: restart.clone().filter(|_| start.has_restarted),
+            durability: restart.map(Durability::new),
             reporter,
             process: start.process,
             schema: Arc::clone(schema),

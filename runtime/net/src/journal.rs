@@ -6,8 +6,9 @@
 //! messages to itself need not wait. When the log has become long, a `snapshot` of the node's state
 //! replaces it. After a restart, `restore` reads the snapshot, and `replay` lets the process handle
 //! the events since then. Each log begins with a `head`, which describes the log to another version
-//! for a `takeover`.
+//! for a `takeover`. If a restart makes up for some events, messages wait only for `barriers`.
 
+mod barriers;
 pub(crate) mod entry;
 mod error;
 mod head;
@@ -24,7 +25,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use evc_runtime::trace::live::Sent;
-use evc_runtime::{Loc, Process, Schema};
+use evc_runtime::{Loc, Process, Schema, schema};
 use evc_store::{Disk, Note, Notes, StoreError, Untouched};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -34,6 +35,7 @@ use crate::config::file_name;
 use crate::directory::Directory;
 use crate::handshake::MessageId;
 use crate::lineage::Lineage;
+use barriers::{Barrier, Offsets};
 use entry::Entry;
 use restart_notes::RestartNotes;
 use restore::{Restored, Restorer};
@@ -69,6 +71,8 @@ const HELD_MAX: usize = 1 << 16;
 pub(crate) enum Held<M> {
     /// A message to another location.
     Message(Loc, M, Sent),
+    /// The link to a location skips so many numbers.
+    Gap(Loc, u64),
     /// The node asks its client for the client's state, or shows its own.
     Call(Box<dyn FnOnce() + Send>),
 }
@@ -91,6 +95,9 @@ pub(crate) struct Journal<M> {
     /// The waiting messages, each with the number of the last entry before it.
     held: VecDeque<(u64, Held<M>)>,
     pub counts: MessageCounts,
+    /// The last barrier; `None` if messages wait for all events before them.
+    barrier: Option<Barrier>,
+    offsets: Offsets,
     /// When the node started, and how long it had run before.
     began: Instant,
     age_before: u64,
@@ -112,6 +119,8 @@ pub(crate) struct Reopened<P: Process> {
     /// The number by which others recognise the node.
     pub run: u64,
     pub is_new: bool,
+    /// Whether it has taken over from another version, or from other parameters.
+    pub has_taken_over: bool,
     pub lineage: Lineage,
     /// The writer of the [`Lineage::agreement`].
     pub notes: Notes<Disk>,
@@ -140,8 +149,13 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     })?;
     let (untouched, kept) = Untouched::read(disk)?;
     let storage = restorer.process.storage();
-    let Restored { snapshot, head, lineage, snapshot_events, takeover } =
+    let Restored { mut snapshot, head, lineage, snapshot_events, takeover } =
         restorer.restore(&shown, &kept, None)?;
+    let has_barriers = schema::restart(schema).is_some();
+    if !has_barriers {
+        // Only another version can have left the epoch open, so the takeover stores this change.
+        snapshot.counts.epoch = snapshot.counts.epoch.closed();
+    }
     let stored = restart_notes::Stored::read(&kept);
     let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
     let restored = kept.notes.get(&Note::Directory).map(|note| directory.restore(note));
@@ -156,7 +170,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         info!("{at}: {takeover}");
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
-    let restart_notes = stored.renew(&folder, &snapshot.counts.sent, store.notes(), is_founder)?;
+    let numbers = snapshot.counts.next_numbers();
+    let restart_notes = stored.renew(&folder, &numbers, store.notes(), is_founder)?;
     let is_new = kept.run.is_none();
     if is_new {
         info!("{at}: keeps its state in `{shown}`");
@@ -179,7 +194,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let writer = Writer::start(at, head, store)
         .map_err(|source| DataError::Folder { folder: shown, source })?;
     let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
-    let journal = Journal {
+    let mut journal = Journal {
         writer,
         buffer: Vec::new(),
         entries: 0,
@@ -189,6 +204,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         due: None,
         held: VecDeque::new(),
         counts: snapshot.counts.clone(),
+        barrier: has_barriers.then(Barrier::default),
+        offsets: Offsets::new(numbers.into_keys(), snapshot.counts.epoch.closed()),
         began: Instant::now(),
         age_before: snapshot.age,
         age: snapshot.age,
@@ -197,7 +214,9 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         since: if takeover.is_some() { 0 } else { snapshot.events - snapshot_events },
         bytes: batches.map(Vec::len).sum(),
     };
-    Ok(Reopened { journal, snapshot, run, is_new, lineage, notes, restart_notes })
+    journal.barrier();
+    let has_taken_over = takeover.is_some();
+    Ok(Reopened { journal, snapshot, run, is_new, has_taken_over, lineage, notes, restart_notes })
 }
 
 impl<M> Journal<M> {
@@ -227,22 +246,47 @@ impl<M> Journal<M> {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
                 self.counts.record_received(*from, *message_id);
             }
-            Entry::Initial(_) => {
+            Entry::Initial(msg) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.counts.initial += 1;
+                self.counts.record_initial(schema.header(msg));
             }
             Entry::Own | Entry::Action(_) | Entry::Due(_) => {}
+            Entry::Barrier => unreachable!("a barrier is no event"),
         }
         if self.buffer.len() > BUFFER_BYTES_MAX {
             self.write();
         }
     }
 
-    /// Holds a message to another location back until all events so far are durable.
+    /// Lets later messages wait for all events so far. Without barriers, they do so anyway.
+    pub fn barrier(&mut self) {
+        let Some(barrier) = &mut self.barrier else { return };
+        entry::put_barrier(&mut self.buffer);
+        self.entries += 1;
+        self.counts.epoch.advance();
+        *barrier = Barrier { entry: self.entries, messages: 0 };
+    }
+
+    /// Holds a message to another location back until the events that it needs are durable: those
+    /// before the last barrier, or else all so far.
     pub fn hold(&mut self, to: Loc, msg: M, sent: Sent) {
-        self.is_urgent = true;
+        // The log accounts only for the numbers of messages to locations that it knows.
+        let is_accounted =
+            |barrier: &Barrier| barrier.has_room() && self.counts.sent.contains_key(&to);
+        if !self.barrier.as_ref().is_none_or(is_accounted) {
+            self.barrier();
+        }
+        let needed = self.barrier.as_mut().map_or(self.entries, |barrier| {
+            barrier.messages += 1;
+            barrier.entry
+        });
+        self.is_urgent |= needed > self.appended;
         *self.counts.sent.entry(to).or_default() += 1;
-        self.held.push_back((self.entries, Held::Message(to, msg, sent)));
+        match self.offsets.gap(to, self.counts.epoch) {
+            0 => {}
+            gap => self.held.push_back((needed, Held::Gap(to, gap))),
+        }
+        self.held.push_back((needed, Held::Message(to, msg, sent)));
     }
 
     /// Holds a call back until all events so far are durable.
@@ -346,9 +390,9 @@ impl<M> Journal<M> {
         self.held.push_back((self.entries, Held::Call(Box::new(tell))));
     }
 
-    /// Whether the log contains events, and a state could replace them.
+    /// Whether the log contains events or barriers, and a state could replace them.
     pub fn has_events(&self) -> bool {
-        self.is_stored && self.since > 0
+        self.is_stored && (self.since > 0 || self.barrier.is_some())
     }
 
     /// Whether a snapshot has been started but is not yet written.

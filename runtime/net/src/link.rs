@@ -163,10 +163,10 @@ impl Link {
         self.queue.push(frame)
     }
 
-    /// Skips the number of a lost message.
-    pub fn skip(&self) {
+    /// Skips the numbers of some messages, such as a lost one.
+    pub fn skip(&self, count: u64) {
         if self.has_gaps {
-            self.queue.skip();
+            self.queue.skip(count);
         }
     }
 

@@ -554,7 +554,7 @@ impl<S: Schema> Shared<S> {
         let size = payload.len() + elements_max - reader.elements_left();
         let has_signed = reader.has_signed();
         reader.finish().map_err(Rejection::Message)?;
-        if self.schema.is_action(&msg) {
+        if self.schema.is_action(&msg) || self.schema.header(&msg).is_restarted() {
             return Err(Rejection::Action(self.schema.header(&msg).clone()));
         }
         match role {

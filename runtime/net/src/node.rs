@@ -1,7 +1,7 @@
 //! The main loop of a node, which drives one process.
 //!
-//! Events are handled one at a time: the message of a takeover and the boot message if there are
-//! any, the initial messages in the order of the configuration, then arriving messages. Resulting
+//! Events are handled one at a time: the messages of a takeover, a restart and the boot if there
+//! are any, the initial messages in the order of the configuration, then arriving messages. Resulting
 //! messages go to the links. A message to the node itself goes to a separate unbounded queue, so
 //! that a node never waits for itself, even if its inbox is full. The node alternates between that
 //! queue and the inbox, so neither blocks the other; while that queue is long, the node handles the
@@ -14,6 +14,7 @@
 //! Any other fault is reported, and the node continues with the state before the step. A process
 //! that has halted, or a location without one, consumes its messages without effect.
 
+mod durability;
 mod peers;
 mod post;
 mod record;
@@ -49,6 +50,8 @@ use crate::signing::{Signer, Verifier};
 use crate::stop::{Stopper, Stopping};
 use crate::timers::{Delayed, Queues};
 use crate::unverified::{ProcessCopier, Unverified};
+
+pub(crate) use durability::Durability;
 
 /// After this number of consecutive events, a node takes an action and writes its log.
 const EVENTS_IN_A_ROW: u32 = 64;
@@ -111,6 +114,10 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub frame: Vec<u8>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
+    /// The durable part of its process, if it has a data folder and notices its restarts.
+    pub durability: Option<Durability<P>>,
+    /// The message of its restart, until it has handled that.
+    pub restart: Option<P::Msg>,
     /// Its companion, whose inbox ends with the node.
     pub companion: Option<(CompanionHandle, InboxSender<P::Msg>)>,
     /// Whether that client wants the node to wait.
@@ -222,6 +229,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             self.queues.own_first = 1;
             let input = self.own().expect("the message waits");
             let backlog = self.handle(input, &mut fx);
+            self.send_backlog(backlog).await;
+        }
+        if let Some(restart) = self.restart.take() {
+            let backlog = self.handle(Input::new(Cause::Message(None), restart), &mut fx);
             self.send_backlog(backlog).await;
         }
         for msg in first {
@@ -342,6 +353,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                     self.retry(*blocked).await;
                 }
             }
+            Held::Gap(to, count) => self.skip(to, count),
             Held::Call(call) => call(),
         }
     }
@@ -399,6 +411,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             self.send_due().await;
             if self.journal.as_ref().is_some_and(Journal::needs_snapshot) {
                 self.save();
+                // With an empty log, a successor would take the node for one that was stopped.
+                self.journal.iter_mut().for_each(Journal::barrier);
             }
             // A client that has ended does not keep the node waiting.
             let is_set = |pause: &mut watch::Receiver<bool>| {
@@ -588,11 +602,31 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if let Some(journal) = &mut self.journal {
             journal.record(&*self.schema, &entry(self.reporter.at, input.cause, &input.msg));
         }
+        let cause = input.cause;
         match self.reporter.recorder.clone() {
             Some(recorder) => self.step_recorded(&recorder, input, fx),
             None => drop(self.step(input, fx)),
         }
+        if self.needs_barrier(cause, fx.sends()) {
+            self.journal.iter_mut().for_each(Journal::barrier);
+        }
         self.sign_together(fx);
+    }
+
+    /// Whether the node notices its restarts, and a restart would not make up for the loss of the
+    /// last event. A restart keeps the timers and the messages of a node to itself, and no initial
+    /// message arrives twice.
+    fn needs_barrier(&mut self, cause: Cause, sends: &[Send<P::Msg>]) -> bool {
+        let (Some(durability), Some(process)) = (&mut self.durability, &self.process) else {
+            return false;
+        };
+        let at = self.reporter.at;
+        let was_kept = match cause {
+            Cause::Message(from) => from.is_none_or(|(from, _)| from == at),
+            Cause::Action(_) => false,
+        };
+        let is_kept = |send: &Send<P::Msg>| send.delay_ms > 0 || send.to == at;
+        durability.has_changed(process) || was_kept || sends.iter().any(is_kept)
     }
 
     /// Asks the process which actions may happen now. After a fault, there are none.
@@ -672,6 +706,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         while let Some(Delayed { to, msg, sent, number, .. }) = self.queues.due(now) {
             if let Some(journal) = &mut self.journal {
                 journal.record(&*self.schema, &Entry::Due(number));
+                journal.barrier();
             }
             if let Some(recorder) = &self.reporter.recorder {
                 recorder.departed(self.reporter.at, sent);

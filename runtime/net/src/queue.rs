@@ -138,9 +138,9 @@ impl Queue {
         Ok(())
     }
 
-    /// Skips the number of a lost message; a gap will stand for it.
-    pub fn skip(&self) {
-        self.lock().lost += 1;
+    /// Skips the numbers of some messages; a gap will stand for them.
+    pub fn skip(&self, count: u64) {
+        self.lock().lost += count;
     }
 
     /// How many messages wait.

@@ -4,6 +4,7 @@
 //! program reaches.
 
 mod actions;
+mod barriers;
 #[cfg(feature = "tls")]
 mod certified;
 mod copies;

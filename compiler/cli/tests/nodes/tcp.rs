@@ -25,6 +25,8 @@ mod services;
 mod values;
 #[cfg(unix)]
 mod variants;
+#[cfg(unix)]
+mod volatile;
 
 use std::fs;
 use std::io::Write;

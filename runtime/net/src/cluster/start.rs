@@ -27,6 +27,8 @@ pub(crate) struct Start<P: Process> {
     pub events: u64,
     pub queues: Queues<P::Msg>,
     pub counts: MessageCounts,
+    /// Whether it has handled events before, and goes on with the same version and parameters.
+    pub has_restarted: bool,
     /// Its initial messages that it has not handled.
     pub first: Vec<P::Msg>,
     /// Its journal, if it has a data folder.
@@ -62,6 +64,7 @@ impl<P: Process> Start<P> {
             events: 0,
             queues: Queues::new(),
             counts: MessageCounts::default(),
+            has_restarted: false,
             first,
             journal: None,
             recovery: ClientRecovery { has_run: false, sent, states, messages },
@@ -81,8 +84,16 @@ impl<P: Process> Start<P> {
         directory: &Directory,
         is_founder: bool,
     ) -> Result<Self, DataError> {
-        let Reopened { journal, snapshot, run, is_new, lineage, notes, restart_notes } =
-            journal::open(folder, restorer, directory, is_founder)?;
+        let Reopened {
+            journal,
+            snapshot,
+            run,
+            is_new,
+            has_taken_over,
+            lineage,
+            notes,
+            restart_notes,
+        } = journal::open(folder, restorer, directory, is_founder)?;
         let now = Instant::now();
         let timers = snapshot.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time in which the node did not run does not count.
@@ -99,6 +110,7 @@ impl<P: Process> Start<P> {
             events: snapshot.events,
             queues: Queues { own, delayed, delays, ..Queues::new() },
             first: first.into_iter().skip(snapshot.counts.initial).collect(),
+            has_restarted: snapshot.events > 0 && !has_taken_over,
             counts: snapshot.counts,
             journal: Some(journal),
             recovery: ClientRecovery {

@@ -70,7 +70,7 @@ impl<S: Schema> Parser<S> {
         let body = value::Reader::new(&self.types, &self.locations).read(json, ty);
         let body = body.map_err(|at| format!("{} ({header} : {text})", reason("value", &at)))?;
         let msg = self.schema.message(header, &body).map_err(|error| format!("value: {error}"))?;
-        if self.schema.is_action(&msg) {
+        if self.schema.is_action(&msg) || header.is_restarted() {
             return Err(format!("header: expected a message, found the action `{header}`"));
         }
         // If a node cannot decode a message, it closes the link, and the messages behind that one

@@ -7,11 +7,12 @@
 //!
 //! | number | event | followed by |
 //! |---|---|---|
-//! | 0 | an initial message | the message |
+//! | 0 | an initial message, or that of a restart | the message |
 //! | 1 | a message from elsewhere | the location, the run and number of the message, the message |
 //! | 2 | the next message of the node to itself | nothing |
 //! | 3 | an action | the message |
 //! | 4 | a delayed message leaves, or comes back | its number among the delayed ones |
+//! | 5 | none: a [barrier](super::barriers) | nothing |
 //!
 //! The boot message is written as 0. Any other message is written as 1, or 2 if it is signed,
 //! followed by its bytes. A program with Rust types writes 3 or 4 instead, followed by the length
@@ -27,7 +28,7 @@ use crate::renumbering::Renumbering;
 /// An event of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Entry<M> {
-    /// The node had the message when it started for the first time.
+    /// The node had the message when it started for the first time, or it has restarted.
     Initial(M),
     /// A message from another location.
     Received(Loc, MessageId, M),
@@ -37,6 +38,8 @@ pub(crate) enum Entry<M> {
     Action(M),
     /// The delayed message of that number is due.
     Due(u64),
+    /// No event: later messages have waited until the log was synced up to here.
+    Barrier,
 }
 
 const INITIAL: u32 = 0;
@@ -44,6 +47,7 @@ const RECEIVED: u32 = 1;
 const OWN: u32 = 2;
 const ACTION: u32 = 3;
 const DUE: u32 = 4;
+const BARRIER: u32 = 5;
 
 const BOOT: u32 = 0;
 const UNSIGNED: u32 = 1;
@@ -81,7 +85,14 @@ pub(crate) fn put<S: Schema>(
             wire::put_variant(DUE, out);
             wire::put_u64(*number, out);
         }
+        Entry::Barrier => wire::put_variant(BARRIER, out),
     }
+}
+
+/// Appends a barrier, which takes no time.
+pub(crate) fn put_barrier(out: &mut Vec<u8>) {
+    wire::put_u64(0, out);
+    wire::put_variant(BARRIER, out);
 }
 
 fn put_msg<S: Schema>(schema: &S, has_length: bool, msg: &S::Msg, out: &mut Vec<u8>) {
@@ -136,6 +147,7 @@ pub(crate) fn take_with<M>(
         OWN => Entry::Own,
         ACTION => Entry::Action(take_msg(input)?),
         DUE => Entry::Due(input.take_u64()?),
+        BARRIER => Entry::Barrier,
         other => return Err(WireError::UnknownVariant(other)),
     };
     Ok((pause, entry))

@@ -162,7 +162,7 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
 /// An event as a log has it.
 #[derive(Clone, Debug)]
 pub enum Logged {
-    /// The node had this message at its first start.
+    /// The node had this message at its first start, or it is the message of a restart.
     Initial(Header, Value),
     /// It has received this message from a location.
     Received(Loc, Header, Value),
@@ -207,7 +207,7 @@ pub fn list<S: Schema>(
                 });
                 let (pause, entry) = taken.map_err(unreadable)?;
                 age = age.saturating_add(pause);
-                on_event(age, Logged::of(entry));
+                Logged::of(entry).into_iter().for_each(|logged| on_event(age, logged));
             }
         }
     }
@@ -215,13 +215,14 @@ pub fn list<S: Schema>(
 }
 
 impl Logged {
-    fn of(entry: Entry<(Header, Value)>) -> Self {
-        match entry {
+    fn of(entry: Entry<(Header, Value)>) -> Option<Self> {
+        Some(match entry {
             Entry::Initial((header, body)) => Self::Initial(header, body),
             Entry::Received(from, _, (header, body)) => Self::Received(from, header, body),
             Entry::Action((header, body)) => Self::Action(header, body),
             Entry::Own => Self::Own,
             Entry::Due(_) => Self::Due,
-        }
+            Entry::Barrier => return None,
+        })
     }
 }

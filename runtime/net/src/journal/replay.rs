@@ -55,13 +55,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         Ok(())
     }
 
-    fn event(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
+    /// Replays one entry.
+    pub fn event(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
         let origin = self.on_event.is_some().then(|| self.origin(&entry)).transpose()?;
         let snapshot = &mut self.snapshot;
         let absent = format!("event {} receives a message that was never sent", snapshot.events);
         let msg = match entry {
             Entry::Initial(msg) => {
-                snapshot.counts.initial += 1;
+                snapshot.counts.record_initial(self.schema.header(&msg));
                 msg
             }
             Entry::Received(from, message_id, msg) => {
@@ -73,6 +74,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
                 snapshot.own.pop_front().ok_or(absent)?
             }
             Entry::Action(msg) => msg,
+            Entry::Barrier => {
+                snapshot.counts.epoch.advance();
+                return Ok(());
+            }
             Entry::Due(number) => {
                 let timer = snapshot.timers.remove(&number).ok_or(absent)?;
                 if let Some(on_event) = &mut self.on_event {
@@ -114,7 +119,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
 
     fn origin(&self, entry: &Entry<P::Msg>) -> Result<Origin, String> {
         Ok(match entry {
-            Entry::Initial(_) | Entry::Due(_) => Origin::Start,
+            Entry::Initial(_) | Entry::Due(_) | Entry::Barrier => Origin::Start,
             Entry::Received(from, _, _) if self.snapshot.outputs.contains_key(from) => {
                 Origin::Client(*from)
             }

@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use evc_runtime::specification::{Instance, Program, Specification};
 use evc_runtime::upgrade::{Codec, Table};
-use evc_runtime::{Effects, Loc, Process, Schema, text};
+use evc_runtime::{Effects, Loc, Process, Schema, schema, text};
 use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter, Place, words};
 use crate::generated::Generated;
+use crate::journal::entry::Entry;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
 use crate::journal::replay::{EventCallback, Replay};
@@ -261,9 +262,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         let unstorable = |why| refused(format!("in the old version, {why}"));
         process.storage().shape.map_err(unstorable)?;
         let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
-        let Restored { snapshot, head, snapshot_events, .. } =
+        let Restored { mut snapshot, head, snapshot_events, .. } =
             restorer.restore_as(*signs, folder, kept, on_event)?;
-        Ok((head, snapshot.save(schema), snapshot.events - snapshot_events))
+        let repeated = snapshot.events - snapshot_events;
+        // The node was killed, so its log may lack events. Only a restart makes up for these.
+        if let Some(restart) = schema::restart(schema).filter(|_| snapshot.events > 0) {
+            let run = kept.run.expect("a folder with events has a run");
+            let fx = Effects::new();
+            let mut replay =
+                Replay { at: *at, run, schema, signs: *signs, snapshot, fx, on_event: None };
+            replay.event(Entry::Initial(restart)).expect("the entry contains its message");
+            snapshot = replay.snapshot;
+        }
+        Ok((head, snapshot.save(schema), repeated))
     }
 }
 

@@ -13,7 +13,8 @@
 //!   which it comes, and the message as a value;
 //! - the state of the process, with its length;
 //! - each client that keeps its state with that of the node, with its state;
-//! - after a takeover: each external location, with the messages to it since those states.
+//! - after a takeover: each external location, with the messages to it since those states;
+//! - if the log has had a barrier: the epoch, after the previous part even if that is empty.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -21,8 +22,9 @@ use std::sync::Arc;
 use evc_runtime::trace::live::Sent;
 use evc_runtime::value::Msg;
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Datum, Loc, Process, Schema, Value, schema};
+use evc_runtime::{Datum, Header, Loc, Process, Schema, Value, schema};
 
+use super::barriers::Epoch;
 use crate::handshake::MessageId;
 
 /// A delayed message.
@@ -46,9 +48,21 @@ pub(crate) struct MessageCounts {
     /// The run of each location from which it has received something, and the number of the next
     /// message.
     pub next_received: BTreeMap<Loc, MessageId>,
+    pub epoch: Epoch,
 }
 
 impl MessageCounts {
+    /// For each location to which the node has sent something, a number that is greater than those
+    /// of all these messages, and of all that the node may have sent after the end of its log.
+    pub fn next_numbers(&self) -> BTreeMap<Loc, u64> {
+        self.sent.iter().map(|(to, sent)| (*to, sent + self.epoch.closed().offset())).collect()
+    }
+
+    /// Records a message that has no sender. That of a restart is no initial message.
+    pub fn record_initial(&mut self, header: &Header) {
+        self.initial += usize::from(!header.is_restarted());
+    }
+
     /// Records a received message.
     pub fn record_received(&mut self, from: Loc, MessageId { run, number }: MessageId) {
         self.next_received.insert(from, MessageId { run, number: number.wrapping_add(1) });
@@ -122,7 +136,7 @@ impl<P, M> Snapshot<P, M> {
 impl<P: Process> Snapshot<P, P::Msg> {
     /// The bytes of the state.
     pub fn save<S: Schema<Msg = P::Msg>>(&self, schema: &S) -> Vec<u8> {
-        let MessageCounts { initial, sent, next_received } = &self.counts;
+        let MessageCounts { initial, sent, next_received, epoch } = &self.counts;
         let mut out = Vec::new();
         for number in [self.age, self.events, self.received, self.delays, *initial as u64] {
             wire::put_u64(number, &mut out);
@@ -158,13 +172,17 @@ impl<P: Process> Snapshot<P, P::Msg> {
             wire::put_loc(*loc, &mut out);
             put_bytes(state, &mut out);
         }
-        if self.outputs.values().any(|messages| !messages.is_empty()) {
+        let has_epoch = *epoch != Epoch::default();
+        if has_epoch || self.outputs.values().any(|messages| !messages.is_empty()) {
             wire::put_len(self.outputs.len(), &mut out);
             for (loc, messages) in &self.outputs {
                 wire::put_loc(*loc, &mut out);
                 wire::put_len(messages.len(), &mut out);
                 messages.iter().for_each(|msg| value(msg).encode(&mut out));
             }
+        }
+        if has_epoch {
+            epoch.put(&mut out);
         }
         out
     }
@@ -207,6 +225,9 @@ impl<'b> Stored<'b> {
             let loc = input.take_loc()?;
             let messages = (0..input.take_len()?).map(|_| message(input));
             snapshot.outputs.insert(loc, messages.collect::<Result<_, _>>()?);
+        }
+        if input.remaining() > 0 {
+            snapshot.counts.epoch = Epoch::take(input)?;
         }
         match input.remaining() {
             0 => Ok(snapshot),

@@ -59,11 +59,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         self.destinations.is_external(loc) || self.routes.directory.is_guest(loc)
     }
 
-    /// Skips the number of a message that is lost because its destination has no link. A data
-    /// folder has counted the message, so a later link begins after it.
-    pub(super) fn skip_unplaced(&mut self, to: Loc) {
+    /// Skips some numbers of the messages to a location.
+    pub(super) fn skip(&mut self, to: Loc, count: u64) {
+        match self.destinations.get(to) {
+            Some(destination) => destination.link.skip(count),
+            None => self.skip_unplaced(to, count),
+        }
+    }
+
+    /// Skips some numbers of the messages to a location without a link. A data folder has counted
+    /// them, so a later link begins after them.
+    pub(super) fn skip_unplaced(&mut self, to: Loc, count: u64) {
         if self.routes.admission.folder().is_some() {
-            *self.routes.numbers.entry(to).or_default() += 1;
+            *self.routes.numbers.entry(to).or_default() += count;
         }
     }
 }

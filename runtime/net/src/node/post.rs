@@ -37,7 +37,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             _ => {
                 self.follow_directory();
                 let Some(destination) = self.destinations.get_mut(to) else {
-                    self.skip_unplaced(to);
+                    self.skip_unplaced(to, 1);
                     self.lost(to, Some(self.schema.header(&msg)), Loss::NoPlace, sent);
                     return Ok(());
                 };
@@ -155,7 +155,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let loss = &self.reported(to, loss);
         self.reporter.lost_named(to, header, loss);
         if let Some(destination) = self.destinations.get(to) {
-            destination.link.skip();
+            destination.link.skip(1);
         }
         if let Some(recorder) = &self.reporter.recorder {
             recorder.lost(self.reporter.at, sent, &loss.to_string());

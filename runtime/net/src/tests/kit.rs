@@ -28,10 +28,12 @@ use crate::{Counters, RunError, Stopper};
 /// Only a faulty program takes this long.
 pub const LIMIT: Duration = Duration::from_secs(60);
 
-/// Headers by number; 0 is the boot event. All bodies are integers.
-const HEADERS: [&str; 15] = [
+/// Headers by number. The first is that of the boot event, and the last that of a restart. The
+/// bodies of all others are integers.
+#[rustfmt::skip]
+const HEADERS: [&str; 16] = [
     "evc boot", "start", "ping", "pong", "done", "again", "later", "burst", "odd", "long", "flood",
-    "vow", "oath", "plan", "act",
+    "vow", "oath", "plan", "act", "evc restarted",
 ];
 
 /// The length of a long message of a flood.
@@ -55,8 +57,17 @@ pub struct Messages(Vec<Header>, u128);
 
 impl Messages {
     pub fn new() -> Self {
+        Self::of(&HEADERS[..HEADERS.len() - 1])
+    }
+
+    /// The messages of a specification that notices its restarts.
+    pub fn with_restarts() -> Self {
+        Self::of(&HEADERS)
+    }
+
+    fn of(headers: &[&str]) -> Self {
         let header = |text: &&str| Header::new(text.split_whitespace());
-        let headers: Vec<Header> = HEADERS.iter().map(header).collect();
+        let headers: Vec<Header> = headers.iter().map(header).collect();
         let print = fingerprint(headers.iter().map(|header| (header, "Int")));
         Self(headers, print)
     }
@@ -111,6 +122,7 @@ impl Schema for Messages {
         let kind = 1 + kind.ok_or_else(|| SchemaError::UnknownHeader(header.clone()))?;
         match body {
             Value::Int(n) => Ok(Msg { kind, n: *n, signed: false }),
+            Value::Unit if header.is_restarted() => Ok(Msg { kind, n: 0, signed: false }),
             _ => Err(SchemaError::BodyType { header: header.clone(), expected: "Int".into() }),
         }
     }
@@ -179,6 +191,8 @@ impl Process for Player {
             }
             "oath" if received.signed => fx.send(client, msg("done", n)),
             "plan" => self.plans.extend(1..=n),
+            // The first plan is durable, and the others are volatile.
+            "evc restarted" => self.plans.retain(|plan| *plan == 1),
             "act" => {
                 self.plans.remove(&n);
                 fx.send(client, msg("done", n));
