@@ -17,6 +17,7 @@ use std::sync::Arc;
 
 use crate::sum::Sum;
 
+mod equality;
 mod iter;
 mod key;
 mod node;
@@ -33,6 +34,9 @@ use window::Window;
 /// The least number of entries for which a map may have a window. For fewer, the slots would take
 /// too much memory, and too long to copy.
 const WINDOW_FROM: usize = 32;
+
+/// The least number of entries for which a comparison of two trees looks for shared nodes.
+const SKIPS_FROM: usize = 64;
 
 /// A finite map, ordered by key. Cloning takes constant time, and changing an entry at most
 /// logarithmic time. Keys of type [`Value`](crate::Value) are equal if only the order of their bags
@@ -175,7 +179,9 @@ impl<K: PartialEq, V: PartialEq> PartialEq for Map<K, V> {
         match (&self.root, &other.root) {
             (Root::Tree(a), Root::Tree(b)) if a.is_shared_with(b) => true,
             (Root::Window(a), Root::Window(b)) if Arc::ptr_eq(a, b) => true,
-            _ => self.len() == other.len() && self.iter().eq(other),
+            _ if self.len != other.len => false,
+            (Root::Tree(a), Root::Tree(b)) if self.len >= SKIPS_FROM => equality::are_equal(a, b),
+            _ => self.iter().eq(other),
         }
     }
 }

@@ -1,3 +1,4 @@
+use std::cell::Cell;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
@@ -107,6 +108,48 @@ proptest! {
         for key in near {
             prop_assert_eq!(map.get(&key), model.get(&key));
         }
+    }
+
+    /// Two versions of a map are equal if their entries are, whichever nodes they share.
+    #[test]
+    fn versions_are_equal_if_their_entries_are(changes in changes(), gap in 1..40_usize) {
+        // Keys of this type get no window.
+        let mut map: Map<(i64,), u16> = Map::EMPTY;
+        for (key, value) in &changes {
+            map.insert((*key,), value.unwrap_or(0));
+        }
+        for part in entries(&map).chunks(gap).step_by(7) {
+            let mut again = map.clone();
+            for (key, _) in part {
+                again.remove(key);
+            }
+            again.extend(part.iter().copied());
+            prop_assert_eq!(&again, &map);
+            let (key, value) = part.last().unwrap();
+            again.insert(*key, !value);
+            prop_assert_ne!(&again, &map);
+            prop_assert_ne!(&map, &again);
+        }
+    }
+}
+
+#[test]
+fn a_comparison_skips_the_nodes_that_two_versions_share() {
+    thread_local!(static COMPARED: Cell<usize> = const { Cell::new(0) });
+    #[derive(Clone)]
+    struct Counted;
+    impl PartialEq for Counted {
+        fn eq(&self, _: &Self) -> bool {
+            COMPARED.set(COMPARED.get() + 1);
+            true
+        }
+    }
+    let mut log: Map<u32, Counted> = (0..100).map(|key| (key, Counted)).collect();
+    for key in 100..5000 {
+        let shortened = remove(&key, put(key, Counted, log.clone()));
+        assert!(shortened == log);
+        assert!(COMPARED.take() <= 4 * FULL, "{key}");
+        log.insert(key, Counted);
     }
 }
 
