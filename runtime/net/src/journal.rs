@@ -53,7 +53,8 @@ const LAZY_BYTES_MAX: usize = 1 << 16;
 const BUFFER_BYTES_MAX: usize = 1 << 20;
 
 /// How long the entry of a received message may stay unwritten if no outgoing message waits for it.
-/// Syncing it at once would delay the next entry that a message does wait for.
+/// Syncing it at once would delay the next entry that a message does wait for. A log with barriers
+/// has no such limit, because a restart makes up for the entries after the last barrier.
 const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 
 /// A log that has this many events and is longer than the last state is replaced by a state.
@@ -88,7 +89,7 @@ pub(crate) struct Journal<M> {
     appended: u64,
     /// The length of the entries that the writer has received since it was last fully synced.
     backlog_bytes: usize,
-    /// Whether a message waits for entries that the writer does not have.
+    /// Whether the writer lacks a barrier, or entries for which a message waits.
     is_urgent: bool,
     /// When the entries have to be written in any case.
     due: Option<Instant>,
@@ -240,31 +241,30 @@ impl<M> Journal<M> {
         self.entries += 1;
         self.since += 1;
         match entry {
-            // The sender relies on its message being kept. Events that the node causes itself need
-            // no deadline, because it can replay them.
-            Entry::Received(from, message_id, _) => {
-                self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.counts.record_received(*from, *message_id);
-            }
-            Entry::Initial(msg) => {
-                self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.counts.record_initial(schema.header(msg));
-            }
+            Entry::Received(from, message_id, _) => self.counts.record_received(*from, *message_id),
+            Entry::Initial(msg) => self.counts.record_initial(schema.header(msg)),
             Entry::Own | Entry::Action(_) | Entry::Due(_) => {}
             Entry::Barrier => unreachable!("a barrier is no event"),
+        }
+        // The sender relies on its message being kept. Events that the node causes itself need no
+        // deadline, because it can replay them.
+        if matches!(entry, Entry::Received(..) | Entry::Initial(_)) && self.barrier.is_none() {
+            self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
         }
         if self.buffer.len() > BUFFER_BYTES_MAX {
             self.write();
         }
     }
 
-    /// Lets later messages wait for all events so far. Without barriers, they do so anyway.
+    /// Lets later messages wait for all events so far. Without barriers, they do so anyway. The
+    /// sync begins at once, so that it can overlap with the answers to earlier messages.
     pub fn barrier(&mut self) {
         let Some(barrier) = &mut self.barrier else { return };
         entry::put_barrier(&mut self.buffer);
         self.entries += 1;
         self.counts.epoch.advance();
         *barrier = Barrier { entry: self.entries, messages: 0 };
+        self.is_urgent = true;
     }
 
     /// Holds a message to another location back until the events that it needs are durable: those
@@ -305,13 +305,12 @@ impl<M> Journal<M> {
         }
     }
 
-    /// Whether a message waits for entries that the writer does not have.
+    /// Whether the writer lacks a barrier, or entries for which a message waits.
     pub fn is_urgent(&self) -> bool {
         self.is_urgent
     }
 
-    /// Gives the entries to the writer if a message waits for them, or they have waited long
-    /// enough.
+    /// Gives the entries to the writer if they are urgent, long, or have waited long enough.
     pub fn flush(&mut self) {
         let is_due = || self.due.is_some_and(|due| due <= Instant::now());
         if self.is_urgent || self.buffer.len() > LAZY_BYTES_MAX || is_due() {

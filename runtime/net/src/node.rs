@@ -1,13 +1,13 @@
 //! The main loop of a node, which drives one process.
 //!
 //! Events are handled one at a time: the messages of a takeover, a restart and the boot if there
-//! are any, the initial messages in the order of the configuration, then arriving messages. Resulting
-//! messages go to the links. A message to the node itself goes to a separate unbounded queue, so
-//! that a node never waits for itself, even if its inbox is full. The node alternates between that
-//! queue and the inbox, so neither blocks the other; while that queue is long, the node handles the
-//! whole queue between two messages from the inbox, so that peers cannot make the queue grow. If no
-//! message waits, the node takes an action that the process offers (`actions`); a busy node does so
-//! after each [`EVENTS_IN_A_ROW`] events.
+//! are any, the initial messages in the order of the configuration, then arriving messages.
+//! Resulting messages go to the links. A message to the node itself goes to a separate unbounded
+//! queue, so that a node never waits for itself, even if its inbox is full. The node alternates
+//! between that queue and the inbox, so neither blocks the other; while that queue is long, the
+//! node handles the whole queue between two messages from the inbox, so that peers cannot make the
+//! queue grow. If no message waits, the node takes an action that the process offers (`actions`); a
+//! busy node does so after each [`EVENTS_IN_A_ROW`] events.
 //!
 //! A deadline that is due precedes every other event. If it faults, the node handles nothing more.
 //!
@@ -233,6 +233,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         if let Some(restart) = self.restart.take() {
             let backlog = self.handle(Input::new(Cause::Message(None), restart), &mut fx);
+            // An event that the log has lost may have begun a deadline long ago.
+            self.actions.expire();
             self.send_backlog(backlog).await;
         }
         for msg in first {

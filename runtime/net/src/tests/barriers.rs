@@ -6,6 +6,7 @@ use evc_runtime::{Effects, Loc, Process};
 use super::data::Folder;
 use super::kit::{Messages, Msg, config, msg, player, within};
 use crate::Directory;
+use crate::handshake::MessageId;
 use crate::journal::entry::Entry;
 use crate::journal::restore::Restorer;
 use crate::journal::{self, Held, Journal};
@@ -63,6 +64,18 @@ async fn a_message_waits_for_a_durable_event_and_for_a_new_destination() {
     assert!(!waits(&mut journal, &schema, "b", false).await);
     assert!(waits(&mut journal, &schema, "client", false).await);
     assert!(!waits(&mut journal, &schema, "client", false).await);
+}
+
+#[tokio::test]
+async fn a_barrier_is_written_at_once_and_no_clock_writes_the_entries_after_it() {
+    let folder = Folder::new("idle-barriers");
+    let schema = Messages::with_restarts();
+    let mut journal = open(&folder, &schema);
+    journal.flush();
+    journal.record(&schema, &Entry::Received(Loc::new("b"), MessageId::begin(), &msg("ping", 0)));
+    assert_eq!((journal.is_urgent(), journal.next_due()), (false, None));
+    journal.barrier();
+    assert!(journal.is_urgent());
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use std::net::TcpStream;
 use expect_test::expect;
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{end_of, evc, folder};
+use crate::command::{end_of, evc, folder, root};
 
 const SPECIFICATION: &str = r"specification tally
 input add : Int
@@ -68,4 +68,24 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         error: the state has no part `Taly`: did you mean `Tally`?
         error: `--inspect 0.0.0.0:1`: 0.0.0.0 is not a loopback address, and inspection has no authentication; use 127.0.0.1:1 or [::1]:1
     "#]].assert_eq(&shown);
+}
+
+#[test]
+fn the_service_of_the_manual_shows_its_notes() {
+    let home = folder("inspection-board");
+    let given = |path: &str| evc_tests::read(&root().join(path));
+    let with_port = |text: String, port: &&str| text.replace(port, &free_port().to_string());
+    let config = ["7200", "7201", "7202"].iter().fold(given("tests/service/board.toml"), with_port);
+    let note = "[[messages]]\nto = 'r'\nheader = 'request'\n\
+                value = '{client := user; id := 1; notes := [\"hello\"]}'\n";
+    fs::write(home.join("board.evml"), given("tests/service/board.evml")).expect("it is new");
+    fs::write(home.join("board.toml"), config + note).expect("it is new");
+    let address = format!("127.0.0.1:{}", free_port());
+    let mut nodes = evc(&["run", "board.evml", "--config", "board.toml", "--inspect", &address]);
+    let _nodes = Node::start(nodes.current_dir(&home), &home, "board");
+    let manual = given("stdlib/doc/service.md");
+    let path = manual.lines().find_map(|line| line.strip_prefix("curl localhost:9000"));
+    let path = path.expect("the page reads the state");
+    let has_note = || page(&address, &address, path).ends_with("200 OK [\"hello\"]\n");
+    wait_for("the note", || has_note().then_some(()));
 }

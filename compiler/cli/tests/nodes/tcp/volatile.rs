@@ -25,7 +25,7 @@ impl Site {
         let real = format!("{common}requests_max = 1000000000\nperiod = 50\n");
         let searched = format!(
             "{common}requests_max = 3\nperiod = 2\n\
-             [environment]\nlinks = 'fifo'\ncrashes = 2\nrecovery = 'kept'\n"
+             [environment]\ncrashes = 2\nrecovery = 'kept'\n"
         );
         for (file, text) in
             [("lives.evml", text), ("real.toml", &real), ("searched.toml", &searched)]
@@ -59,8 +59,8 @@ impl Site {
     /// Runs the server in one of its lives, and kills it soon after it has served some requests.
     fn live(&self, watcher: &Node, life: usize) {
         let server = self.start("a");
-        let line = format!("{{life := {life}; served := {};", 50 * (1 + life % 4));
-        wait_for(&line, || watcher.out().contains(&line).then_some(()));
+        let line = format!("{{life := {life};");
+        wait_for(&line, || watcher.out().matches(&line).nth(1 + life % 4).map(drop));
         drop(server);
     }
 }
@@ -82,8 +82,11 @@ fn a_node_forgets_what_a_search_forgets() {
     let site = Site::new("volatile-wrong", &text);
     assert_eq!(site.verify(), Some(1));
     let watcher = site.start("b");
-    [0, 1].into_iter().for_each(|life| site.live(&watcher, life));
-    assert!(watcher.out().contains("true"), "{}", watcher.out());
+    let is_alarmed = (0..20).any(|life| {
+        site.live(&watcher, life);
+        watcher.out().contains("true")
+    });
+    assert!(is_alarmed, "{}", watcher.out());
 }
 
 #[test]
@@ -95,4 +98,31 @@ fn an_old_copy_is_refused() {
     site.live(&watcher, 1);
     site.shell("rm -r data/a; mv old data/a");
     wait_for_log(&site.start("a"), "an old copy", 1);
+}
+
+/// A restart enables the deadline, and so may an event that the log has lost.
+const DEADLINE: &str = r"specification lives
+parameter server : Loc parameter watcher : Loc parameter user : Loc
+parameter requests_max : Int parameter period : Int
+input restarted, ``evc restarted`` : Unit
+action expire : Unit
+output expired : Unit
+process Armed = \slf. false
+  on restarted slf () s = true
+  on expire slf () s = (false, {expired'send user ()}) ;;
+enable expire within 86400000 from (\slf. \s. {() | s}) o Armed'memory ;;
+main Armed @ {server}
+";
+
+#[test]
+fn a_deadline_that_a_restart_enables_is_due_at_once() {
+    let site = Site::new("volatile-deadline", DEADLINE);
+    let mut server = site.start("a");
+    wait_for("the boot event", || {
+        let log = ["log", "data", "lives.evml", "--config", "real.toml"];
+        end_of(evc(&log).current_dir(&site.0), b"").out.contains("boot").then_some(())
+    });
+    server.kill();
+    let server = site.start("a");
+    wait_for("the deadline", || server.out().contains("expired").then_some(()));
 }

@@ -200,16 +200,13 @@ impl Infer {
             else {
                 return;
             };
-            let Some(event) = inputs.iter().find(|input| self.mentions_restart(input, restart)) else {
+            let Some(event) = inputs.iter().find(|input| self.mentions_restart(input, restart))
+            else {
                 return;
             };
             for input in inputs {
-                if let ExprKind::Global(id, _) = input.spine().0.kind
-                    && let def = &self.hir[id]
-                    && self.volatile.contains(&def.span)
-                    && let ExprKind::State(StateKind::Memory, ..) = def.body.under_lambdas().0.kind
-                {
-                    found.push(problems::forgotten_read(input.span, event.span, &def.name));
+                if let Some(name) = self.volatile_memory(input) {
+                    found.push(problems::forgotten_read(input.span, event.span, name));
                 }
             }
         };
@@ -218,5 +215,18 @@ impl Infer {
         running.for_each(|class| class.each(&mut check));
         found.dedup();
         self.diagnostics.extend(found);
+    }
+
+    /// The name of the volatile `Memory` that a class stands for, perhaps at some locations.
+    fn volatile_memory(&self, class: &Expr) -> Option<&SmolStr> {
+        let form = unfolded(&self.hir, class)?;
+        match &form.kind {
+            ExprKind::At(class, _) => self.volatile_memory(class),
+            ExprKind::State(StateKind::Memory, ..) => {
+                let mut defs = self.hir.defs.iter().filter(|def| self.volatile.contains(&def.span));
+                defs.find(|def| def.body.under_lambdas().0 == form).map(|def| &def.name)
+            }
+            _ => None,
+        }
     }
 }
