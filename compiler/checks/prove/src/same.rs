@@ -48,6 +48,7 @@ use crate::proof::ProveError;
 use conditions::{Case, Condition, Sides};
 use frame::Code;
 use graph::Graph;
+use mapping::Place;
 pub use outcome::{Aspect, Mismatch, Occasion, Sameness};
 use symbolic::{Approximation, Encoder};
 
@@ -191,13 +192,15 @@ struct Comparison<'c, 'a> {
 }
 
 impl Comparison<'_, '_> {
-    /// Whether each bag memory is mapped to a variable, and each variable that changes belongs to a
+    /// Whether each bag memory has a place, and each variable that changes belongs to a
     /// class. Otherwise a model may give one side a value that the other side rules out.
     fn is_mapping_complete(&self) -> bool {
         let mapping = self.sides.mapping;
         let mut updated = self.sides.updated().into_iter();
-        mapping.iter().all(|(id, var)| var.is_some() || self.sides.element(*id).is_none())
-            && updated.all(|var| mapping.values().any(|mapped| *mapped == Some(var)))
+        mapping
+            .iter()
+            .all(|(id, place)| *place != Place::Nowhere || self.sides.element(*id).is_none())
+            && updated.all(|var| mapping.values().any(|mapped| *mapped == Place::Variable(var)))
     }
 
     /// The result of all cases. A model shows a difference only if the mapping is certain: it is

@@ -16,7 +16,7 @@ use crate::same::action::Execution;
 use crate::same::equations::{Classes, Memories, Received};
 use crate::same::frame::{Code, Event, Frame};
 use crate::same::graph::{Graph, NodeId};
-use crate::same::mapping::{Mapping, element, singletons};
+use crate::same::mapping::{Mapping, Place, element, singletons};
 use crate::same::outcome::Aspect;
 use crate::same::symbolic::{Encoder, Loop, Value};
 use crate::term::Term;
@@ -225,11 +225,13 @@ impl<'a> Encoding<'_, 'a> {
         Ok(state)
     }
 
-    /// The memory that a state gives a class; `None` for a bag without a variable.
-    fn memory(&self, id: NodeId, state: &[Value<'a>]) -> Option<Value<'a>> {
+    /// The memory that a state gives a class; `None` for a bag without a place.
+    fn memory(&mut self, id: NodeId, state: &[Value<'a>]) -> Option<Value<'a>> {
         let element = self.sides.element(id);
-        let Some(var) = self.sides.mapping[&id] else {
-            return element.is_none().then(|| Value::bool(Term::new(false)));
+        let var = match self.sides.mapping[&id] {
+            Place::Variable(var) => var,
+            Place::Unit => return Some(Value::one(Value::Term(Ty::Unit, self.encoder.unit()))),
+            Place::Nowhere => return element.is_none().then(|| Value::bool(Term::new(false))),
         };
         let value = state[var.index()].clone();
         let Some(element) = element else { return Some(value) };
@@ -238,7 +240,7 @@ impl<'a> Encoding<'_, 'a> {
         Some((0..count).fold(value, |inner, _| Value::one(inner)))
     }
 
-    /// The memories that a state gives the classes. A bag without a variable is arbitrary.
+    /// The memories that a state gives the classes. A bag without a place is arbitrary.
     fn memories(&mut self, state: &[Value<'a>]) -> Memories<'a> {
         let mut memories = Memories::new();
         for id in self.sides.mapping.keys().copied() {
@@ -270,7 +272,7 @@ impl<'a> Encoding<'_, 'a> {
         let ty = self.memory_ty(id);
         let term =
             self.defined(|_, encoder| encoder.under(premise, |encoder| encoder.term(memory, &ty)))?;
-        if let Some(var) = self.sides.mapping[&id] {
+        if let Place::Variable(var) = self.sides.mapping[&id] {
             self.conditions.memories.entry(var).or_default().insert(term.clone());
         }
         self.require(aspect, node.span, premise, &ty, &Value::Term(ty.clone(), term), &compiled)

@@ -12,9 +12,18 @@ use crate::same::graph::{Graph, Memory, Node, NodeId};
 /// The maximum number of mappings that are tried.
 const MAPPINGS_MAX: usize = 32;
 
-/// The variable of each class with a memory. A flag without a variable is never set while the
-/// process runs, and a bag without a variable has no effect.
-pub(super) type Mapping = BTreeMap<NodeId, Option<VarId>>;
+/// The place of each class's memory in the system.
+pub(super) type Mapping = BTreeMap<NodeId, Place>;
+
+/// The place of a memory in the system.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Variable(VarId),
+    /// The memory needs none, because it is always `{()}`, as in a process without a state.
+    Unit,
+    /// The memory is a flag that is never set while the process runs, or a bag without an effect.
+    Nowhere,
+}
 
 /// The type of the values of a class with a bag as its memory.
 pub(super) fn element<'a>(
@@ -67,16 +76,18 @@ pub(super) fn mappings(
     mappings
 }
 
-/// The plausible variables for the memory of a class: a bag of `element`, or a flag if that is
+/// The plausible places for the memory of a class: a bag of `element`, or a flag if that is
 /// `None`.
-fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Option<VarId>> {
+fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Place> {
     let fits = |var: &StateVar| match element {
         Some(element) => singletons(element, &var.ty).is_some(),
         None => var.ty == Ty::Bool,
     };
-    let select = |is_likely: &dyn Fn(&StateVar) -> bool| -> Vec<Option<VarId>> {
+    let select = |is_likely: &dyn Fn(&StateVar) -> bool| -> Vec<Place> {
         let vars = (0..).map(VarId).zip(&machine.vars);
-        vars.filter(|(_, var)| fits(var) && is_likely(var)).map(|(id, _)| Some(id)).collect()
+        vars.filter(|(_, var)| fits(var) && is_likely(var))
+            .map(|(id, _)| Place::Variable(id))
+            .collect()
     };
     let by_span = select(&|var| var.span == node.span);
     if !by_span.is_empty() {
@@ -88,7 +99,10 @@ fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Optio
     }
     let mut by_type = select(&|_| true);
     if by_type.is_empty() || element.is_none() {
-        by_type.insert(0, None);
+        by_type.insert(0, Place::Nowhere);
+    }
+    if element == Some(&Ty::Unit) {
+        by_type.insert(0, Place::Unit);
     }
     by_type
 }

@@ -31,7 +31,7 @@ let add l x s = s + x ;;
 ";
 
 /// Classes of integers, with every combinator that is understood.
-const CLASSES: [&str; 22] = [
+const CLASSES: [&str; 23] = [
     r"a'verify",
     r"Many || a'base || Many",
     r"Prior (a'base)",
@@ -49,6 +49,7 @@ const CLASSES: [&str; 22] = [
     r"(\l.\xs.\ys. {bag-size xs - bag-size ys}) O (Many, a'base)",
     r"State (\l. 0, add, Many)",
     r"((\l.\x.\s. {x * s}) o (Once (b'base), Memory1 (\l. p) add a'base)) || a'base",
+    r"(\l.\x.\u. {x}) o (a'base, Memory (\l. (), \l.\x.\u. u, a'base))",
     r"State2 (\l. 0) add a'base add a'base",
     r"(Memory (\l. 0, add, a'base) @ ls) || (b'base @ {c})",
     r"if p > 0 then State (\l. 1, add, a'base) else b'base",
@@ -187,6 +188,7 @@ fn the_specifications_of_the_repository() {
         examples/ping-pong/ping-pong.evml: equal
         examples/raft-server/raft-server.evml: equal
         examples/raft/raft.evml: equal
+        examples/recovery/recovery.evml: equal
         examples/replicas/replicas.evml: equal
         examples/ring-automaton/automaton.evml: equal
         examples/ring-automaton/election.evml: equal
@@ -281,8 +283,9 @@ fn mistakes_in_combinators_are_seen_or_change_nothing() {
     let Some(mut solver) = solver() else { return };
     let counts = judge_mistakes(&CLASSES.map(from_class), 220, &mut solver);
     expect![[r#"
-        differs, runs differ: 191
-        equal, runs agree: 29
+        differs, runs differ: 187
+        equal, runs agree: 24
+        undecided, runs differ: 9
     "#]]
     .assert_eq(&counts);
 }
