@@ -7,10 +7,12 @@ use evc_runtime::trace::Trace;
 use evc_runtime::value::Value;
 
 use evc_deployment::columns::{columns, printable, shortened};
-use evc_deployment::contrast::Contrast;
+use evc_deployment::contrast::{Contrast, alone};
 
-/// The greatest width of a value.
+/// The greatest width of a value, unless it would then read like another one.
 const VALUE_COLUMNS_MAX: usize = 40;
+/// The width up to which such values become wider.
+const WIDENED_COLUMNS_MAX: usize = 100;
 /// The greatest width of a header.
 const HEADER_COLUMNS_MAX: usize = 40;
 
@@ -19,8 +21,8 @@ pub(super) struct Labels {
     /// The name of the specification, which is the first token of its internal headers.
     spec: String,
     headers: BTreeSet<Header>,
-    /// For each header, the parts that long bodies share.
-    contrasts: BTreeMap<Header, Contrast>,
+    /// For each header, the texts of the long bodies.
+    shortened: BTreeMap<Header, BTreeMap<Value, String>>,
 }
 
 /// The text of an arrow.
@@ -44,28 +46,27 @@ impl Labels {
         let received = trace.records().iter().map(|record| (&record.header, &record.value));
         let sends = trace.records().iter().flat_map(|record| &record.sends);
         let bodies = received.chain(sends.map(|send| (&send.header, &send.value)));
-        let mut contrasts: BTreeMap<Header, Contrast> = BTreeMap::new();
+        let mut long: BTreeMap<&Header, BTreeSet<&Value>> = BTreeMap::new();
         for (header, value) in bodies {
-            if columns(&format!("{value:#}")) <= VALUE_COLUMNS_MAX {
-                continue;
-            }
-            match contrasts.get_mut(header) {
-                Some(contrast) => contrast.add(value),
-                None => drop(contrasts.insert(header.clone(), Contrast::new(value))),
+            if columns(&format!("{value:#}")) > VALUE_COLUMNS_MAX {
+                long.entry(header).or_default().insert(value);
             }
         }
-        Self { spec: spec.to_owned(), headers: headers.iter().cloned().collect(), contrasts }
+        let texts = long.into_iter().map(|(header, values)| {
+            (header.clone(), distinguished(&Vec::from_iter(values), VALUE_COLUMNS_MAX))
+        });
+        let headers = headers.iter().cloned().collect();
+        Self { spec: spec.to_owned(), headers, shortened: texts.collect() }
     }
 
     /// The label of a message.
     pub(super) fn label(&self, header: &Header, value: &Value, notes: Vec<String>) -> Label {
-        let contrast = self.contrasts.get(header);
         let body = printable(&format!("{value:#}"));
-        let value = match (value, contrast) {
+        let value = match (value, self.shortened.get(header).and_then(|texts| texts.get(value))) {
             (Value::Unit, _) => String::new(),
-            (value, Some(contrast)) => contrast.text(value, VALUE_COLUMNS_MAX),
-            // All bodies with this header are short.
-            (_, None) => body.clone(),
+            (_, Some(text)) => text.clone(),
+            // It is short, or it was lost before any event could send or receive it.
+            (_, None) => alone(value, VALUE_COLUMNS_MAX),
         };
         Label {
             header: shortened(&self.name(header), HEADER_COLUMNS_MAX),
@@ -88,6 +89,23 @@ impl Labels {
         let name = if self.headers.contains(&short) { header } else { &short };
         printable(&name.to_string())
     }
+}
+
+/// Shortens some different values. Those that get the same text are compared again by themselves,
+/// with some more columns.
+fn distinguished(values: &[&Value], width: usize) -> BTreeMap<Value, String> {
+    let (first, others) = values.split_first().expect("there is a value");
+    let mut contrast = Contrast::new(first);
+    others.iter().for_each(|value| contrast.add(value));
+    let mut groups: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
+    for value in values {
+        groups.entry(contrast.text(value, width)).or_default().push(value);
+    }
+    let texts = groups.into_iter().flat_map(|(text, group)| match group.len() {
+        2.. if width < WIDENED_COLUMNS_MAX => distinguished(&group, width + 10),
+        _ => group.into_iter().map(|value| (value.clone(), text.clone())).collect(),
+    });
+    texts.collect()
 }
 
 impl Label {

@@ -341,6 +341,26 @@ fn what_is_shortened_is_told_in_full() {
 }
 
 #[test]
+fn different_values_have_different_labels() {
+    let value = |first: i64, middle: i64| {
+        Value::list((0..20).map(|at| match at {
+            10 => Value::Int(middle),
+            _ => Value::Int(first + at),
+        }))
+    };
+    let values = [value(100, 1), value(100, 2), value(200, 1), value(300, 1)];
+    let mut run = Run::default();
+    for value in &values {
+        run.event("n1", None, "list", value.clone());
+    }
+    let labels = label::Labels::new(&run.trace(0), "lists", &[]);
+    let text = |value| labels.label(&Header::new(["list"]), value, Vec::new()).value;
+    let texts: std::collections::BTreeSet<String> = values.iter().map(text).collect();
+    assert_eq!(texts.len(), values.len(), "{texts:?}");
+    assert!(texts.iter().all(|text| columns(text) <= 50), "{texts:?}");
+}
+
+#[test]
 fn labels_are_apart_and_inside() {
     for chart in [all_sorts_chart(), jumble(&SEVEN, 150), jumble(&["a", "a-very-long-name"], 60)] {
         let placement = place(&chart);

@@ -3,8 +3,11 @@
 const ROW = 30;
 const GUTTER = 26;
 const LETTER = 7.3;
-/** How many columns a label has at most; fewer if that brings all lanes into sight. */
-const LABELS_MAX = [44, 36, 28];
+/** The greatest number of columns of a header with its value. */
+const LABEL_MAX = 64;
+/** The least number of columns for these, and the least distance of two lanes. */
+const LABEL_MIN = 28;
+const GAP_MIN = 56;
 /** How many rows a print has at most. */
 const PRINTED_MAX = 600;
 /** How many pixels wide a sheet is, whichever of the usual ones it is. */
@@ -17,7 +20,7 @@ const body = document.getElementById("body");
 const picture = document.getElementById("picture");
 
 /** What is shown: numbers of rows from top to bottom, and where each lane is. */
-const layout = { shown: [], place: [], x: [], label: 0, width: 0, height: 0, events: 0 };
+const layout = { shown: [], place: [], x: [], label: 0, ambiguous: new Set(), isSqueezed: false, width: 0, height: 0, events: 0 };
 const hidden = { lanes: new Set(), headers: new Set() };
 
 const columns = (text) => {
@@ -40,13 +43,12 @@ function shortened(text, most) {
 function shortValue(text, most) {
   const words = text.match(/"(?:\\.|[^"\\])*"|[\w'-]+ := |[\w'-]+|./gsu) ?? [];
   const fits = () => columns(words.join("")) <= most;
-  const at = words.findIndex((word) => /^([A-Z][\w'-]*|inl|inr)$/.test(word));
-  if (at < 0) return shortened(text, most);
   const fields = [...words.keys()].filter((place) => words[place].endsWith(" := "));
   for (const place of fields.sort((one, other) => words[other].length - words[one].length)) {
     if (!fits()) words[place] = "";
   }
-  if (fits()) return words.join("");
+  const at = words.findIndex((word) => /^([A-Z][\w'-]*|inl|inr)$/.test(word));
+  if (fits() || at < 0) return shortened(words.join(""), most);
   const before = words.slice(0, at + 1).join("");
   const start = columns(before) + 6 <= most || at === 0 ? before : `…${words[at]}`;
   return start + shortened(words.slice(at + 1).join(""), Math.max(1, most - columns(start)));
@@ -79,11 +81,34 @@ const eventsIn = (row) =>
 /** The header of a message as it is written at it: without the name of the specification. */
 const nameOf = (row) => textOf(row.name ?? row.header);
 
+/** The value of a message, within the columns that its header leaves. */
+function fitted(row) {
+  const room = Math.max(10, layout.label - columns(nameOf(row)));
+  return shortValue(textOf(row.short ?? row.value), room);
+}
+
+/** Limits the labels to some columns. Different values that would then read the same stay long. */
+function limitLabels(most) {
+  layout.label = most;
+  layout.ambiguous = new Set();
+  const seen = new Set();
+  const firsts = new Map();
+  for (const row of rows) {
+    if (row.value === undefined || seen.has(keyOf(row))) continue;
+    seen.add(keyOf(row));
+    const text = `${row.header} ${fitted(row)}`;
+    if (firsts.has(text)) layout.ambiguous.add(firsts.get(text)).add(keyOf(row));
+    else firsts.set(text, keyOf(row));
+  }
+}
+
+const keyOf = (row) => `${row.header} ${row.short ?? row.value}`;
+
 /** What is written at a message: its header, its value, remarks. */
 function labelOf(row) {
   const header = shortened(nameOf(row), layout.label);
-  const room = Math.max(10, layout.label - columns(header));
-  const value = row.value === undefined ? "" : ` ${shortValue(textOf(row.short ?? row.value), room)}`;
+  const isLong = layout.ambiguous.has(keyOf(row));
+  const value = row.value === undefined ? "" : ` ${isLong ? textOf(row.short ?? row.value) : fitted(row)}`;
   const notes = (row.notes ?? []).map((note) => textOf(note));
   if (row.from !== undefined && !isLaneShown(row.from[0])) notes.push(`from ${lanes[row.from[0]].name}`);
   if (row.to !== undefined && !isLaneShown(row.to)) notes.push(`to ${lanes[row.to].name}`);
@@ -108,16 +133,14 @@ function arrange() {
   layout.events = layout.shown.reduce((sum, number) => sum + eventsIn(rows[number]), 0);
   layout.height = layout.shown.length * ROW + 16;
   let visible = lanes.map((_, lane) => lane).filter(isLaneShown);
-  const fits = LABELS_MAX.some((most) => {
-    layout.label = most;
-    spread(visible);
-    return layout.width <= view.clientWidth;
-  });
-  if (!fits) {
+  limitLabels(LABEL_MAX);
+  spread(visible);
+  layout.isSqueezed = layout.width > view.clientWidth;
+  if (layout.isSqueezed && !squeeze(visible)) {
     // What a reader has to scroll for are nodes, of which there are many, and not what comes of it all.
     const isExternal = (lane) => lanes[lane].external;
     visible = [...visible.filter(isExternal), ...visible.filter((lane) => !isExternal(lane))];
-    spread(visible);
+    squeeze(visible);
   }
   showHeads(visible);
   body.style.height = `${layout.height}px`;
@@ -150,6 +173,29 @@ function spread(visible) {
   });
   layout.width = Math.round(x + gaps[visible.length] + 16);
 }
+
+/** Spreads the lanes evenly over the view, so that labels may cross them. Returns whether all lanes are in sight. */
+function squeeze(visible) {
+  const least = visible.map((lane) => Math.max(headWidth(lane) + 4, GAP_MIN));
+  const needed = least.reduce((sum, width) => sum + width, NUMBERS);
+  const extra = Math.max(0, view.clientWidth - needed) / Math.max(1, visible.length);
+  let x = NUMBERS;
+  visible.forEach((lane, at) => {
+    layout.x[lane] = Math.round(x + (least[at] + extra) / 2);
+    x += least[at] + extra;
+  });
+  const width = Math.max(needed, view.clientWidth);
+  const messages = layout.shown.map((number) => rows[number]).filter(isMessage);
+  const widest = () => messages.reduce((most, row) => Math.max(most, labelOf(row).width), 0) + NUMBERS + 12;
+  const room = Math.floor((width - NUMBERS - 12) / LETTER) - 1;
+  const notes = messages.reduce((most, row) => Math.max(most, columns(labelOf(row).note)), 0);
+  if (widest() > width) limitLabels(Math.min(LABEL_MAX, Math.max(LABEL_MIN, room - notes)));
+  layout.width = Math.max(width, Math.ceil(widest()));
+  return needed <= view.clientWidth;
+}
+
+/** The nearest place to `x` at which something of this width is inside the picture. */
+const inside = (x, width) => Math.max(NUMBERS + 4, Math.min(x, layout.width - width - 6));
 
 function widen(gaps, at, width) {
   if (gaps[at] !== undefined && gaps[at] < width) gaps[at] = width;
@@ -195,7 +241,9 @@ function draw(first, last, marks) {
   picture.setAttribute("class", marks.cone ? "cone" : "");
   drawGround(top, top + height);
   const drawn = new Set(layout.shown.slice(first, last + 1));
-  for (const number of drawn) drawTails(number, drawn, marks);
+  // These lines come first, so that none covers a label.
+  const tails = new Set([...drawn].flatMap((number) => [number, ...sentFrom(number)]));
+  for (const number of tails) drawTail(number, drawn.has(number), marks);
   // No line runs through the words of a fold.
   const isFold = (number) => rows[number].fold !== undefined;
   for (const number of drawn) if (!isFold(number)) drawRow(number, marks);
@@ -224,22 +272,24 @@ function drawGround(top, bottom) {
   }
 }
 
-/** The beginnings of lines from the events of a row to rows that are not drawn. */
-function drawTails(number, drawn, marks) {
+/** The rows of the messages that the events of a row have sent. */
+function sentFrom(number) {
   const row = rows[number];
   const here = row.boots ? row.boots.map(([, event]) => event) : row.event === undefined ? [] : [row.event];
-  for (const event of here) {
-    for (const target of sends.get(event) ?? []) {
-      if (drawn.has(target) || !isShown(rows[target])) continue;
-      const { from, to } = endsOf(rows[target]);
-      if (from === undefined) continue;
-      const lit = marks.cone && roleOf(target, marks.cone) ? " lit" : "";
-      const open = rows[target].event === undefined ? " open" : "";
-      const group = ink(picture, "g", { class: `tail k${rows[target].colour ?? "n"}${open}${lit}` });
-      const turn = to === undefined || to === from ? 1 : Math.sign(layout.x[to] - layout.x[from]);
-      ink(group, "path", { class: "line", d: descent(from, number, target, turn) });
-    }
-  }
+  return here.flatMap((event) => sends.get(event) ?? []);
+}
+
+/** The line from the sender of a message down to its row. */
+function drawTail(number, isDrawn, marks) {
+  const row = rows[number];
+  const { from, to } = endsOf(row);
+  // The row of a message that returns has its whole loop.
+  if (from === undefined || !isShown(row) || (isDrawn && to === from && row.event !== undefined)) return;
+  const lit = marks.cone && roleOf(number, marks.cone) ? " lit" : "";
+  const open = row.event === undefined && row.end !== "output" ? " open" : "";
+  const group = ink(picture, "g", { class: `tail k${row.colour ?? "n"}${open}${lit}` });
+  const turn = to === undefined || to === from ? 1 : Math.sign(layout.x[to] - layout.x[from]);
+  ink(group, "path", { class: "line", d: descent(from, row.from[1], number, turn) });
 }
 
 /** A line down the gutter beside a lifeline, and the turn at its end. */
@@ -268,7 +318,7 @@ function drawRow(number, marks) {
   if (row.boots !== undefined) drawBoots(group, row, y);
   else if (row.fold !== undefined) drawBanner(group, "fold", row.fold, y);
   else if (row.change !== undefined) drawChange(group, row, y);
-  else drawMessage(group, row, number, y);
+  else drawMessage(group, row, y);
 }
 
 /** The numbers of the events, and what they are to the marked one, at the edge that is in sight. */
@@ -309,21 +359,24 @@ function drawChange(group, row, y) {
   const x = layout.x[row.lane];
   if (row.change === "recovery") ink(group, "circle", { class: "risen", cx: x, cy: y, r: 5 });
   else cross(group, x, y, 7);
-  const kind = row.change === "recovery" ? "risen" : "alarm";
-  ink(group, "text", { class: kind, x: x + GUTTER - 8, y: y + 4 }, row.words);
+  const kind = row.change === "recovery" ? "risen label" : "alarm label";
+  const width = columns(row.words) * LETTER;
+  ink(group, "text", { class: kind, x: x + GUTTER - 8 + width < layout.width ? x + GUTTER - 8 : x - 12 - width, y: y + 4 }, row.words);
 }
 
 const cross = (group, x, y, arm) =>
   ink(group, "path", { class: "cross", d: `M${x - arm} ${y - arm}l${2 * arm} ${2 * arm}m0 ${-2 * arm}l${-2 * arm} ${2 * arm}` });
 
-function drawMessage(group, row, number, y) {
+function drawMessage(group, row, y) {
   const { from, to } = endsOf(row);
   const label = labelOf(row);
   const at = row.action ? { x: layout.x[to] + GUTTER + 6, y: y + 4 }
     : from === undefined ? drawEntry(group, row, label, y)
-    : to === undefined || to === from ? drawExit(group, row, number, label, y)
-      : drawArrow(group, row, number, label, y);
-  const text = ink(group, "text", { x: at.x, y: at.y });
+    : to === undefined || to === from ? drawExit(group, row, label, y)
+      : drawArrow(group, row, label, y);
+  const x = inside(at.x, label.width);
+  // A label that has no room beside its event stands above it.
+  const text = ink(group, "text", { class: "label", x, y: x < at.x && at.y > y ? y - 8 : at.y });
   ink(text, "tspan", { class: "h" }, label.header);
   if (label.value) ink(text, "tspan", {}, label.value);
   if (label.note) ink(text, "tspan", { class: "note" }, label.note);
@@ -340,14 +393,14 @@ function drawEvent(group, row, x, y) {
 /** A message from outside, or from a lane that is hidden. */
 function drawEntry(group, row, label, y) {
   const x = layout.x[row.to];
-  const start = x - GUTTER - label.width - 8;
+  const start = Math.max(NUMBERS + 2, x - GUTTER - label.width - 8);
   ink(group, "circle", { class: "head", cx: start, cy: y, r: 3 });
   stroke(group, row, `M${start} ${y}`, x, y, 1);
   return { x: start + 8, y: y - 5 };
 }
 
 /** A message to its own sender, to nobody, or to a lane that is hidden. */
-function drawExit(group, row, number, label, y) {
+function drawExit(group, row, label, y) {
   const [lane, start] = row.from;
   const x = layout.x[lane];
   if (row.to === lane && row.event !== undefined) {
@@ -357,23 +410,23 @@ function drawExit(group, row, number, label, y) {
     head(group, x + 4, y, -1);
     return { x: x + GUTTER + 6, y: y + 4 };
   }
-  const end = x + GUTTER + label.width + 14;
-  const line = `${descent(lane, start, number, 1)}H${end}`;
-  ink(group, "path", { class: "line", d: line });
+  const end = Math.min(x + GUTTER + label.width + 14, layout.width - 12);
+  ink(group, "path", { class: "line", d: `M${x + GUTTER} ${y}H${end}` });
   if (row.end === "lost") cross(group, end, y, 5);
   else if (row.end === undefined || row.end === "output") head(group, end + 8, y, 1);
   else ink(group, "circle", { class: "ring", cx: end, cy: y, r: 3 });
   return { x: x + GUTTER + 4, y: y - 5 };
 }
 
-function drawArrow(group, row, number, label, y) {
-  const [lane, start] = row.from;
+function drawArrow(group, row, label, y) {
+  const [lane] = row.from;
   const x = layout.x[row.to];
   const turn = Math.sign(x - layout.x[lane]);
-  stroke(group, row, descent(lane, start, number, turn), x, y, turn);
+  stroke(group, row, `M${layout.x[lane] + turn * GUTTER} ${y}`, x, y, turn);
   const near = layout.x.filter((one) => one !== undefined && (one - x) * turn < 0);
   const next = turn > 0 ? Math.max(...near) : Math.min(...near);
-  return { x: (x + next) / 2 - label.width / 2, y: y - 5 };
+  const hasRoom = !layout.isSqueezed || Math.abs(x - next) >= label.width + GUTTER;
+  return { x: (x + (hasRoom ? next : layout.x[lane])) / 2 - label.width / 2, y: y - 5 };
 }
 
 /** The level part of a line towards a lifeline, and what is at its end. */
