@@ -73,7 +73,7 @@ numbers = range(MESSAGES)
     "specification echo\nimport type Digest Map\nparameter Given : Type\n"
     + "".join(f"parameter {name} : Loc\n" for name in ["node", "client", "tester"])
     + "".join(f"{line}\n" for line in declarations)
-    + "input count : Int\n"
+    + "input count : Int\ntype Remark = {remark : Int}\ninput note : Remark\n"
     + "".join(
         f"input put{n} : {ty}\noutput got{n} : {ty}\ninput back{n} : {ty}\noutput seen{n} : {ty}\n"
         f"class Echo{n} = ((\\slf. \\v. {{got{n}'send client v}}) o put{n}'base)\n"
@@ -94,16 +94,19 @@ def python(count: str) -> str:
     cases = "".join(f"        case Got{n}(v{n}): client.send('node', Back{n}(v{n}))\n" for n in numbers)
     return (
         "import sys\nfrom echo import *\nclient = Client.connect(int(sys.argv[1]))\nclient.subscribe()\n"
-        f"client.send('node', Count({count}))\nprint(flush=True)\n"
-        f"for _ in range({MESSAGES}):\n    match client.receive().output:\n{cases}"
+        f"client.send('node', Count({count}))\nclient.send('node', Note(Remark(1)))\n"
+        # No message comes before the line that the tester waits for.
+        "try:\n    sys.exit(f'unexpected: {client.receive(0.01)}')\nexcept TimeoutError:\n    print(flush=True)\n"
+        f"for _ in range({MESSAGES}):\n    match client.receive(120).output:\n{cases}"
     )
 
 
 def typescript(count: str) -> str:
     cases = "".join(f"if (got.header === 'got{n}') await client.send('node', {{ header: 'back{n}', value: got.value }});\n" for n in numbers)
     return (
-        "import { Client } from './echo.js';\nconst client = await Client.connect(Number(process.argv[2]));\n"
-        f"await client.subscribe();\nawait client.send('node', {{ header: 'count', value: {count} }});\nconsole.log();\n"
+        "import { Client, type Remark } from './echo.js';\nconst remark: Remark = { remark: 1 };\nconst client = await Client.connect(Number(process.argv[2]));\n"
+        f"await client.subscribe();\nawait client.send('node', {{ header: 'count', value: {count} }});\n"
+        "await client.send('node', { header: 'note', value: remark });\nconsole.log();\n"
         f"for (let n = 0; n < {MESSAGES}; n++) {{\nconst got = await client.receive();\n{cases}}}\nclient.close();\n"
     )
 
@@ -113,7 +116,8 @@ def go(count: str) -> str:
     return (
         'package main\nimport ("fmt"; "os"; "strconv"; "trial/echo")\nfunc must(err error) { if err != nil { panic(err) } }\n'
         "func main() {\nport, err := strconv.Atoi(os.Args[1]); must(err)\nclient, err := echo.Connect(port); must(err)\n"
-        f'must(client.Subscribe())\nmust(client.Send("node", echo.Count{{Value: {count}}}))\nfmt.Println()\n'
+        f'must(client.Subscribe())\nmust(client.Send("node", echo.Count{{Value: {count}}}))\n'
+        'must(client.Send("node", echo.Note{Value: echo.Remark{Remark: 1}}))\nfmt.Println()\n'
         f"for n := 0; n < {MESSAGES}; n++ {{\nreceived, err := client.Receive(); must(err)\n"
         f"switch got := received.Output.(type) {{\n{cases}}}\n}}\n}}\n"
     )

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use heck::{ToSnakeCase, ToUpperCamelCase};
 
-use crate::interface::{Definition, Form, Interface, Member, Shape, Variant};
+use crate::interface::{Alias, Definition, Form, Interface, Member, Shape, Variant};
 use crate::names::{Scope, quoted};
 
 const CLIENT: &str = include_str!("go/client.go");
@@ -30,6 +30,8 @@ pub fn file(interface: &Interface) -> String {
             Form::Sum(variants) => writer.sum(name, variants),
         }
     }
+    let alias = |Alias { name, target }: &Alias| format!("type {name} = {target}");
+    writer.parts.extend(interface.aliases.iter().map(alias));
     writer.inputs(&interface.inputs);
     writer.outputs(&interface.outputs);
     let Writer { mut parts, arities } = writer;

@@ -55,12 +55,28 @@ pub(crate) struct Variant {
     pub member: Member,
 }
 
+/// A record type that has a name in the specification.
+pub struct NamedRecord<'a> {
+    /// The name.
+    pub name: &'a str,
+    /// The names of its fields, in order.
+    pub fields: Vec<&'a str>,
+}
+
+/// A second name for a [`Definition`].
+pub(crate) struct Alias {
+    pub name: String,
+    /// The name of the definition.
+    pub target: String,
+}
+
 /// The messages that a client sends and receives.
 pub struct Interface {
     pub(crate) name: String,
     pub(crate) inputs: Vec<Variant>,
     pub(crate) outputs: Vec<Variant>,
     pub(crate) definitions: Vec<Definition>,
+    pub(crate) aliases: Vec<Alias>,
 }
 
 impl Interface {
@@ -71,6 +87,7 @@ impl Interface {
         inputs: &[&Declaration],
         outputs: &[&Declaration],
         parameters: &BTreeMap<String, String>,
+        records: &[NamedRecord<'_>],
     ) -> Self {
         let all = || inputs.iter().chain(outputs);
         let mut namer = Namer {
@@ -88,7 +105,8 @@ impl Interface {
         });
         let inputs = messages.by_ref().take(inputs.len()).collect();
         let outputs = messages.collect();
-        Self { name: name.to_owned(), inputs, outputs, definitions: namer.definitions }
+        let aliases = records.iter().filter_map(|record| namer.alias(record, records)).collect();
+        Self { name: name.to_owned(), inputs, outputs, definitions: namer.definitions, aliases }
     }
 
     /// The sentence that marks a file as generated, in the words that Go's tools expect.
@@ -117,6 +135,22 @@ struct Namer<'a> {
 impl Namer<'_> {
     fn name(&mut self, wanted: &str) -> String {
         self.scope.take(&wanted.to_upper_camel_case(), "Type")
+    }
+
+    /// The name of a record in the specification, as a second name of its definition. Programs use
+    /// the first one, which comes from a message. There is none if the name is taken, or if the
+    /// fields do not tell which record is meant.
+    fn alias(&mut self, record: &NamedRecord<'_>, all: &[NamedRecord<'_>]) -> Option<Alias> {
+        let has_fields = |definition: &&Definition| match &definition.form {
+            Form::Record(members) => members.iter().map(|it| &it.key).eq(&record.fields),
+            Form::Sum(_) => false,
+        };
+        let targets: Vec<&Definition> = self.definitions.iter().filter(has_fields).collect();
+        let [target] = targets[..] else { return None };
+        let target = target.name.clone();
+        let is_unique = all.iter().filter(|other| other.fields == record.fields).count() == 1;
+        let name = self.name(record.name);
+        (is_unique && name == record.name.to_upper_camel_case()).then_some(Alias { name, target })
     }
 
     /// The shape of a type. If the type needs a name and has none in the text, it gets `place`.

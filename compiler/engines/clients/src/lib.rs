@@ -10,7 +10,7 @@ mod names;
 mod python;
 mod typescript;
 
-pub use interface::Interface;
+pub use interface::{Interface, NamedRecord};
 
 /// A language for which there is a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 
 use heck::ToSnakeCase;
 
-use crate::interface::{Definition, Form, Interface, Member, Shape, Variant};
+use crate::interface::{Alias, Definition, Form, Interface, Member, Shape, Variant};
 use crate::names::{Scope, quoted};
 
 const CLIENT: &str = include_str!("python/client.py");
@@ -24,6 +24,8 @@ pub fn file(interface: &Interface) -> String {
             Form::Sum(variants) => sum(name, variants),
         });
     }
+    let alias = |Alias { name, target }: &Alias| format!("{name}: TypeAlias = {target}");
+    parts.extend(interface.aliases.iter().map(alias));
     parts.extend(sum("Input", &interface.inputs));
     parts.extend(sum("Output", &interface.outputs));
     parts.push(client.to_owned());

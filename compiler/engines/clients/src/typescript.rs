@@ -1,6 +1,6 @@
 //! The client in TypeScript. Its types describe the gateway's JSON, so it converts no value.
 
-use crate::interface::{Definition, Form, Interface, Member, Shape, Variant};
+use crate::interface::{Alias, Definition, Form, Interface, Member, Shape, Variant};
 use crate::names::quoted;
 
 const CLIENT: &str = include_str!("typescript/client.ts");
@@ -10,6 +10,8 @@ pub fn file(interface: &Interface) -> String {
     let (imports, client) = CLIENT.split_once("\n\n").expect("the client begins with its imports");
     let mut parts = vec![format!("// {}", interface.notice()), imports.to_owned()];
     parts.extend(interface.definitions.iter().map(definition));
+    let alias = |Alias { name, target }: &Alias| format!("export type {name} = {target};");
+    parts.extend(interface.aliases.iter().map(alias));
     parts.push(messages("Input", "A message to a node.", &interface.inputs));
     parts.push(messages("Output", "A message from a node.", &interface.outputs));
     let headers: Vec<_> = interface.outputs.iter().map(|it| quoted(&it.member.key)).collect();

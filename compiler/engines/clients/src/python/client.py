@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import json
 import socket
+import time
 from collections import deque
 from dataclasses import dataclass
 from typing import Any, NoReturn, TypeAlias
@@ -29,7 +30,7 @@ class Client:
 
     def __init__(self, connection: socket.socket) -> None:
         self._connection = connection
-        self._lines = connection.makefile("rb")
+        self._buffer = bytearray()
         self._unread: deque[Any] = deque()
 
     @staticmethod
@@ -48,15 +49,18 @@ class Client:
         [(header, value)] = _encode_Input(message).items()
         self._request({"type": "send", "to": to, "header": header, "value": value})
 
-    def receive(self) -> Received:
-        """Waits for the next message of the subscription."""
-        reply = self._unread.popleft() if self._unread else self._read()
+    def receive(self, timeout: float | None = None) -> Received:
+        """Waits for the next message of the subscription.
+
+        Raises `TimeoutError` after `timeout` seconds without one. The client stays usable.
+        """
+        deadline = None if timeout is None else time.monotonic() + timeout
+        reply = self._unread.popleft() if self._unread else self._read(deadline)
         if reply["type"] == "lost":
             raise GatewayError(f"{reply['count']} messages are lost")
         return Received(reply["from"], _decode_Output({reply["header"]: reply["value"]}))
 
     def close(self) -> None:
-        self._lines.close()
         self._connection.close()
 
     def __enter__(self) -> Client:
@@ -72,11 +76,27 @@ class Client:
         if reply["type"] == "error":
             raise GatewayError(reply["reason"], reply["retry"])
 
-    def _read(self) -> Any:
-        line = self._lines.readline()
-        if not line.endswith(b"\n"):
-            raise GatewayError("the connection to the gateway is closed")
+    def _read(self, deadline: float | None = None) -> Any:
+        searched = 0
+        while (end := self._buffer.find(b"\n", searched)) < 0:
+            searched = len(self._buffer)
+            self._buffer += self._read_bytes(deadline)
+        line = self._buffer[:end]
+        del self._buffer[: end + 1]
         reply = json.loads(line)
         if reply["type"] == "closed":
             raise GatewayError(reply["reason"])
         return reply
+
+    def _read_bytes(self, deadline: float | None) -> bytes:
+        usual = self._connection.gettimeout()
+        if deadline is not None:
+            # A socket raises other errors for a timeout of 0, and for an infinite one.
+            self._connection.settimeout(min(max(deadline - time.monotonic(), 1e-6), 1e9))
+        try:
+            data = self._connection.recv(1 << 16)
+        finally:
+            self._connection.settimeout(usual)
+        if not data:
+            raise GatewayError("the connection to the gateway is closed")
+        return data
