@@ -31,6 +31,8 @@ jobs:
       - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown x86_64-pc-windows-msvc aarch64-apple-darwin
       - run: rustup toolchain install nightly --profile minimal
       - run: pipx install z3-solver==5.5.0.0
+      # It installs the editor in which the extension is tested.
+      - uses: mamba-org/setup-micromamba@v2
       # Each night has other seeds.
       - run: |
           command="${{ matrix.command }}"

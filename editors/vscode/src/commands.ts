@@ -7,6 +7,7 @@ import * as vscode from "vscode";
 
 import { configuration } from "./configuration";
 import { pictureOf, showPage, Texts } from "./pages";
+import type { Problems } from "./problems";
 import { launcher, program, run, tellMissing, type Outcome } from "./program";
 
 /** The specification that a command is about: the one of a code lens, or the active one. */
@@ -27,7 +28,10 @@ async function specification(argument: unknown): Promise<vscode.Uri | undefined>
 /** What `evc verify --progress` says while it searches. */
 const PROGRESS = /^\d+ states, .*\n/gm;
 
-/** Runs evc, with a message if it cannot be started. */
+/** What it says when a part of the state keeps growing. */
+const GROWTH = /^note: (the search may never end: .*)/m;
+
+/** Runs evc, with a message if it cannot be started. Its diagnostics come as JSON. */
 async function evc(
   file: vscode.Uri,
   title: string,
@@ -35,12 +39,19 @@ async function evc(
 ): Promise<Outcome | undefined> {
   const options = { location: vscode.ProgressLocation.Notification, title, cancellable: true };
   return vscode.window.withProgress(options, async (progress, token) => {
+    let hint: string | undefined;
     const tell = (errors: string): void => {
-      const message = errors.match(PROGRESS)?.at(-1)?.trim();
+      const growth = GROWTH.exec(errors)?.[1];
+      // Without a button, the editor would show only the first line.
+      if (hint === undefined && growth !== undefined) void vscode.window.showWarningMessage(growth, "OK");
+      hint ??= growth;
+      const line = errors.match(PROGRESS)?.at(-1)?.trim();
+      // The time up to a limit says nothing about a search that does not end.
+      const message = hint === undefined ? line : line?.replace(/, at most .* more/, "");
       if (message !== undefined) progress.report({ message });
     };
     try {
-      const outcome = await run(file, args, token, tell);
+      const outcome = await run(file, ["--message-format", "json", ...args], token, tell);
       outcome.errors = outcome.errors.replace(PROGRESS, "");
       return token.isCancellationRequested ? undefined : outcome;
     } catch (error) {
@@ -64,12 +75,22 @@ export class Commands {
   constructor(
     private readonly log: vscode.OutputChannel,
     private readonly texts: Texts,
+    private readonly problems: Problems,
   ) {}
 
-  /** Shows what evc said, for who wants to read it. */
+  /** Runs evc, and marks the mistakes that it finds in configurations. */
+  private async evc(file: vscode.Uri, title: string, args: string[]): Promise<Outcome | undefined> {
+    const outcome = await evc(file, title, args);
+    if (outcome !== undefined) outcome.errors = await this.problems.take(file, outcome.errors);
+    return outcome;
+  }
+
+  /** Shows the first error of a command, with a button for its whole output. */
   private async fail(title: string, outcome: Outcome): Promise<void> {
     this.log.appendLine(`${title}\n${outcome.output}${outcome.errors}`);
-    const first = outcome.errors.split("\n").find((line) => line.trim() !== "") ?? "see the output";
+    const lines = outcome.errors.split("\n").filter((line) => line.trim() !== "");
+    const violated = /^\w+ \S+: violated/m.exec(outcome.output)?.[0];
+    const first = lines.find((line) => line.includes("error")) ?? violated ?? lines[0] ?? "see the output";
     const show = "Show Output";
     if ((await vscode.window.showErrorMessage(`${title}: ${first}`, show)) === show) {
       this.log.show(true);
@@ -90,6 +111,12 @@ export class Commands {
     await vscode.tasks.executeTask(task);
   }
 
+  /** Asks for the configuration with which a specification is simulated and verified from now on. */
+  async chooseConfiguration(argument: unknown): Promise<void> {
+    const file = await specification(argument);
+    if (file !== undefined) await configuration(file, true);
+  }
+
   /** Runs something that draws a chart, and shows the chart if there is one. */
   private async charted(
     file: vscode.Uri,
@@ -101,7 +128,7 @@ export class Commands {
     const folder = await fs.mkdtemp(path.join(os.tmpdir(), "evml-"));
     try {
       const chart = path.join(folder, "chart.html");
-      const outcome = await evc(file, title, args(config, chart));
+      const outcome = await this.evc(file, title, args(config, chart));
       const page = await fs.readFile(chart, "utf8").catch(() => undefined);
       if (outcome !== undefined && page !== undefined) {
         showPage(`chart ${file.toString()}`, `${path.basename(file.fsPath)}: chart`, page);
@@ -164,7 +191,7 @@ export class Commands {
     if (file === undefined) return;
     const names = claims.filter((claim) => typeof claim === "string");
     const checks = names.flatMap((name) => ["--check", name]);
-    const outcome = await evc(file, "Proving", ["prove", file.fsPath, ...checks]);
+    const outcome = await this.evc(file, "Proving", ["prove", file.fsPath, ...checks]);
     if (outcome === undefined) return;
     if (isUnknown(outcome)) {
       await vscode.window.showWarningMessage("This version of evc cannot prove: install a newer one.");
@@ -197,7 +224,7 @@ export class Commands {
     const file = await specification(argument);
     if (file === undefined) return;
     const args = ["graph", file.fsPath, "--what", what, "--format", "svg"];
-    const outcome = await evc(file, "Drawing", args);
+    const outcome = await this.evc(file, "Drawing", args);
     if (outcome === undefined) return;
     if (outcome.status !== 0) {
       await this.fail("Graph", outcome);
@@ -216,7 +243,7 @@ export class Commands {
     const file = await specification(argument);
     if (file === undefined) return;
     const [command, ...options] = args;
-    const outcome = await evc(file, title, [command ?? "", file.fsPath, ...options]);
+    const outcome = await this.evc(file, title, [command ?? "", file.fsPath, ...options]);
     if (outcome === undefined) return;
     if (outcome.status !== 0) {
       await this.fail(title, outcome);

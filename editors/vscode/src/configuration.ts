@@ -22,10 +22,11 @@ async function candidates(file: vscode.Uri): Promise<vscode.Uri[]> {
 }
 
 /**
- * The configuration to use: the only one there is, or one that the user picks, which is then
- * offered first. Undefined if there is none or nothing is picked.
+ * The configuration to use: the one that the user has picked, or else, as for evc, the one with the name of the
+ * specification or the only one. Otherwise, and with `asks`, the user picks one. Undefined if there is none or
+ * nothing is picked.
  */
-export async function configuration(file: vscode.Uri): Promise<string | undefined> {
+export async function configuration(file: vscode.Uri, asks = false): Promise<string | undefined> {
   const found = (await candidates(file)).map((uri) => uri.fsPath);
   if (found.length === 0) {
     const message =
@@ -35,11 +36,13 @@ export async function configuration(file: vscode.Uri): Promise<string | undefine
     return undefined;
   }
   const stem = path.basename(file.fsPath).replace(/\.[^.]*$/, "");
-  const rank = (own: string): number =>
-    own === chosen.get(file.fsPath) ? 0 : path.basename(own).startsWith(stem) ? 1 : 2;
+  const rank = (own: string): number => {
+    const name = path.basename(own);
+    return [own === chosen.get(file.fsPath), name === `${stem}.toml`, name.startsWith(stem), true].indexOf(true);
+  };
   found.sort((one, other) => rank(one) - rank(other) || one.localeCompare(other));
   const [first] = found;
-  if (found.length === 1) return first;
+  if (!asks && first !== undefined && (found.length === 1 || rank(first) <= 1)) return first;
   const items = found.map((own) => ({ label: path.basename(own), own }));
   const placeHolder = "The configuration with which the processes run";
   const picked = await vscode.window.showQuickPick(items, { placeHolder });

@@ -2,28 +2,25 @@
 
 import * as vscode from "vscode";
 
-const SPECIFICATION = `(** Counts what it is told, and tells the client every new total. *)
+const SPECIFICATION = `(** Adds up the numbers that it gets, and sends each new total to the client. *)
 specification counter
 
 (** Where the counters run. *)
 parameter nodes : Loc Bag
 
-(** Who is told the totals. *)
+(** The client that gets the totals. *)
 parameter client : Loc
 
 input add : Int
 output total : Int
 
-(** The sum of all numbers so far. *)
-class Sum = State (\\slf. 0, \\slf.\\n.\\sum. sum + n, add'base) ;;
+(** The state is the sum of all numbers so far. *)
+process Sum = \\slf. 0
+  on add slf n sum = (sum + n, {total'send client (sum + n)}) ;;
 
-class Tell =
-  let tell slf n sum = {total'send client sum}
-  in tell o (add'base, Sum) ;;
+invariant never_negative on sum in Sum'state == sum >= 0 ;;
 
-invariant never_negative on sum in Sum == sum >= 0 ;;
-
-main Tell @ nodes
+main Sum @ nodes
 `;
 
 const CONFIGURATION = `[locations]
@@ -34,7 +31,7 @@ client = "127.0.0.1:7100"
 external = ["client"]
 
 [parameters]
-nodes = "{n1}"
+nodes = ["n1"]
 client = "client"
 
 [[messages]]

@@ -6,6 +6,7 @@ import { LanguageClient, type LanguageClientOptions } from "vscode-languageclien
 import { Commands } from "./commands";
 import { newExample } from "./example";
 import { Texts } from "./pages";
+import { Problems } from "./problems";
 import { launcher, program, tellMissing } from "./program";
 
 let client: LanguageClient | undefined;
@@ -39,16 +40,19 @@ async function stop(): Promise<void> {
 export async function activate(context: vscode.ExtensionContext): Promise<void> {
   const log = vscode.window.createOutputChannel("evml", { log: true });
   const texts = new Texts();
-  const commands = new Commands(log, texts);
+  const problems = new Problems();
+  const commands = new Commands(log, texts, problems);
   const add = (name: string, run: (argument: unknown, ...more: unknown[]) => Promise<void>) =>
     vscode.commands.registerCommand(`evml.${name}`, run);
   context.subscriptions.push(
     log,
+    problems,
     vscode.workspace.registerTextDocumentContentProvider(Texts.scheme, texts),
     add("check", (argument) => commands.check(argument)),
     add("simulate", (argument) => commands.simulate(argument)),
     add("verify", (argument) => commands.verify(argument)),
     add("prove", (argument, ...claims) => commands.prove(argument, claims)),
+    add("chooseConfiguration", (argument) => commands.chooseConfiguration(argument)),
     add("showRust", (argument) => commands.showRust(argument)),
     add("showMachines", (argument) => commands.showGraph(argument, "machine")),
     add("showFlow", (argument) => commands.showGraph(argument, "flow")),

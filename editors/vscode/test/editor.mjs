@@ -1,207 +1,110 @@
-// The packaged extension in a real editor, driven as a person would: `npm run test:editor`.
-//
-// It needs three programs and says which one is missing, without failing:
-// - evc: `EVC`, or what was built in `target`
-// - code-server, the editor as a web server: `CODE_SERVER`, or on the search path
-// - chromium: `CHROMIUM`, or on the search path
-//
-// Pictures of what was seen are left in `out/seen`. Nothing is decided by how long something takes:
-// every step waits for what it needs, up to a limit that only says that it will never come.
+// The packaged extension in a real editor, with and without an installed evc: `npm run test:editor`.
 
 import assert from "node:assert/strict";
-import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { chromium } from "playwright-core";
+import { withEditor } from "./code-server.mjs";
 
-const own = join(dirname(fileURLToPath(import.meta.url)), "..");
-const root = join(own, "../..");
-const seen = join(own, "out/seen");
-const limit = { timeout: 300_000 };
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+const read = (path) => readFileSync(root + path, "utf8");
+const built = process.env.EVC ?? `${root}target/debug/evc`;
 
-const BROKEN = `specification broken
-input ask : Int
-output answer : Int
-let reply slf n = {answer'send slf (n + unknown)} ;;
-main reply o (ask'base)
-`;
+const SHOP = read("examples/shop/shop.evml");
+const CONFIGURATION = read("examples/shop/shop.toml");
 
-function onPath(name) {
-  const found = spawnSync("sh", ["-c", `command -v ${name}`], { encoding: "utf8" });
-  return found.status === 0 ? found.stdout.trim() : undefined;
-}
-
-function skip(what, variable) {
-  console.log(`skipped: there is no ${what}; name one with ${variable}`);
-  process.exit(0);
-}
-
-const built = ["release", "debug"].map((kind) => join(root, "target", kind, "evc"));
-const evc = process.env.EVC ?? built.find(existsSync) ?? onPath("evc") ?? skip("evc", "EVC");
-const server = process.env.CODE_SERVER ?? onPath("code-server") ?? skip("editor", "CODE_SERVER");
-const browserPath = process.env.CHROMIUM ?? onPath("chromium") ?? skip("browser", "CHROMIUM");
-const vsix = join(own, "out/evml.vsix");
-if (!existsSync(vsix)) skip("package", "`npm run package`");
-
-/** A port of this machine that nobody uses. */
-function freePort() {
-  return new Promise((resolve) => {
-    const probe = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = probe.address();
-      probe.close(() => resolve(port));
-    });
-  });
-}
-
-const folder = mkdtempSync(join(tmpdir(), "evml-editor-"));
-const work = join(folder, "work");
-mkdirSync(work);
-mkdirSync(join(folder, "data/User"), { recursive: true });
-mkdirSync(seen, { recursive: true });
-cpSync(join(root, "examples/ping-pong/ping-pong.evml"), join(work, "ping-pong.evml"));
-cpSync(join(root, "examples/ping-pong/two.toml"), join(work, "two.toml"));
-writeFileSync(join(work, "broken.evml"), BROKEN);
-const settings = {
-  "evml.server.path": evc,
-  "workbench.startupEditor": "none",
-  "workbench.colorTheme": "Default Light Modern",
-  "window.commandCenter": false,
-  "chat.commandCenter.enabled": false,
+const files = {
+  "broken.evml": SHOP.replace("charge'send bank", "charge'send unknown"),
+  "shop.evml": SHOP,
+  "shop.toml": CONFIGURATION,
+  "shop.proof": "let unsold = forall l : Loc. was-sent ticket'base l l => value-at Shop'state shop ;;\nlet wrong = 1 + planted ;;\n",
+  "kiosk.evml": SHOP,
+  "kiosk.toml": CONFIGURATION.replace('bank = "bank"', 'bank = "true"'),
+  "endless.evml": "specification endless\ninternal tick : Int\nprocess Count = \\slf. 0 on tick slf n s = (s + 1, {tick'send slf s}) ;;\n" +
+    "invariant natural on n in Count'state == n >= 0 ;;\nmain Output (\\slf. {tick'send slf 0}) || Count\n",
+  "endless.toml": '[locations]\na = "127.0.0.1:7001"\nb = "127.0.0.1:7002"\n',
 };
-writeFileSync(join(folder, "data/User/settings.json"), JSON.stringify(settings));
 
-const places = ["--user-data-dir", join(folder, "data"), "--extensions-dir", join(folder, "ext")];
-const [program, ...start] = server.endsWith(".js") ? [process.execPath, server] : [server];
-const port = await freePort();
-execFileSync(program, [...start, ...places, "--install-extension", vsix], { stdio: "inherit" });
-const editor = spawn(
-  program,
-  [
-    ...start, ...places, "--bind-addr", `127.0.0.1:${port}`, "--auth", "none",
-    "--disable-telemetry", "--disable-update-check", "--disable-workspace-trust", work,
-  ],
-  { stdio: ["ignore", "pipe", "inherit"] },
-);
-const browser = await chromium.launch({
-  executablePath: browserPath,
-  args: ["--no-sandbox", "--disable-gpu"],
-});
+/** The steps that need no installed evc. */
+async function write(editor, page) {
+  const problems = page.locator(".markers-panel .monaco-list-row:has(.marker-message)");
+  await editor.open("broken.evml");
+  await page.locator(".squiggly-error").first().waitFor();
+  await editor.command("View: Focus Problems");
+  await problems.filter({ hasText: "unknown name `unknown`" }).waitFor();
+  await editor.picture("error");
 
-try {
-  await new Promise((resolve, reject) => {
-    editor.on("exit", () => reject(new Error("the editor does not start")));
-    editor.stdout.on("data", (text) => /listening on/.test(text) && resolve());
-  });
-  const page = await browser.newPage({ viewport: { width: 1400, height: 850 } });
-  page.setDefaultTimeout(limit.timeout);
-  await page.goto(`http://127.0.0.1:${port}/?folder=${work}`);
-  await page.waitForSelector(".monaco-workbench", limit);
-  const picture = (name) => page.screenshot({ path: join(seen, `${name}.png`) });
+  // A proof is checked with its specification, so only the planted name is unknown.
+  await editor.open("shop.proof");
+  await problems.filter({ hasText: "unknown name `planted`" }).waitFor();
+  assert.equal(await problems.filter({ hasNotText: /`(planted|unknown)`/ }).count(), 0);
 
-  const pick = async (keys, text) => {
-    await page.keyboard.press(keys);
-    const input = page.locator(".quick-input-widget .quick-input-box input");
-    await input.waitFor(limit);
-    await input.fill(text);
-    // The first row is the one that the text is about as soon as it shows it.
-    const row = page.locator(".quick-input-list .monaco-list-row").first();
-    await row.filter({ hasText: text.replace(/^>/, "") }).waitFor(limit);
-    await page.keyboard.press("Enter");
-  };
-  const open = async (file) => {
-    await pick("Control+P", file);
-    await page.locator(`.tab.active[data-resource-name="${file}"]`).waitFor(limit);
-  };
+  await editor.open("kiosk.evml");
+  await editor.command("evml: Simulate");
+  await editor.message("error", /kiosk.toml:\d+:\d+: error.*expected `Loc`/).waitFor();
+  await editor.tab("kiosk.toml").waitFor();
+  await problems.filter({ hasText: "expected `Loc`" }).waitFor();
+  await editor.picture("configuration");
+  await editor.command("View: Toggle Panel Visibility");
 
-  await open("broken.evml");
-  await page.locator(".squiggly-error").first().waitFor(limit);
-  await page.keyboard.press("Control+Shift+M");
-  await page.getByText("unknown name `unknown`").first().waitFor(limit);
-  await picture("1-error");
-  await page.keyboard.press("Control+Shift+M");
-
-  await open("ping-pong.evml");
-  await page.locator(".view-lines").first().click();
-  await page.keyboard.press("Control+End");
-  await page.locator(".codelens-decoration a", { hasText: "Simulate" }).waitFor(limit);
-  await page.keyboard.press("Control+Home");
-  const name = page.locator(".view-line span", { hasText: /^alice$/ }).first();
-  const hover = page.locator(".monaco-hover", { hasText: "parameter alice : Loc" }).first();
-  // Types and lenses that appear beside the text move it away from under the pointer.
-  for (let tries = 0; !(await hover.isVisible()); tries += 1) {
-    assert.ok(tries < 100, "nothing is said about a name under the pointer");
+  await editor.open("shop.evml");
+  const name = page.locator(".view-line span", { hasText: /^bank$/ }).first();
+  await editor.until(page.locator(".monaco-hover", { hasText: "parameter bank : Loc" }).first(), async () => {
     await page.mouse.move(0, 0);
     await name.hover();
-    await page.waitForTimeout(2000);
-  }
-  await picture("2-hover");
+  });
 
-  await pick("F1", ">evml: Simulate");
-  const shown = page.locator("iframe.webview").filter({ visible: true });
-  const chart = shown.contentFrame().locator("iframe").contentFrame();
-  await chart.getByText("ping").first().waitFor(limit);
-  // A panel is drawn before its tab has its place.
-  await page.waitForTimeout(1000);
-  await picture("3-chart");
+  // There are other configurations, but Verify does not ask.
+  const lens = page.locator(".codelens-decoration a", { hasText: "Verify" }).first();
+  await editor.until(editor.message("error", '"one_owner" is violated'), () => lens.click());
+  await editor.chart.getByText("shortest schedule").first().waitFor();
+  await page.locator(".statusbar-item", { hasText: "Ln 17" }).first().waitFor();
+  assert.ok(await editor.chart.locator("#view").evaluate((view) => view.scrollWidth <= view.clientWidth));
+  await editor.picture("violated");
 
+  await editor.open("shop.evml");
+  await editor.command("evml: Choose Configuration");
+  await page.locator(".quick-input-list .monaco-list-row", { hasText: "kiosk.toml" }).click();
+  await editor.command("evml: Simulate");
+  await editor.message("error", "kiosk.toml").waitFor();
+
+  await editor.open("endless.evml");
+  await editor.command("evml: Verify");
+  await editor.message("warning", "the search may never end").waitFor();
+  await editor.picture("endless");
+  await page.locator(".notification-toast .monaco-button", { hasText: "Cancel" }).click();
+
+  await editor.command("View: Close All Editors");
+  await editor.command("evml: New Example Specification");
+  await editor.tab("counter.evml").waitFor();
+  await editor.command("evml: Verify");
+  await editor.message("info", "verified: in every state").waitFor();
+  await editor.command("evml: Simulate");
+  await editor.chart.locator("#picture").getByText("total").first().waitFor();
   await page.locator(".view-lines").first().click();
   await page.keyboard.press("Control+End");
-  await page.keyboard.type("\nclass Extra = pon");
+  await page.keyboard.type("\nclass Extra = tot");
   await page.keyboard.press("Control+Space");
-  const proposal = page.locator(".suggest-widget .monaco-list-row", { hasText: "pong'base" });
-  await proposal.first().waitFor(limit);
-  await picture("4-completion");
-
-  const toast = (kind, text) =>
-    page.locator(`.notification-toast:has(.codicon-${kind})`, { hasText: text });
-  assert.equal(await toast("error", "").count(), 0);
-
-  // The example of the walkthrough is right. Of two configurations its own is offered first.
-  await pick("F1", ">evml: New Example Specification");
-  await page.locator('.tab.active[data-resource-name="counter.evml"]').waitFor(limit);
-  const verify = async () => {
-    const lens = page.locator(".codelens-decoration a", { hasText: "Verify" }).first();
-    const offered = page.locator(".quick-input-list .monaco-list-row").first();
-    // A lens that is drawn anew takes no click meanwhile.
-    for (let tries = 0; !(await offered.isVisible()); tries += 1) {
-      assert.ok(tries < 100, "no configuration is offered");
-      await lens.click(limit);
-      await page.waitForTimeout(2000);
-    }
-    await offered.filter({ hasText: "counter.toml" }).waitFor(limit);
-    await page.keyboard.press("Enter");
-  };
-  await verify();
-  await toast("info", "verified: in every state").waitFor(limit);
-  await picture("5-verified");
-  await pick("F1", ">Notifications: Clear All Notifications");
-
-  // With another invariant it is wrong: the run that shows it is drawn, and the line is marked.
-  await page.locator(".view-line", { hasText: "invariant never_negative" }).first().click();
-  await page.keyboard.press("End");
-  for (const _ of "sum >= 0 ;;") await page.keyboard.press("Backspace");
-  await page.keyboard.type("sum < 5 ;;");
-  await page.keyboard.press("Control+Home");
-  await verify();
-  await toast("error", '"never_negative" is violated').waitFor(limit);
-  await chart.getByText("shortest schedule").first().waitFor(limit);
-  await page.locator(".editor-status-selection, .statusbar-item", { hasText: "Ln 20" })
-    .first().waitFor(limit);
-  await page.waitForTimeout(1000);
-  await picture("6-violated");
-
-  console.log(`an error, a hover, charts, a completion and verdicts were seen: ${seen}`);
-} catch (error) {
-  const [page] = browser.contexts().flatMap((context) => context.pages());
-  await page?.screenshot({ path: join(seen, "failed.png") });
-  throw error;
-} finally {
-  await browser.close();
-  editor.removeAllListeners("exit");
-  editor.kill();
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  await page.locator(".suggest-widget .monaco-list-row", { hasText: "total'base" }).first().waitFor();
+  await editor.picture("completion");
+  await page.keyboard.press("Escape");
+  await editor.open("shop.evml");
 }
+
+test("with an installed evc", async () => {
+  assert.ok(existsSync(built), "EVC has to name the program");
+  await withEditor({ name: "installed", evc: built, files }, async (editor, page) => {
+    await write(editor, page);
+    await editor.command("evml: Show Generated Rust");
+    await editor.tab("shop.rs").waitFor();
+  });
+});
+
+test("without one", async () => {
+  await withEditor({ name: "module", evc: undefined, files }, async (editor, page) => {
+    await write(editor, page);
+    await editor.command("evml: Prove");
+    await editor.message("error", "needs an installed evc").waitFor();
+  });
+});
