@@ -59,11 +59,22 @@ install_node_packages() { # COUNT WHAT
   return 1
 }
 
+# The folder for a toolchain with a target.
+toolchain_for() { # TARGET
+  echo "${CARGO_TARGET_DIR:-$(git rev-parse --show-toplevel)/target}/toolchain-$1"
+}
+
+# Whether `use_targets` has to download nothing for a target.
+has_target() { # TARGET
+  [ -d "$(rustc --print target-libdir --target "$1")" ] || [ -x "$(toolchain_for "$1")/bin/cargo" ]
+}
+
 # Makes `cargo` able to compile for some targets. If the installed Rust lacks one, this takes a toolchain
 # of conda-forge, which changes nothing outside the folder `target`, or else asks rustup.
 use_targets() { # TARGET...
   local target version=1.96.0 missing=() libraries=()
-  local tools=${CARGO_TARGET_DIR:-$(git rev-parse --show-toplevel)/target}/toolchain-$1
+  local tools
+  tools=$(toolchain_for "$1")
   for target; do
     [ -d "$(rustc --print target-libdir --target "$target")" ] || missing+=("$target")
     libraries+=("rust-std-$target=$version")

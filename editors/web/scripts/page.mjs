@@ -1,12 +1,12 @@
 // Writes the static page to out/site, and the program for Node.js to out/evc.cjs. Both need out/evc.wasm.
 
-import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
 
-import { catalog, root } from "./catalog.mjs";
+import { catalog } from "./catalog.mjs";
+import { root } from "./markdown.mjs";
 
 process.chdir(`${root}editors/web`);
-rmSync("out/site", { recursive: true, force: true });
 await build({
   entryPoints: ["src/page/main.ts", "src/workers/runner.ts", "src/workers/server.ts"],
   entryNames: "[name]",

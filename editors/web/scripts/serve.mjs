@@ -13,5 +13,5 @@ export async function serve(port) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const { address } = await serve(process.argv[2] && Number(process.argv[2]));
-  console.log(`The playground is at ${address}`);
+  console.log(`The playground is at ${address}, and the manual at ${address}manual/`);
 }

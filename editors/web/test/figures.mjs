@@ -3,7 +3,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 
-import { catalog, root } from "../scripts/catalog.mjs";
+import { catalog } from "../scripts/catalog.mjs";
+import { root } from "../scripts/markdown.mjs";
 import { browse, PROGRAM, run } from "./kit.mjs";
 
 async function timed(work) {

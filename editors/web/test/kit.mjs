@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 
-import { root } from "../scripts/catalog.mjs";
+import { root } from "../scripts/markdown.mjs";
 import { serve } from "../scripts/serve.mjs";
 
 /** The two forms of evc, as the start of a command line. */

@@ -10,7 +10,8 @@ import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { createMessageConnection } from "vscode-jsonrpc/node";
 
-import { catalog, root } from "../scripts/catalog.mjs";
+import { catalog } from "../scripts/catalog.mjs";
+import { root } from "../scripts/markdown.mjs";
 import { MODULE, PROGRAM, run } from "./kit.mjs";
 
 const scratch = mkdtempSync(join(tmpdir(), "evc-web-"));

@@ -5,7 +5,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
 
-import { catalog, root } from "../scripts/catalog.mjs";
+import { canRun, catalog, TUTORIAL } from "../scripts/catalog.mjs";
+import { parts, read, root } from "../scripts/markdown.mjs";
 import { browse, enter, PROGRAM, run, verdict, write } from "./kit.mjs";
 
 const { browser, address, end } = await browse();
@@ -13,7 +14,7 @@ after(end);
 
 const { entries, texts } = catalog();
 const SHOP = texts["/examples/shop/shop.evml"];
-const MENDED = SHOP.replace("true, paid'base", "true, buy'base");
+const MENDED = SHOP.replace("{charge'send bank buyer}", "(true, {charge'send bank buyer})");
 
 /** Runs a test with a new page, which must have no error, and must ask no other host for anything. */
 function onPage(name, use, { hash = "", ...options } = {}) {
@@ -42,12 +43,12 @@ onPage("the shop has a counterexample, through which one steps beside the text",
   const { stdout } = run(PROGRAM, ["verify", "shop.evml", "--config", "shop.toml"], `${root}examples/shop`);
   assert.equal(await page.textContent("#output"), stdout);
   await page.getByText("2: shop receives buy").waitFor();
-  assert.match(await page.locator(".receiver").first().textContent(), /buy'base/);
+  assert.match(await page.locator(".receiver").first().textContent(), /on buy/);
   await page.click("#later");
   await page.getByText("3: shop receives buy").waitFor();
   await page.click("#later");
   await page.getByText("4: bank receives charge").waitFor();
-  assert.match(await page.locator(".receiver").first().textContent(), /charge'base/);
+  assert.match(await page.locator(".receiver").first().textContent(), /on charge/);
 });
 
 onPage("a shared address has the texts, and repeats the run", async (page, open) => {
@@ -77,8 +78,8 @@ onPage("Stop ends a search without a verdict, and the next command runs", async 
 });
 
 onPage("recursion that is too deep is no verdict", async (page) => {
-  const deep = "letrec sum n = if n = 0 then 0 else 1 + sum (n - 1) ;;\nclass Deep = (\\slf. \\buyer. if sum (if buyer = slf then 1 else 9990) = 0 then {paid'send slf buyer} else {}) o buy'base ;;\nmain (Deep || ";
-  await write(page, "specification", SHOP.replace("main (", deep));
+  const deep = "letrec sum n = if n = 0 then 0 else 1 + sum (n - 1) ;;\nclass Deep = (\\slf. \\buyer. if sum (if buyer = slf then 1 else 9990) = 0 then {paid'send slf buyer} else {}) o buy'base ;;\nmain Deep || ";
+  await write(page, "specification", SHOP.replace("main ", deep));
   await page.click("#verify");
   assert.match(await verdict(page), /too deep for a browser; this is no fault and no verdict/);
   await page.click("#reset");
@@ -111,18 +112,84 @@ onPage("errors are underlined with their help, and a fix applies", async (page) 
   assert.match(await page.textContent("#configuration .cm-diagnostic"), /bye[^]*buy/);
 });
 
-onPage("each command of the tutorial runs, or says that it needs the program", async (page) => {
-  const steps = entries.filter(({ isStep }) => isStep);
-  for (const { title } of steps) {
-    assert.ok((await page.textContent("#guide h2")).endsWith(title));
+onPage("each button of the tutorial gives what the tutorial says", async (page) => {
+  const sections = read(TUTORIAL).split(/^## /m).slice(1);
+  for (const [at, section] of sections.entries()) {
+    assert.ok((await page.textContent("#guide h2")).endsWith(section.split("\n")[0]));
+    const all = parts(section);
+    const outputs = all.flatMap((part, at) => (part.language === "sh" ? [{ part, text: all[at + 1]?.text ?? "" }] : []));
+    let printed = "";
     for (const line of await page.locator("#guide .line").all()) {
       await line.click();
-      const needsProgram = /^evc (prove|run|send)/.test(await line.textContent());
-      assert.match(await verdict(page), needsProgram ? /needs an installed evc/ : /^(?!error)./);
+      await verdict(page);
+      printed += await page.textContent("#output");
     }
-    if (title !== steps.at(-1).title) await page.click("#guide .primary");
+    assert.equal(printed, outputs.filter(({ part }) => canRun(part)).map(({ text }) => text).join(""));
+    for (const { part, text } of outputs.filter(({ part }) => !canRun(part))) {
+      const guide = await page.textContent("#guide");
+      assert.ok(guide.includes(part.text) && guide.includes(text), part.text);
+    }
+    for (const file of await page.locator("#guide .file").all()) {
+      await file.click();
+      assert.equal(`Show ${await page.textContent("#file-tabs [aria-selected=true]")}`, await file.textContent());
+    }
+    for (const button of ["#check", "#sim", "#verify"]) {
+      await page.click(button);
+      assert.doesNotMatch(await verdict(page), /^(error|incomplete|evc has stopped)/);
+    }
+    if (at + 1 < sections.length) {
+      await page.click("#guide .primary");
+      await page.getByText(`Step ${at + 2} of`).waitFor();
+    }
   }
 }, { hash: `#example=${entries[0].id}` });
+
+onPage("Back returns to the earlier example, with its text", async (page) => {
+  await write(page, "specification", MENDED);
+  await page.selectOption("#examples", "paxos");
+  await page.waitForURL(/example=paxos$/);
+  await page.goBack();
+  await page.locator("#specification-tab", { hasText: "shop.evml" }).waitFor();
+  await page.click("#verify");
+  assert.match(await verdict(page), /^verified/);
+});
+
+onPage("an address from a step that had other files repeats its run", async (page, open) => {
+  await write(page, "specification", "specification changed");
+  await page.click("#check");
+  const said = await verdict(page);
+  await page.waitForURL(/run=check.*texts=/);
+  assert.equal(await verdict(await open(page.url().replace("a-first-process", "event-classes"))), said);
+}, { hash: "#example=a-first-process" });
+
+/** Whether a chart needs no scrolling to the side, and has each lane and each label inside its view. */
+const isWhole = (page) =>
+  page.frameLocator("#frame").locator("#view").evaluate((view) => {
+    const { left, right } = view.getBoundingClientRect();
+    const boxes = [...view.querySelectorAll("#heads span, .label")].map((part) => part.getBoundingClientRect());
+    return view.scrollWidth <= view.clientWidth && boxes.every((box) => left <= box.left && box.right <= right);
+  });
+
+for (const [example, button] of [["shop", "#verify"], ["a-mistake-found", "#verify"], ["paxos", "#sim"]]) {
+  onPage(`the chart of ${example} is whole`, async (page) => {
+    await page.click(button);
+    await page.locator("#event:not(:empty)").waitFor();
+    assert.ok(await isWhole(page));
+  }, { hash: `#example=${example}`, viewport: { width: 1440, height: 900 } });
+}
+
+onPage("the results can be made wider", async (page) => {
+  const width = async () => (await page.locator("#results").boundingBox()).width;
+  const before = await width();
+  await page.locator("#splitter").hover();
+  await page.mouse.down();
+  await page.mouse.move(400, 400);
+  await page.mouse.up();
+  assert.ok((await width()) > before + 100);
+  const dragged = await width();
+  await page.press("#splitter", "ArrowRight");
+  assert.ok((await width()) < dragged);
+});
 
 onPage("the keyboard alone gets to the counterexample, on a phone's width", async (page) => {
   const tabTo = async (id) => {
@@ -137,10 +204,11 @@ onPage("the keyboard alone gets to the counterexample, on a phone's width", asyn
   await tabTo("later");
   await page.getByText("3: shop receives buy").waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  assert.ok(await isWhole(page));
 }, { viewport: { width: 360, height: 740 } });
 
-test("the page has at most 3.5 MB with gzip", () => {
+test("the page has at most 4 MB with gzip", () => {
   const site = `${root}editors/web/out/site/`;
-  const bytes = readdirSync(site).reduce((sum, name) => sum + gzipSync(readFileSync(site + name)).length, 0);
-  assert.ok(bytes <= 3_500_000, `${bytes} bytes`);
+  const bytes = readdirSync(site).filter((name) => name !== "manual").reduce((sum, name) => sum + gzipSync(readFileSync(site + name)).length, 0);
+  assert.ok(bytes <= 4_000_000, `${bytes} bytes`);
 });

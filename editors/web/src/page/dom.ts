@@ -48,6 +48,15 @@ export function markdown(text: string): HTMLElement {
   return made;
 }
 
+/** Markdown of the catalog as elements. Its links into the manual open a new tab, so that the edited texts stay. */
+export function markdownWithLinks(text: string): HTMLElement {
+  const made = element("div", "prose");
+  const allowed = { ALLOWED_TAGS: [...TAGS, "a"], ALLOWED_ATTR: ["class", "href"], ALLOWED_URI_REGEXP: /^manual\// };
+  made.innerHTML = DOMPurify.sanitize(marked.parse(text, { async: false }), allowed);
+  for (const link of made.querySelectorAll("a")) link.target = "_blank";
+  return made;
+}
+
 /** Makes buttons with the role `tab` show their panels. Returns the function that selects one. */
 export function tabs(list: HTMLElement): (tab: HTMLElement) => void {
   const all = [...list.querySelectorAll<HTMLElement>("[role=tab]")];

@@ -1,7 +1,7 @@
 // The text above the editor: the introduction of an example, or a step of the tutorial.
 
 import type { Entry } from "./catalog";
-import { button, byId, element, markdown } from "./dom";
+import { button, byId, element, markdownWithLinks } from "./dom";
 
 export interface Actions {
   /** Runs a command line. */
@@ -13,7 +13,8 @@ export interface Actions {
 
 /** Shows the guide of an entry. Its commands and its files become buttons. */
 export function showGuide(entry: Entry, steps: Entry[], actions: Actions): void {
-  const text = markdown(entry.guide);
+  const isStep = entry.kind === "step";
+  const text = markdownWithLinks(entry.guide);
   const replace = (language: string, make: (line: string) => HTMLElement): void => {
     for (const code of text.querySelectorAll(`pre > .language-${language}`)) {
       code.parentElement!.replaceWith(element("p", "buttons", ...code.textContent.trim().split("\n").map(make)));
@@ -25,12 +26,12 @@ export function showGuide(entry: Entry, steps: Entry[], actions: Actions): void 
   const at = steps.indexOf(entry);
   const link = (className: string, label: string, step: Entry | undefined): HTMLElement[] =>
     step ? [button(className, `${label}: ${step.title}`, () => actions.open(step))] : [];
-  const links = entry.isStep
+  const links = isStep
     ? [...link("", "Back", steps[at - 1]), ...link("primary", "Next", steps[at + 1])]
     : link("", "Begin the tutorial", steps[0]);
   const guide = byId("guide");
-  const title = entry.isStep ? `Step ${at + 1} of ${steps.length}: ${entry.title}` : entry.title;
+  const title = isStep ? `Step ${at + 1} of ${steps.length}: ${entry.title}` : entry.title;
   guide.replaceChildren(element("h2", "", title), text, element("p", "buttons", ...links));
   guide.scrollTop = 0;
-  document.body.classList.toggle("tutorial", entry.isStep);
+  document.body.classList.toggle("tutorial", isStep);
 }

@@ -3,6 +3,7 @@
 import type { Catalog } from "./catalog";
 import { byId } from "./dom";
 import { Playground } from "./playground";
+import { splitter } from "./splitter";
 
 async function get(name: string): Promise<Response> {
   const response = await fetch(name);
@@ -15,6 +16,7 @@ try {
     WebAssembly.compileStreaming(get("evc.wasm")),
     get("catalog.json").then((response): Promise<Catalog> => response.json()),
   ]);
+  splitter(byId("splitter"), byId("results"));
   const playground = new Playground(module, catalog);
   addEventListener("hashchange", () => void playground.follow());
   await playground.follow();

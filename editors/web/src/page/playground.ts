@@ -15,6 +15,9 @@ import { Results } from "./results";
 /** The example with which the page opens. */
 const FIRST = "shop";
 
+/** The commands that have a button. */
+const BUTTONS = ["check", "sim", "verify"];
+
 export class Playground {
   readonly #specification = new Editor(byId("specification"), this.#listeners());
   readonly #configuration = new Editor(byId("configuration"), this.#listeners());
@@ -31,6 +34,8 @@ export class Playground {
   #name!: string;
   /** The last command line that has run. */
   #ran: string | undefined;
+  /** The part of the address from its `#`, as the page has last read or written it. */
+  #hash = "";
   #typing: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
@@ -38,15 +43,16 @@ export class Playground {
     private readonly catalog: Catalog,
   ) {
     this.#language = new Language(module, catalog.texts, (text) => this.#results.warn(text));
-    for (const [label, isStep] of [["Tutorial", true], ["Examples", false]] as const) {
-      const entries = catalog.entries.filter((entry) => entry.isStep === isStep);
-      const name = ({ id, title }: Entry, at: number): string => (isStep ? `${at + 1}. ${title}` : id);
+    this.#examples.append(Object.assign(new Option("From the manual", ""), { hidden: true }));
+    for (const [label, kind] of [["Tutorial", "step"], ["Examples", "example"]] as const) {
+      const entries = catalog.entries.filter((entry) => entry.kind === kind);
+      const name = ({ id, title }: Entry, at: number): string => (kind === "step" ? `${at + 1}. ${title}` : id);
       const options = entries.map((entry, at) => new Option(name(entry, at), entry.id));
       this.#examples.append(Object.assign(element("optgroup", "", ...options), { label }));
     }
-    this.#examples.addEventListener("change", () => this.#choose(this.#find(this.#examples.value)!));
+    this.#examples.addEventListener("change", () => void this.#go(this.#find(this.#examples.value)!));
     this.#configurations.addEventListener("change", () => this.#choose(this.#entry, this.#configurations.value));
-    for (const name of ["check", "sim", "verify"]) {
+    for (const name of BUTTONS) {
       byId(name).addEventListener("click", () => this.#run(this.#usual(name)));
     }
     byId("line").addEventListener("submit", (event) => {
@@ -59,13 +65,19 @@ export class Playground {
     });
     byId("share").addEventListener("click", () => void this.#share());
     byId("version").textContent = catalog.version;
+    if (catalog.repository !== undefined) {
+      Object.assign(byId("source"), { href: catalog.repository, hidden: false });
+      byId("installation").prepend(`git clone ${catalog.repository} evc && cd evc\n`);
+    }
   }
 
   /** Shows what the address of the page names, and repeats its command. */
   async follow(): Promise<void> {
-    const place = await address.read(location.hash).catch(() => undefined);
+    const hash = location.hash;
+    const place = await address.read(hash).catch(() => undefined);
+    this.#hash = hash;
     const named = this.#find(place?.example ?? FIRST);
-    const entry = named ?? this.#find(FIRST)!;
+    const entry = this.#withFile(named ?? this.#find(FIRST)!, place);
     const name = entry.configurations.find((name) => name === place?.configuration);
     this.#paths(entry, name ?? entry.configurations[0]).forEach((path, at) => {
       if (place?.texts) this.#changed[path] = place.texts[at]!;
@@ -81,6 +93,14 @@ export class Playground {
 
   #find(id: string): Entry | undefined {
     return this.catalog.entries.find((entry) => entry.id === id);
+  }
+
+  /** The entry for the files that an address names. Its step of the tutorial may have had others when it was shared. */
+  #withFile(entry: Entry, place: address.Place | undefined): Entry {
+    const names = [...(place?.command?.split(" ") ?? []), place?.configuration];
+    const isNamed = ({ folder, specification, configurations }: Entry): boolean =>
+      folder === entry.folder && [specification, ...configurations].some((name) => names.includes(name));
+    return entry.kind !== "step" || isNamed(entry) ? entry : (this.catalog.entries.find(isNamed) ?? entry);
   }
 
   #paths({ folder, specification } = this.#entry, name = this.#name): [string, string] {
@@ -108,6 +128,13 @@ export class Playground {
     return { change, run: () => this.#run(this.#command.value) };
   }
 
+  /** Opens an entry as a new place in the browser's history, so that Back returns to the present one. */
+  async #go(entry: Entry): Promise<void> {
+    await this.#remember();
+    history.pushState(null, "", location.hash);
+    this.#choose(entry);
+  }
+
   #choose(entry: Entry, name?: string): void {
     this.#open(entry, name);
     void this.#remember();
@@ -126,19 +153,18 @@ export class Playground {
     byId("specification-tab").textContent = entry.specification;
     byId("configuration-tab").textContent = name;
     byId("reset").hidden = !this.#isChanged();
-    this.#examples.value = entry.id;
+    this.#examples.value = entry.kind === "block" ? "" : entry.id;
     this.#configurations.replaceChildren(...entry.configurations.map((other) => new Option(other, other, false, other === name)));
     this.#configurations.hidden = entry.configurations.length === 1;
-    this.#command.value = this.#usual("verify");
+    const first = entry.command ?? "verify";
+    this.#command.value = this.#usual(first);
+    for (const command of BUTTONS) byId(command).classList.toggle("primary", command === first);
     this.#results.clear();
     this.#showFile(isSame ? name : entry.specification);
-    showGuide(entry, this.catalog.entries.filter(({ isStep }) => isStep), {
+    showGuide(entry, this.catalog.entries.filter(({ kind }) => kind === "step"), {
       run: (line) => this.#run(line),
       show: (file) => this.#showFile(file),
-      open: (step) => {
-        this.#choose(step);
-        byId("guide").focus();
-      },
+      open: (step) => void this.#go(step).then(() => byId("guide").focus()),
     });
   }
 
@@ -178,7 +204,10 @@ export class Playground {
       command: this.#ran,
       texts: this.#isChanged() ? [this.#specification.text, this.#configuration.text] : undefined,
     });
+    // The user may have gone to another address, which the page is about to follow.
+    if (location.hash !== this.#hash) return;
     history.replaceState(null, "", hash);
+    this.#hash = location.hash;
   }
 
   async #share(): Promise<void> {

@@ -1,4 +1,4 @@
-name: playground
+name: site
 
 on:
   push:
@@ -18,8 +18,13 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup default 1.95 && rustup target add wasm32-unknown-unknown
+      - id: pages
+        uses: actions/configure-pages@v5
       - run: npm ci && npm run build
         working-directory: editors/web
+        env:
+          SITE_BASE: ${{ steps.pages.outputs.base_path }}
+          SITE_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@v3
         with:
           path: editors/web/out/site
