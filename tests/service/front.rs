@@ -20,9 +20,9 @@ evc_net::program!(Board, "front", spec<Encoded<Note>>);
 type Front = (Calls<<Board as Program>::Schema>, Loc);
 type Answer = Result<Json<Vec<Note>>, StatusCode>;
 
-async fn exchange((calls, primary): Front, notes: Vec<Encoded<Note>>) -> Answer {
+async fn exchange((calls, relay): Front, notes: Vec<Encoded<Note>>) -> Answer {
     let client = calls.location();
-    match calls.call(primary, |id| Msg::Request(Request { client, id, notes })).await {
+    match calls.call(relay, |id| Msg::Request(Request { client, id, notes })).await {
         Ok(Msg::Reply(reply)) => {
             let notes: Result<_, _> = reply.notes.iter().map(Encoded::decode).collect();
             notes.map(Json).map_err(|_| StatusCode::INTERNAL_SERVER_ERROR)
@@ -54,5 +54,5 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     });
     let router = Router::new().route("/", get(list).post(add));
     let socket = tokio::net::TcpListener::bind(("127.0.0.1", port)).await?;
-    Ok(axum::serve(socket, router.with_state((calls, board.params.primary))).await?)
+    Ok(axum::serve(socket, router.with_state((calls, board.params.relay))).await?)
 }

@@ -1,4 +1,4 @@
-//! The primary and the backup.
+//! The relay and the store.
 
 #[rustfmt::skip]
 mod spec;

@@ -59,9 +59,19 @@ fn subcommands() -> BTreeSet<String> {
 }
 
 #[test]
-fn the_readme_lists_every_command() {
-    let readme = document("README.md");
-    let table: String = readme.lines().filter(|line| line.starts_with("| `evc ")).collect();
+fn the_manual_lists_every_example() {
+    let page = document("stdlib/doc/examples.md");
+    let readmes = documents().into_iter().map(|text| text.path);
+    let readmes =
+        readmes.filter(|path| path.starts_with("examples/") && path.split('/').count() == 3);
+    let (listed, missing): (Vec<_>, Vec<_>) = readmes.partition(|path| page.contains(path));
+    assert!(missing.is_empty() && !listed.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn the_manual_lists_every_command() {
+    let page = document("stdlib/doc/reference/commands.md");
+    let table: String = page.lines().filter(|line| line.starts_with("| `evc ")).collect();
     let declared = document("compiler/cli/src/cmd.rs");
     let commands =
         declared.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
@@ -118,6 +128,8 @@ fn wrong(
     let words: Vec<&str> = words.collect();
     let subcommand = *words.iter().find(|word| !word.starts_with('+')).unwrap_or(&"");
     match program.rsplit('/').next().unwrap_or_default() {
+        // These name paths of the reader's machine, and of servers.
+        "install" | "curl" => return None,
         "cargo" if !CARGO.contains(&subcommand) => return Some(format!("cargo {subcommand}")),
         "evc" if !subcommands.contains(subcommand) && !subcommand.starts_with("--") => {
             return Some(format!("evc {subcommand}"));

@@ -20,6 +20,7 @@ mod host;
 mod interpreted;
 mod interruption;
 mod line;
+mod manual;
 mod output;
 mod overwrite;
 mod package;
@@ -31,7 +32,7 @@ mod variant;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, FromArgMatches};
+use clap::CommandFactory;
 use evc_api::{Error, Reason};
 
 use failure::Failure;
@@ -67,9 +68,7 @@ pub fn main(version: &'static str) -> ExitCode {
 fn run(version: &'static str) -> ExitCode {
     // Help and usage errors are printed before the arguments have been parsed.
     terminal::asked(std::env::args_os()).into_iter().for_each(terminal::choose);
-    let mut command = Line::command().version(version);
-    let line = Line::from_arg_matches(&command.get_matches_mut());
-    let line = line.unwrap_or_else(|error| error.format(&mut command).exit());
+    let line = Line::read(version);
     let output = Output::new(&line.output);
     let result = match line.command {
         Command::New(arguments) => cmd::new::run(&arguments),

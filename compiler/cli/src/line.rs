@@ -1,6 +1,9 @@
 //! The command line.
 
-use clap::{Parser, Subcommand};
+mod help;
+
+use clap::error::ErrorKind;
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use evc_options::output::Options;
 
@@ -14,6 +17,23 @@ pub struct Line {
     pub(crate) output: Options,
     #[command(subcommand)]
     pub(crate) command: Command,
+}
+
+impl Line {
+    /// Reads the arguments of the program. Ends the program after the help, the `version`, or an
+    /// error of usage.
+    pub(crate) fn read(version: &'static str) -> Self {
+        let mut command = Self::command().version(version);
+        let matches = command.try_get_matches_from_mut(std::env::args_os());
+        let matches = matches.unwrap_or_else(|error| match error.kind() {
+            // Only the help needs the time that it takes to arrange it.
+            ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
+                help::arranged(Self::command().version(version)).get_matches()
+            }
+            _ => error.exit(),
+        });
+        Self::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
+    }
 }
 
 #[derive(Debug, Subcommand)]

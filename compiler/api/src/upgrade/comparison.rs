@@ -164,9 +164,11 @@ impl Comparison {
         if !messages.conflicts.is_empty() {
             return;
         }
-        let added = messages.only_here.iter().filter(|entry| entry.header != Header::upgraded());
+        // A node gives these messages only to itself.
+        let is_sent = |header: &Header| *header != Header::upgraded() && !header.is_restarted();
+        let added = messages.only_here.iter().filter(|entry| is_sent(&entry.header));
         let added = added.map(|entry| format!("; `{entry}` is new: old nodes do not get it"));
-        let gone = messages.only_there.iter().filter(|entry| entry.header != Header::upgraded());
+        let gone = messages.only_there.iter().filter(|entry| is_sent(&entry.header));
         let gone = gone.map(|entry| {
             let may_wait =
                 old.message(&entry.header).is_some_and(|it| it.direction == Direction::Internal);

@@ -86,9 +86,21 @@ impl Case {
         found.as_ref().or(stall.as_ref().map(|stall| &stall.found))
     }
 
-    /// The chart of that run. Messages that are in flight at the end are shown only if they matter
-    /// for the violation.
+    /// The chart of that run, with the messages that are in flight at its end.
     pub fn chart(&self) -> Option<Chart> {
+        self.draw(|drawing| drawing.chart())
+    }
+
+    /// The chart for a terminal, where a list below it has all sends. It shows the messages in
+    /// flight only if they matter for the violation.
+    pub(super) fn brief_chart(&self) -> Option<Chart> {
+        match self.shown()?.end {
+            End::Any => self.draw(|drawing| drawing.brief_chart()),
+            End::Over | End::Repeated { .. } => self.chart(),
+        }
+    }
+
+    fn draw(&self, chart: fn(&Drawing<'_>) -> Chart) -> Option<Chart> {
         let found = self.shown()?;
         let violated = found.claim.as_ref().map(|(claim, violation)| {
             let kind = self.reference.kind(*claim);
@@ -115,9 +127,6 @@ impl Case {
             let place = drawing.incidents.partition_point(|incident| incident.step < first);
             drawing.incidents.insert(place, Incident { step: first, deed: Deed::Repeat });
         }
-        Some(match found.end {
-            End::Any => drawing.brief_chart(),
-            End::Over | End::Repeated { .. } => drawing.chart(),
-        })
+        Some(chart(&drawing))
     }
 }

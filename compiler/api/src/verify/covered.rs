@@ -142,7 +142,10 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
                 others.unwrap_or_default()
             )
         }
-        Delays::Any if crash == 0 || crashing.is_empty() => format!("{nodes} stop; none restarts"),
+        Delays::Any if crash == 0 || crashing.is_empty() => {
+            let hint = ", so no state is forgotten: add `--crashes 1 --recovery kept`";
+            format!("{nodes} stop; none restarts{}", if notices_restarts { hint } else { "" })
+        }
         Delays::Any => {
             let state = match recovery {
                 Recovery::Kept if notices_restarts => " with its durable state".to_owned(),

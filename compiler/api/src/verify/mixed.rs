@@ -41,7 +41,7 @@ impl Case {
 
     /// The beginning of a run that seems to stall, and the reason for the suspicion.
     pub(super) fn stall(&self, stall: &Stall, style: &Style) -> String {
-        let chart = self.chart().expect("a run has a chart").folded(STALL_EVENTS_MAX);
+        let chart = self.brief_chart().expect("a run has a chart").folded(STALL_EVENTS_MAX);
         format!("\n{}\n{}{}\n", steps(&chart, style), self.suspicion(stall), self.repetition())
     }
 

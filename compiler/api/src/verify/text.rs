@@ -30,6 +30,12 @@ impl Case {
         self.body(style) + &Palette::led(self.answer().style(&style.palette), &self.last_line())
     }
 
+    /// The line that names the nodes or messages which the search has treated as interchangeable.
+    /// The [text](Self::text) leaves it out, because no verdict depends on it.
+    pub fn symmetry(&self) -> Option<&str> {
+        self.findings.remarks.symmetry.as_deref().filter(|line| line.starts_with("symmetry"))
+    }
+
     /// The text without its last line.
     pub(crate) fn body(&self, style: &Style) -> String {
         let findings = &self.findings;
@@ -60,7 +66,7 @@ impl Case {
         if let Some(Err(miscompilation)) = &findings.confirmation {
             text.push_str(&format!("\n{miscompilation}\n"));
         } else if let Some(found) = found {
-            let chart = self.chart().expect("a run has a chart");
+            let chart = self.brief_chart().expect("a run has a chart");
             let why = self.explanation(found) + &self.repetition();
             text.push_str(&format!("\n{}\n{why}\n", steps(&chart, style)));
             if findings.is_contradicted {
@@ -106,7 +112,8 @@ impl Case {
             }
             runs => text.extend(runs.map(|runs| format!("beside the search: {runs}\n"))),
         }
-        findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
+        let obstacle = findings.remarks.symmetry.iter().filter(|_| self.symmetry().is_none());
+        text.extend(obstacle.map(|line| format!("{line}\n")));
         if findings.remarks.is_saturated {
             text.push_str("saturation: states with more messages stand for those with fewer\n");
         }

@@ -217,10 +217,13 @@ fn unread(hir: &Hir, property: &Property, value: &Value) -> Vec<(usize, Value)> 
     all.filter(|(index, _)| !read.contains(index)).collect()
 }
 
+fn is_variable(expr: &Expr, variable: LocalId) -> bool {
+    matches!(expr.kind, ExprKind::Local(id, _) if id == variable)
+}
+
 /// The fields that a body reads of the record that a pattern matches; `None` if it uses the whole
 /// record.
 fn read_fields<'h>(pat: &'h Pat, body: &'h Expr) -> Option<Vec<&'h str>> {
-    let is_variable = |expr: &Expr, variable: LocalId| matches!(expr.kind, ExprKind::Local(id, _) if id == variable);
     match &pat.kind {
         PatKind::Wild => Some(Vec::new()),
         PatKind::Record(fields) => Some(fields.iter().map(|(field, _)| field.as_str()).collect()),

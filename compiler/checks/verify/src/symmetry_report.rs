@@ -1,5 +1,7 @@
 //! Describes which locations are interchangeable, and why others are not.
 
+use std::collections::BTreeSet;
+
 use evc_base::joined;
 use evc_interp::{Message, Messages};
 use evc_runtime::{Schema, Value};
@@ -23,7 +25,9 @@ pub fn describe(
         let messages = symmetry.messages().into_iter();
         groups.extend(messages.map(|group| group.iter().map(|msg| quoted(msg, schema)).collect()));
     }
-    let mut groups = groups.iter().map(|group| joined(group));
+    // Equal messages to different nodes read the same.
+    let mut said = BTreeSet::new();
+    let mut groups = groups.iter().filter(|group| said.insert(*group)).map(|group| joined(group));
     let mut parts: Vec<String> = Vec::new();
     if let Some(first) = groups.next() {
         let others = groups.map(|group| format!(", and so are {group}"));

@@ -8,8 +8,8 @@ use evc_config::{Cuts, Failures, Order, Recoveries, Selection};
 #[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "Failures")]
 pub struct FailureOptions {
-    /// Nodes that may stop for good: a number, names as in `w1,w2`, or `1 of w1,w2`. Safety
-    /// properties are verified for any stops
+    /// Nodes that may stop for good: a number, names as in `w1,w2`, or `1 of w1,w2`. A search
+    /// needs this only for liveness properties
     #[arg(long, value_name = "NODES")]
     stops: Option<Selection>,
     /// Crashes after which a node restarts: a number, names as in `w1,w2` for as many crashes among

@@ -39,13 +39,17 @@ impl MessageFormat {
     }
 }
 
+const HEADING: &str = "Options of all commands";
+
 /// The options that every command has.
 #[derive(Debug, clap::Args)]
 pub struct Options {
     /// When to use colour
     #[arg(long, global = true, value_enum, default_value = "auto", value_name = "WHEN")]
+    #[arg(help_heading = HEADING)]
     pub color: Color,
     /// The format of diagnostics
     #[arg(long, global = true, value_enum, default_value = "human", value_name = "FORM")]
+    #[arg(help_heading = HEADING)]
     pub message_format: MessageFormat,
 }

@@ -127,9 +127,9 @@ pub struct Arguments {
     #[arg(long)]
     plain: bool,
     /// Disable one reduction; repeatable
-    #[arg(long, value_name = "REASON")]
+    #[arg(long, value_name = "REDUCTION")]
     without: Vec<Shortcut>,
-    /// After the search, let the definition of the language judge each claim on N random runs
+    /// After the search, check each claim again on N random runs, with a second evaluator
     /// [default: 50]. With `--search mixed`, make N runs [default: 10000, or until `--time`]
     #[arg(long, value_name = "N")]
     runs: Option<u32>,
@@ -172,7 +172,8 @@ pub struct Arguments {
     /// Print the report as one line of JSON for each configuration
     #[arg(long, conflicts_with = "explore")]
     pub json: bool,
-    /// Print progress lines even if standard error is not a terminal
+    /// Print progress lines even if standard error is not a terminal, and say which nodes or
+    /// messages are interchangeable
     #[arg(long)]
     pub progress: bool,
     /// Write the counterexample to a file as a Rust test, for a project that contains the
@@ -190,7 +191,7 @@ const EXPLORED_MAX: u64 = 100_000;
 /// The meaning of delays.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Timing {
-    /// Nothing: a delayed message may arrive at any time
+    /// A delayed message may arrive at any time
     Any,
     /// A message is sent when its delay is over; time passes only when no other message is in
     /// flight

@@ -16,7 +16,8 @@ fn shop(file: &str) -> String {
 fn corrected(name: &str, configurations: &[(&str, &str)]) -> PathBuf {
     let folder = folder(name);
     let write = |name: &str, text| fs::write(folder.join(name), text).expect("it can be written");
-    write("shop.evml", shop("shop.evml").replace("true, paid'base", "true, buy'base"));
+    let order = "{charge'send bank buyer}";
+    write("shop.evml", shop("shop.evml").replace(order, &format!("(true, {order})")));
     write("Cargo.toml", "[package]\nname = 'shop'\n".to_owned());
     configurations.iter().for_each(|(name, more)| write(name, shop("shop.toml") + more));
     folder
@@ -84,6 +85,7 @@ fn the_tutorial_shows_the_shop_and_the_readme_its_counterexample() {
     let page = |path| fs::read_to_string(root().join(path)).expect("the page is there");
     let tutorial = page("stdlib/doc/tutorial.md");
     assert!(tutorial.contains(&shop("shop.evml")) && tutorial.contains(&shop("shop.toml")));
+    assert!(evc_tests::read(&root().join("README.md")).contains(&shop("shop.evml")));
 }
 
 #[test]

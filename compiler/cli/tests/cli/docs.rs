@@ -4,6 +4,7 @@
 //! judged by it. `UPDATE_EXPECT=1 cargo test --test cli docs::` writes the outputs anew.
 
 mod command;
+mod exercises;
 mod judge;
 mod links;
 mod page;
@@ -25,17 +26,28 @@ evc_tests::test_each! {
     byzantine,
     classes,
     clients,
+    commands,
     configuration,
+    #[ignore = "slow"]
     conform,
+    #[ignore = "slow"]
     contracts,
     declarations,
     deployment,
+    examples,
     expressions,
+    #[ignore = "slow"]
+    failing_proofs,
     glossary,
     histories,
+    internals,
     laws,
     library,
+    limits,
     log,
+    #[ignore = "slow"]
+    long_searches,
+    one_page,
     operations,
     programs,
     proofs,
@@ -51,6 +63,8 @@ evc_tests::test_each! {
     types,
     upgrades,
     verify,
+    #[ignore = "slow"]
+    writing_properties,
 }
 
 /// Judges each block of a page.

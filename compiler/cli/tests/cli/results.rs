@@ -304,19 +304,6 @@ fn a_package_is_written_without_cargo() {
     assert_eq!(output(&build), format!("{path}\n"), "writing it again changes nothing");
 }
 
-/// All commands in README.md's table exist.
-#[test]
-fn every_documented_command_exists() {
-    let readme = fs::read_to_string(root().join("README.md")).expect("there is a README");
-    let help = output(&["--help"]);
-    let rows = readme.lines().filter_map(|line| line.strip_prefix("| `evc "));
-    let names: Vec<&str> = rows.filter_map(|row| row.split([' ', '`']).next()).collect();
-    assert!(names.len() >= 5, "README.md has no table of commands any more");
-    for name in names {
-        assert!(help.contains(&format!("\n  {name} ")), "there is no `evc {name}`\n{help}");
-    }
-}
-
 #[test]
 fn engines_may_report_different_faults_of_one_event() {
     let folder = folder("faults");

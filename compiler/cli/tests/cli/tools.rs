@@ -165,6 +165,58 @@ fn the_library_is_documented() {
 }
 
 #[test]
+fn the_manual_is_shown_and_searched() {
+    let page = evc_tests::read(&root().join("stdlib/doc/reference/verify.md"));
+    let page: String =
+        page.split_inclusive('\n').filter(|line| !line.starts_with("<!--")).collect();
+    for name in ["verify", "verify.md", "reference/verify.md"] {
+        assert_eq!(run(&["doc", name]).out, page);
+    }
+    assert!(run(&["doc", "manual"]).out.starts_with("# The manual"));
+    assert!(!run(&["doc", "classes"]).out.contains("<!--"));
+
+    let network = run(&["doc", "verify#the-network"]).out;
+    assert!(network.starts_with("## The network\n") && page.contains(&network), "{network}");
+    assert!(network.contains("\n### Ordered links\n") && !network.contains("\n## "), "{network}");
+
+    for words in [&["doc", "Ordered", "links"][..], &["doc", "manual", "ordered links"]] {
+        let found = run(words).out;
+        assert!(found.starts_with("evc doc verify#ordered-links\n"), "{found}");
+        for name in found.lines().filter_map(|line| line.strip_prefix("evc doc ")) {
+            assert!(run(&["doc", name]).out.starts_with('#'), "{name}");
+        }
+    }
+    for (words, hint) in [
+        (&["doc", "verify#nothing"][..], "`the-network`"),
+        (&["doc", "tutoral"], "`tutorial`"),
+        (&["doc", "EV0114"], "evc explain EV0114"),
+        (&["doc", "manual", "xyzzy"], "fewer words"),
+    ] {
+        let ended = run(words);
+        assert!(ended.status == Some(1) && ended.err.contains(hint), "{words:?}: {}", ended.err);
+    }
+    assert!(run(&["doc", "process"]).err.contains("`evc doc manual process`"));
+}
+
+#[test]
+fn the_help_has_groups_and_begins_with_common_options() {
+    let headings = |help: &str| -> String {
+        help.lines().filter(|line| !line.starts_with(' ') && line.ends_with(':')).collect()
+    };
+    expect!["Write:Check:Run:Operate:Connect tools:Options:"]
+        .assert_eq(&headings(&run(&["--help"]).out));
+    assert_eq!(run(&[]).err, run(&["-h"]).out);
+    let verify = run(&["verify", "-h"]).out;
+    assert!(headings(&verify).starts_with("Arguments:Options:Failures:Liars:Limits:"), "{verify}");
+    let common =
+        verify.split("\n\n").find(|part| part.starts_with("Options:")).expect("it has some");
+    let names = common.lines().filter(|line| line.trim_start().starts_with('-'));
+    let names = names.filter_map(|line| line.split(' ').find(|word| word.starts_with("--")));
+    expect!["--config --check --copies --time --chart --help"]
+        .assert_eq(&names.collect::<Vec<_>>().join(" "));
+}
+
+#[test]
 fn the_version_names_the_commit_of_a_clone() {
     let version = run(&["--version"]).out;
     let mut git = Command::new("git");

@@ -107,6 +107,9 @@ impl<F: Frontend> Command<'_, F> {
             frontend.write(path, &test)?;
         }
         if !arguments.json {
+            if let Some(symmetry) = case.symmetry().filter(|_| arguments.progress) {
+                frontend.print(&format!("{symmetry}\n"))?;
+            }
             frontend.print(&case.text(&frontend.style()))?;
         }
         if let (Some(port), Some(program)) = (arguments.explore, frontend.program()) {

@@ -4,9 +4,10 @@ use std::path::Path;
 
 use evc_api::Disk;
 use evc_api::discovery::{self, Pair};
-use evc_clients::{Interface, Language};
+use evc_clients::{Interface, Language, NamedRecord};
 use evc_ir::Direction;
 use evc_runtime::upgrade::Table;
+use smol_str::SmolStr;
 
 use crate::deployment::Session;
 use crate::failure::Outcome;
@@ -32,10 +33,15 @@ pub fn text(
         messages.filter(|(message, _)| message.direction == direction).map(|(_, it)| it).collect()
     };
     let parameters = session.config.type_parameters.iter().cloned().collect();
+    let records = session.system.records.iter().map(|(ty, name)| {
+        let fields = ty.fields().expect("it is a record").iter().map(SmolStr::as_str).collect();
+        NamedRecord { name, fields }
+    });
     Ok(language.client(&Interface::new(
         &session.system.name,
         &declared(Direction::Input),
         &declared(Direction::Output),
         &parameters,
+        &records.collect::<Vec<_>>(),
     )))
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::sync::OnceLock;
 
+use clap::CommandFactory;
 use evc_tests::root;
 
 /// The built command and what it says of itself.
@@ -27,13 +28,12 @@ impl Evc {
         let mut evc = Self { program, help: BTreeMap::new() };
         let here = root();
         let general = evc.run(&here, &["--help"]);
-        let commands = general.lines().skip_while(|line| *line != "Commands:").skip(1);
-        for line in commands.take_while(|line| !line.is_empty()) {
-            let name = line.split_whitespace().next().unwrap_or_default().to_owned();
-            let help = evc.run(&here, &[&name, "--help"]);
-            evc.help.insert(name, help);
+        for name in evc::Line::command().get_subcommands().map(clap::Command::get_name) {
+            assert!(general.contains(&format!("\n  {name} ")), "the help lacks `{name}`");
+            let help = evc.run(&here, &[name, "--help"]);
+            assert!(help.contains("\nUsage: "), "{help}");
+            evc.help.insert(name.to_owned(), help);
         }
-        assert!(evc.help.contains_key("sim"), "the command does not list its subcommands");
         evc
     }
 
@@ -100,7 +100,8 @@ impl Evc {
         let Some(help) = self.help.get(*first) else {
             return Some(format!("there is no `evc {first}`"));
         };
-        let flags = rest.iter().map(|word| word.split('=').next().unwrap_or(word));
+        let own = rest.iter().take_while(|word| **word != "--");
+        let flags = own.map(|word| word.split('=').next().unwrap_or(word));
         let mut flags = flags.filter(|word| word.starts_with('-') && word.len() > 1);
         let unknown = flags.find(|flag| !help.split([' ', ',', '\n']).any(|word| word == *flag))?;
         Some(format!("`evc {first}` has no `{unknown}`"))

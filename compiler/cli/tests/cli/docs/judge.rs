@@ -40,6 +40,7 @@ pub fn judge(page: &Page, evc: &Evc, folder: &Path) -> Judgement {
         judge.block(block, page.blocks.get(index + 1));
     }
     judge.follow();
+    judge.mentions();
     judge.finish()
 }
 
@@ -88,13 +89,16 @@ impl Judge<'_> {
             Kind::Expr(ty) => self.expr(block, &ty),
             Kind::Laws => self.laws(block),
             Kind::Sees => self.sees(block, next),
-            Kind::Toml(name) => self.save(name, &block.text),
+            Kind::Toml(name) | Kind::Proof(name) => self.save(name, &block.text),
             Kind::Shell => self.shell(block, next),
             Kind::Output | Kind::Seen => {}
             Kind::Manifest => self.manifest(block),
             Kind::File(path) => self.copy(block, &path),
             Kind::Rust if self.page.stem() != "rust" => {
                 self.wrong(block.line, "programs of Rust are tested on the page `rust.md` only");
+            }
+            Kind::Notation if block.text.lines().any(is_command) => {
+                self.wrong(block.line, "commands belong into a block `sh`");
             }
             Kind::Rust | Kind::Notation | Kind::Settings => {}
         }
@@ -255,29 +259,56 @@ impl Judge<'_> {
         }
     }
 
+    /// Runs the commands of a block, unless it says why not. They print the next block if that is
+    /// an output, and otherwise no error.
     fn shell(&mut self, block: &Block, next: Option<&Block>) {
-        let can_run = !block.text.contains("evc prove ") || has_solver();
-        let output = next.filter(|next| next.info == "text" && can_run);
+        let runs = !block.is_excused && (!block.text.contains("evc prove ") || has_solver());
+        let output = next.filter(|next| next.info == "text");
         let mut printed = String::new();
         for (number, line) in block.text.lines().enumerate() {
             let at = block.line + number + 1;
             let words = words(line);
             let words: Vec<&str> = words.iter().map(String::as_str).collect();
             let Some((&"evc", arguments)) = words.split_first() else {
-                self.wrong(at, "commands of other programs are not checked");
+                if !block.is_excused {
+                    self.wrong(at, "this test runs only evc: say why in a directive `not run:`");
+                }
                 continue;
             };
             if let Some(refusal) = self.evc.refuses(arguments) {
                 self.wrong(at, refusal);
-            } else if let Some(output) = output {
-                printed.push_str(&match arguments {
-                    ["repl", ..] => self.evc.converse(&self.folder, arguments, &output.text),
+            } else if runs {
+                printed.push_str(&match (arguments, output) {
+                    (["repl", ..], Some(it)) => {
+                        self.evc.converse(&self.folder, arguments, &it.text)
+                    }
                     _ => self.evc.run(&self.folder, arguments),
                 });
             }
         }
-        if let Some(output) = output {
-            self.compare(output, &printed);
+        match output.filter(|_| runs) {
+            Some(output) => self.compare(output, &printed),
+            None => {
+                let errors = printed.lines().filter(|line| line.starts_with("error"));
+                errors.for_each(|error| self.wrong(block.line, error));
+            }
+        }
+    }
+
+    /// Each command in running text has only options that exist.
+    fn mentions(&mut self) {
+        let mut is_code = false;
+        for (number, line) in self.page.lines.iter().enumerate() {
+            is_code ^= line.starts_with("```");
+            // Two backquotes enclose a header, such as that of a restart.
+            let texts = line.split("``").step_by(2).filter(|_| !is_code && !line.contains("```"));
+            let spans = texts.flat_map(|text| text.split('`').skip(1).step_by(2));
+            for command in spans.filter_map(|span| span.strip_prefix("evc ")) {
+                let words = command.split([' ', '[', ']']).take_while(|word| *word != "--");
+                if let Some(refusal) = self.evc.refuses(&words.collect::<Vec<_>>()) {
+                    self.wrong(number + 1, refusal);
+                }
+            }
         }
     }
 
@@ -318,6 +349,12 @@ impl Judge<'_> {
         }
         Judgement { wrong: self.wrong, lines }
     }
+}
+
+/// Whether a line starts a program that the manual uses.
+fn is_command(line: &str) -> bool {
+    let programs = ["evc ", "cargo ", "curl ", "npm ", "python3 ", "$ "];
+    programs.iter().any(|program| line.starts_with(program))
 }
 
 /// A text as far as it compiles.

@@ -2,6 +2,7 @@
 //!
 //! A block may have directives: comments on the lines just above its fence, which readers do not
 //! see. `<!-- context: … -->` is put before the text of the block when it is compiled.
+//! `<!-- not run: … -->` gives the reason why this test does not run the commands of a block.
 
 use std::fmt;
 use std::path::Path;
@@ -29,6 +30,8 @@ pub struct Block {
     pub text: String,
     /// What is put before the text.
     pub before: String,
+    /// Whether a directive says why its commands are not run.
+    pub is_excused: bool,
 }
 
 /// What is wrong on a page.
@@ -52,7 +55,7 @@ impl fmt::Display for Wrong {
 /// The paths of all pages and of the laws of the library, from the root, in order.
 pub fn paths() -> Vec<String> {
     let mut found = vec!["tests/library/laws.md".to_owned()];
-    for folder in ["stdlib/doc", "stdlib/doc/reference"] {
+    for folder in ["stdlib/doc", "stdlib/doc/guides", "stdlib/doc/reference"] {
         let entries = std::fs::read_dir(root().join(folder)).expect("the manual can be listed");
         for entry in entries {
             let name = entry.expect("the manual can be listed").file_name();
@@ -160,9 +163,11 @@ impl<'a> Reader<'a> {
             text.extend(["\n", line]);
         }
         let text = text.trim_start_matches("<!--").trim_end_matches("-->").trim();
-        let context =
-            text.strip_prefix("context:").ok_or((start, "the directive is `context:`"))?;
-        block.before.extend([context.trim(), "\n"]);
+        match text.split_once(": ").or_else(|| text.split_once(":\n")) {
+            Some(("context", context)) => block.before.extend([context.trim(), "\n"]),
+            Some(("not run", _)) => block.is_excused = true,
+            _ => return Err((start, "the directives are `context:` and `not run:`")),
+        }
         Ok(())
     }
 }

@@ -93,7 +93,7 @@ fn blocks_say_what_they_are() {
         "comment",
         "<!-- contxt: a -->\n~~~evml\n~~~\n",
         expect![[r#"
-            page.md:1: the directive is `context:`
+            page.md:1: the directives are `context:` and `not run:`
         "#]],
     );
     check(
@@ -117,6 +117,22 @@ fn blocks_say_what_they_are() {
         page.md:1: the block before it does not print this
         page.md:4: the block before it does not print this
     "#]],
+    );
+}
+
+#[test]
+fn commands_run_or_say_why_not() {
+    check(
+        "unrun",
+        "~~~sh\nevc check none.evml\nls\n~~~\n<!-- not run: it never ends -->\n\
+         ~~~sh\nevc check none.evml\nls\n~~~\n~~~text notation\nevc check a.evml\n~~~\n\
+         Use `evc check --typse`.\n",
+        expect![[r#"
+            page.md:1: error: cannot read `none.evml`: No such file or directory (os error 2)
+            page.md:3: this test runs only evc: say why in a directive `not run:`
+            page.md:10: commands belong into a block `sh`
+            page.md:13: `evc check` has no `--typse`
+        "#]],
     );
 }
 
@@ -213,10 +229,10 @@ fn commands_exist() {
         "commands",
         &format!("~~~sh\n{lines}~~~\n"),
         expect![[r#"
-        page.md:2: there is no `evc simulate`
-        page.md:3: `evc sim` has no `--fast`
-        page.md:4: commands of other programs are not checked
-    "#]],
+            page.md:2: there is no `evc simulate`
+            page.md:3: `evc sim` has no `--fast`
+            page.md:4: this test runs only evc: say why in a directive `not run:`
+        "#]],
     );
     let file = "~~~evml a.evml\nlet a = 1 ;;\n~~~\n~~~sh\nevc check --types a.evml\n~~~\n";
     check(

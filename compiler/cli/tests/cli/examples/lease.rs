@@ -30,7 +30,7 @@ fn each_planted_mistake_is_found() {
     let mistakes: [(_, _, &[&str]); 6] = [
         ("from the grant", ["!(is_Idle s.phase)", "is_Holding s.phase"], &[]),
         ("a timer", ["lapse within", "lapse after"], &[]),
-        ("a deadline that begins again", ["= {s with phase := Idle ()}", "= s"], &[]),
+        ("a deadline that begins again", ["= {s with phase := Idle}", "= s"], &[]),
         ("no renewal", renewal, &[]),
         ("no margin", UNCHANGED, &["--drift", "12"]),
         ("no disk", UNCHANGED, &["--recovery", "fresh"]),

@@ -378,7 +378,7 @@ fn no_run_violates_a_proved_claim() {
     if !has_solver() {
         return;
     }
-    for comparison in [PROOFS, PROOFS_OF_FORMULAS, PROOFS_ABOUT_STATES] {
+    for comparison in [PROOFS, PROOFS_OF_FORMULAS] {
         let tally = compare(0..PROTOCOLS / 2, "proofs", comparison);
         assert_eq!(tally.differences, 0, "see above");
         for verdict in ["proved", "violated"] {

@@ -207,7 +207,6 @@ fn a_circle_among_many_states_is_shown_soon() {
     expect![[r#"
         configuration: config.toml
         balls: 15625 states, 93750 transitions, depth 24; 30 local transitions
-        symmetry: `go 1`, `go 2`, `go 3`, `go 4` and `go 5` are interchangeable
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         liveness properties have to hold if no message is lost and no node stops

@@ -56,7 +56,7 @@ fn the_service_of_the_manual_is_built_and_survives_a_kill() {
         Node::start(command.args(arguments).current_dir(&project), &home, name)
     };
     let node = |name| start("board", name, &["--node", name, "--data", "data"]);
-    let [_primary, mut backup] = ["p", "b"].map(node);
+    let [_relay, mut store] = ["r", "s"].map(node);
     let port = free_port();
     let _front = start("front", "front", &[&port.to_string()]);
     let lists = |notes: &str| {
@@ -66,8 +66,8 @@ fn the_service_of_the_manual_is_built_and_survives_a_kill() {
     lists("");
     let note = r#"{"author":"Ann","text":"hello"}"#;
     assert_eq!(ask(port, "POST", note), Some(format!("200 [{note}]")));
-    backup.kill();
+    store.kill();
     assert_eq!(ask(port, "POST", note).as_deref(), Some("504 "));
-    let _backup = node("b");
+    let _store = node("s");
     lists(&format!("{note},{note}"));
 }

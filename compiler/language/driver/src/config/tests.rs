@@ -73,6 +73,55 @@ fn check_instead(line: &str, by: &str, expect: Expect) {
 }
 
 #[test]
+fn an_array_is_a_list_or_a_bag() {
+    check_instead("\"{n1; n2}\"", "[\"n1\", \"n2\"]", expect![""]);
+    check_instead(
+        "\"{n1; n2}\"",
+        "[\"n1\", 2]",
+        expect![[r#"
+        error[EV0201]: type mismatch
+          ┌─ c.toml:8:16
+          │
+        8 │ nodes = ["n1", 2]
+          │           -----^ this is `Int`
+          │           │
+          │           the first element has this type
+          │
+          = expected `Loc`
+               found `Int`
+          = help: a location has a name: declare it, as in `parameter l : Loc`
+
+    "#]],
+    );
+    let text = RIGHT.replace("\"{n1; n2}\"", "[\"n1\"]").replace("l. 1", "l. nodes");
+    check_config(
+        &text,
+        expect![[r#"
+            error[EV0401]: `nodes` is given as an array, so other values cannot use it
+              ┌─ c.toml:9:8
+              │
+            8 │ nodes = ["n1"]
+              │         ------ the array
+            9 │ uid = '\l. nodes'
+              │        ^^^^^^^^^
+              │
+              = help: give it as a bag in quotes, as in `nodes = "{a; b}"`
+
+            error[EV0201]: type mismatch
+              ┌─ c.toml:9:12
+              │
+            9 │ uid = '\l. nodes'
+              │            ^^^^^ this is `Loc Bag`
+              │
+              = expected `Int`
+                   found `Loc Bag`
+              = help: write an expression of type `Int` here
+
+        "#]],
+    );
+}
+
+#[test]
 fn what_a_checker_is_told() {
     let text = format!("{RIGHT}[verify]\nlinks = \"fifo\"\ndelays = 3\ndrops = 1\ndup = \"1\"\n");
     check_config(
@@ -467,12 +516,12 @@ fn wrong_forms_inside_sections() {
             error[EV0401]: `nodes` has the wrong form
               ┌─ c.toml:8:9
               │
-            8 │ nodes = ["n1", "n2"]
-              │         ^^^^^^^^^^^^ this is an array
+            8 │ nodes = { n1 = 1 }
+              │         ^^^^^^^^^^ this is a table
               │
               = expected an expression in quotes, an integer, a boolean or an array
-                   found an array
-              = help: write it as a string, as in `nodes = "…"`
+                   found a table
+              = help: write a string; if a key contains a dot, write the key in quotes
 
         "#]],
     );

@@ -164,8 +164,8 @@ pub(super) fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
 
 impl Reference {
     /// Checks a convergence or a global invariant for the values that its class has at some nodes,
-    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in `states` or in
-    /// `messages`.
+    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in
+    /// `states` or in `messages`.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
