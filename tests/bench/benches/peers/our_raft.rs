@@ -39,6 +39,8 @@ impl<Cmd: Datum> OurRaft<Cmd> {
             size: constant(8),
             batch: 1 << 20,
             interval: 4 << 20,
+            window: 8,
+            defers: true,
             may_campaign: constant(constant(true)),
             may_fill: constant(true),
         });

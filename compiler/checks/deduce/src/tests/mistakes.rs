@@ -70,6 +70,10 @@ pub const RAFT: &[Mistake] = &[
         "set-has voter votes) (voters_of s)",
         "set-has voter votes) s.machine.members.voters",
     ),
+    // A leader commits entries that a restart would lose.
+    breaks("stores_confirmed", "if index > last_stored s then store_log s else s", "s"),
+    // A restart goes back past a roster.
+    breaks("stores_commits", "{machine with members}; stored := none;", "{machine with members};"),
     // A leader names a commit of an earlier term to a reader.
     breaks("commits_sent", "is_Leader s.role & s.machine.term = s.term", "is_Leader s.role"),
 ];

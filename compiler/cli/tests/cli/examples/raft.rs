@@ -39,51 +39,57 @@ fn the_crate_of_the_log_has_the_rust_of_this_text() {
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_in_two_terms() {
-    holds("elections", 8, &expect!["raft: 3864 states"]);
+    holds("elections", 8, &expect!["raft: 4492 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_pre_votes() {
-    holds("pre-votes", 8, &expect!["raft: 127394 states"]);
+    holds("pre-votes", 8, &expect!["raft: 154104 states"]);
 }
 
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_with_snapshots() {
-    holds("snapshots", 9, &expect!["raft: 5245 states"]);
+    holds("snapshots", 9, &expect!["raft: 17325 states"]);
     assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_while_the_members_change() {
-    holds("members", 9, &expect!["raft: 11659 states"]);
+    holds("members", 9, &expect!["raft: 18482 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_proposals_are_repeated() {
-    holds("proposals", 8, &expect!["raft: 10274 states"]);
+    holds("proposals", 8, &expect!["raft: 14610 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_the_leader_hands_over() {
-    holds("transfer", 8, &expect!["raft: 34758 states"]);
+    holds("transfer", 8, &expect!["raft: 56403 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_timers() {
-    holds("timers", 8, &expect!["raft: 80917 states"]);
+    holds("timers", 8, &expect!["raft: 365475 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_reads() {
-    holds("reads", 9, &expect!["raft: 94460 states"]);
+    holds("reads", 9, &expect!["raft: 123396 states"]);
     holds("later-reads", 9, &expect!["raft: 92428 states"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn the_claims_hold_while_a_restart_loses_entries_and_commits() {
+    holds("restarts", 8, &expect!["raft: 29621 states"]);
 }
 
 const ELECTS: &[&str] = &["--check", "elects", "--copies", "1", "--search", "breadth"];
@@ -98,6 +104,21 @@ fn a_running_majority_elects_a_leader_while_a_server_joins() {
     let ended = verify(&spec, &config("joining"), ELECTS);
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("let elects: held"), "{}", ended.out);
+}
+
+/// A round trip takes longer than the longest first timeout.
+#[test]
+#[ignore = "slow"]
+fn servers_back_off_until_an_election_succeeds_on_slow_links() {
+    let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
+    let steady = replaced(&text, ("imax 0 (imin 2 (s.term - s.machine.term - 1))", "0"));
+    let steady = file(&folder("raft backoff"), "raft-server.evml", &steady);
+    let config = config("cluster");
+    for (spec, commits) in [(SPEC, true), (&steady, false)] {
+        let ended = run(&["sim", spec, "-c", &config, "--delay", "200..200", "--duration", "9000"]);
+        assert_eq!(ended.status, Some(0), "{}", ended.err);
+        assert_eq!(ended.out.contains("state_machine_safety: held"), commits, "{spec}");
+    }
 }
 
 /// A mistake, and the part of all runs in which it is looked for: small enough for some seconds.
@@ -464,6 +485,18 @@ fn a_follower_reads_before_it_has_the_commits_of_its_leader() {
         ..Mistake::default()
     };
     mistake.violates("one_machine");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_leader_counts_its_copy_of_an_entry_that_it_has_not_stored() {
+    let mistake = Mistake {
+        right: "if index > last_stored s then store_log s else s",
+        wrong: "s",
+        config: Some("restarts"),
+        ..Mistake::default()
+    };
+    mistake.violates("leader_completeness");
 }
 
 #[test]

@@ -1,6 +1,6 @@
-//! Runs of Raft: a command that was lost, clusters without a leader, and servers that lose data.
+//! Runs of Raft: lost commands and messages, clusters without a leader, and servers that lose data.
 
-use super::{Outcomes, Run};
+use super::{Outcomes, Run, Session};
 
 fn raft(script: &'static str) -> Run {
     Run { script, example: "raft-server", config: "raft-server/cluster.toml", ..Run::default() }
@@ -139,4 +139,70 @@ fn a_server_answers_no_read_if_the_commit_of_the_leader_contradicts_its_own() {
     let Outcomes { mistaken, shipped } = run.outcomes("Reads.is_open = ");
     assert_eq!(mistaken, ["false"; 4]);
     assert_eq!(shipped, ["true", "false", "false", "false"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_heartbeat_shows_that_entries_are_lost() {
+    let run = Run {
+        right: "if known.is_confirmed then last_sent known else known.matched",
+        wrong: "known.matched",
+        ..raft("raft-lost-entry")
+    };
+    let Outcomes { mistaken, shipped } = counts(&run);
+    assert_eq!(mistaken, ["0", "0", "0", "0"]);
+    assert_eq!(shipped, ["1", "0", "0", "0"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_leader_sends_no_entry_twice_while_it_is_on_its_way() {
+    let config = "examples/raft-server/cluster.toml";
+    let mut session =
+        Session::start(&["examples/raft-server/raft-server.evml", "--config", config]);
+    let script =
+        "take s1 *time_out\nsettle : raft\ndeliver outside to s1: request\n5 take s1 *tick";
+    assert_eq!(session.play(script), [""; 0]);
+    let list = session.ask("list");
+    let to_second = || list.lines().filter(|line| line.contains("s1 to s2: raft append"));
+    assert_eq!(to_second().count(), 6, "{list}");
+    assert_eq!(to_second().filter(|line| line.contains("entries := []")).count(), 5, "{list}");
+    session.end();
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_server_that_reaches_only_its_leader_reads() {
+    let run = Run {
+        script: "raft-relayed-read",
+        messages: &[["s5", "read", "1"]; 2],
+        right: "| is_repeated",
+        wrong: "| false",
+        ..five_founders()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("Reads.is_open = ");
+    assert_eq!(mistaken.iter().filter(|is_open| *is_open == "true").count(), 1);
+    assert_eq!(shipped, ["false"; 5]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_server_repeats_no_command_that_is_withdrawn_or_from_before_its_restart() {
+    let withdrawn = Run {
+        messages: &[["s3", "request", "(1, 30)"], ["s3", "request", "(1, 0)"]],
+        right: "if map-has number s.pending then proposed else s",
+        wrong: "s",
+        ..raft("raft-withdrawn")
+    };
+    let restarted = Run {
+        messages: &[["s3", "request", "(1, 30)"]],
+        right: "beat := false; pending := {->};",
+        wrong: "beat := false;",
+        ..raft("raft-restarted-origin")
+    };
+    for run in [withdrawn, restarted] {
+        let Outcomes { mistaken, shipped } = run.outcomes("Server.machine = ");
+        assert!(mistaken.first().is_some_and(|s1| s1.ends_with("value := 30}")), "{mistaken:?}");
+        assert!(shipped.first().is_some_and(|s1| s1.ends_with("value := 0}")), "{shipped:?}");
+    }
 }
