@@ -3,19 +3,21 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use evc_net::companion::Save;
 use evc_runtime::Loc;
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 use tracing::{info, warn};
 
-use crate::archive::{self, Archive, Catalog};
+use crate::archive::Archive;
 use crate::batch::{Batch, hash64};
-use crate::calls::{InFlight, PendingRead, Waiter};
+use crate::calls::{InFlight, ReadyReads, Waiter};
+use crate::catalog::{Catalog, incoming_path, snapshot_path};
+use crate::chain::Chain;
 use crate::command::decode;
 use crate::error::{CallError, Failure};
 use crate::identity::{FORMAT, Identity};
@@ -33,7 +35,7 @@ pub(crate) enum Job<M: StateMachine> {
     /// Committed batches from a peer, with their positions. The node does not have them.
     Fetched(Vec<(u64, Batch)>),
     /// Reads that are ready: all batches that they have to see are ahead of them in the queue.
-    Read(Vec<PendingRead<M>>),
+    Read(ReadyReads<M>),
     /// The member's own batches up to this number are committed. If their callers still wait, the
     /// batches came in a snapshot, and there are no replies.
     Committed(u64),
@@ -41,8 +43,12 @@ pub(crate) enum Job<M: StateMachine> {
     Save(Save),
     /// A transfer needs the archive synced, and its catalog.
     Sync(mpsc::Sender<Catalog>),
+    /// A stream needs the catalog, and the index of the last command in it.
+    Follow(oneshot::Sender<(Catalog, u64)>),
     /// A fetched snapshot is complete.
     Install(Header),
+    /// A new snapshot has to replace all files of the archive, because one is damaged or outdated.
+    Rewrite,
     /// A backup needs the current state.
     Backup(oneshot::Sender<(Header, M::Snapshot)>),
     Stop,
@@ -52,11 +58,13 @@ pub(crate) enum Job<M: StateMachine> {
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// The index of the last command that it has applied.
-    pub index: AtomicU64,
+    pub index: watch::Sender<u64>,
     /// The total length of the batches in its queue.
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
     pub is_cancelled: AtomicBool,
+    /// Whether a peer has applied other batches, and it is open which of the two is right.
+    pub is_in_doubt: AtomicBool,
 }
 
 /// The sending end of an applier's queue.
@@ -105,7 +113,7 @@ impl<M: StateMachine> Replica<M> {
         if self.index <= self.persisted {
             return Ok(());
         }
-        let path = archive::snapshot_path(folder);
+        let path = snapshot_path(folder);
         let Err(error) =
             self.machine.restore(self.index, &mut reader).and_then(|()| reader.check())
         else {
@@ -197,17 +205,41 @@ impl<M: StateMachine> Applier<M> {
             let is_new = applier.store(*position, batch)?;
             applier.apply(batch, is_new)?;
         }
-        if applier.is_ahead() && identity.format == FORMAT {
+        if identity.format == FORMAT && !applier.commit_persisted(&recovery)? {
             return Err(ahead(applier.replica.index));
         }
-        applier.progress.index.store(applier.replica.index, Ordering::Relaxed);
+        applier.publish_index();
         Ok((applier, queue))
+    }
+
+    /// Appends the uncommitted batches of the node that the state machine has on its own disk: a
+    /// crash has lost only their commits. If they do not explain all its commands, this changes
+    /// nothing, and returns `false`.
+    fn commit_persisted(&mut self, recovery: &Recovery) -> Result<bool, Failure> {
+        let archived = self.archive.catalog().position;
+        let batches = (recovery.position + 1..).zip(&recovery.uncommitted);
+        let batches = batches.filter(|(position, _)| *position > archived);
+        let commands = batches.clone().flat_map(|(_, batch)| batch.commands()).count() as u64;
+        if self.replica.index + commands < self.replica.persisted {
+            return Ok(false);
+        }
+        for (position, batch) in batches {
+            if self.is_ahead() {
+                self.archive.append(position, batch)?;
+                self.apply(batch, true)?;
+            }
+        }
+        Ok(true)
     }
 
     /// Whether the state machine has commands that the archive lacks. Only a folder of format 1
     /// allows that.
     pub fn is_ahead(&self) -> bool {
         self.replica.persisted > self.replica.index
+    }
+
+    pub fn chain(&self) -> Chain {
+        self.archive.chain().clone()
     }
 
     /// Does jobs until it is stopped. Blocks.
@@ -230,10 +262,15 @@ impl<M: StateMachine> Applier<M> {
                 Ok(job) => self.perform(job)?,
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            self.progress.index.store(self.replica.index, Ordering::Relaxed);
+            self.publish_index();
             self.maintain_snapshot()?;
         }
         Ok(())
+    }
+
+    fn publish_index(&self) {
+        let now = self.replica.index;
+        self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }
 
     fn perform(&mut self, job: Job<M>) -> Result<(), Failure> {
@@ -241,6 +278,8 @@ impl<M: StateMachine> Applier<M> {
             Job::Apply(position, batch) => {
                 self.progress.backlog_bytes.fetch_sub(batch.bytes().len(), Ordering::Relaxed);
                 let is_new = self.store(position, &batch)?;
+                // The node may forget this commit, but a backup after a kill has to have it.
+                self.archive.flush()?;
                 self.apply(&batch, is_new)?;
             }
             Job::Fetched(batches) => {
@@ -256,7 +295,9 @@ impl<M: StateMachine> Applier<M> {
                 }
             }
             Job::Read(reads) => {
-                reads.into_iter().for_each(|read| read.answer(Ok(&self.replica.machine)));
+                while let Some(read) = reads.pop() {
+                    read.answer(Ok(&self.replica.machine));
+                }
             }
             Job::Committed(committed) => self.in_flight.abandon(|number, _| number <= committed),
             Job::Save(save) => {
@@ -268,14 +309,20 @@ impl<M: StateMachine> Applier<M> {
                 // The transfer may have ended.
                 drop(catalog.send(self.archive.catalog().clone()));
             }
+            Job::Follow(reply) => {
+                self.archive.flush()?;
+                // The caller may have given up.
+                drop(reply.send((self.archive.catalog().clone(), self.replica.index)));
+            }
             Job::Install(header) => {
                 let Catalog { folder, position, .. } = self.archive.catalog().clone();
-                self.archive.install_snapshot(&archive::incoming_path(&folder), header)?;
+                self.archive.install_snapshot(&incoming_path(&folder), header)?;
                 if header.position > position {
                     self.replica.restore(&folder)?;
                     info!("{}: has restored a snapshot of {} commands", self.at, header.index);
                 }
             }
+            Job::Rewrite => self.archive.condemn()?,
             // The caller may have given up.
             Job::Backup(reply) => drop(reply.send(self.current_state()?)),
             Job::Stop => unreachable!("the loop ends at this job"),
@@ -283,11 +330,14 @@ impl<M: StateMachine> Applier<M> {
         Ok(())
     }
 
-    /// Appends a batch to the archive. Returns `false` if the archive has it already.
+    /// Appends a batch to the archive. Returns `false` if the archive has it already, and fails if
+    /// the archive has another batch at its position.
     fn store(&mut self, position: u64, batch: &Batch) -> Result<bool, Failure> {
         let is_new = position > self.archive.catalog().position;
         if is_new {
             self.archive.append(position, batch)?;
+        } else if self.archive.chain().contradicts(position, batch) {
+            return Err(Failure::Contradicted);
         }
         Ok(is_new)
     }
@@ -332,7 +382,9 @@ impl<M: StateMachine> Applier<M> {
             let (header, state) = self.current_state()?;
             let progress = Arc::clone(&self.progress);
             let file = path.clone();
-            let write = move || snapshot::write(&file, header, state, &progress.is_cancelled);
+            let checkpoint = Some(self.archive.chain().last());
+            let write =
+                move || snapshot::write(&file, header, checkpoint, state, &progress.is_cancelled);
             let thread = thread::Builder::new().name("snapshot".to_owned()).spawn(write);
             let thread = thread.map_err(Failure::of_file(&path))?;
             self.snapshot_task = Some(SnapshotTask { path, header, thread });

@@ -16,30 +16,12 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use crate::batch::Batch;
+use crate::catalog::{Catalog, snapshot_path};
+use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
 use crate::files::{self, damaged, if_found, is_damage};
 use crate::segment;
 use crate::snapshot::{self, Header, SYNC_BYTES};
-
-/// The files of an archive at one moment.
-#[derive(Clone, Debug)]
-pub(crate) struct Catalog {
-    pub folder: PathBuf,
-    /// The first positions of the segments, ascending.
-    pub segments: Vec<u64>,
-    /// The position of the last batch.
-    pub position: u64,
-}
-
-/// The path of the snapshot in a member's folder.
-pub(crate) fn snapshot_path(folder: &Path) -> PathBuf {
-    folder.join("snapshot")
-}
-
-/// The path of a snapshot that is being fetched.
-pub(crate) fn incoming_path(folder: &Path) -> PathBuf {
-    folder.join("snapshot.part")
-}
 
 /// Truncates a segment at `offset`, and opens it for appending.
 fn truncate(path: &Path, offset: u64) -> io::Result<File> {
@@ -51,8 +33,8 @@ fn truncate(path: &Path, offset: u64) -> io::Result<File> {
 /// An open archive.
 pub(crate) struct Archive {
     catalog: Catalog,
-    /// The position of the snapshot and its length; 0 without one.
-    snapshot_position: u64,
+    chain: Chain,
+    /// The length of the snapshot; 0 without one.
     snapshot_bytes: u64,
     /// The length of the batches since the last snapshot was begun.
     tail_bytes: u64,
@@ -60,6 +42,10 @@ pub(crate) struct Archive {
     threshold_bytes: u64,
     /// The last segment and its length; `None` if the next batch begins a new segment.
     open: Option<(BufWriter<File>, u64)>,
+    /// The position up to which its files may be damaged, until a snapshot replaces them.
+    condemned: Option<u64>,
+    /// Whether that snapshot has yet to be begun.
+    is_rewrite_due: bool,
 }
 
 impl Archive {
@@ -79,18 +65,30 @@ impl Archive {
         mut replay: impl FnMut(&Batch) -> Result<(), Failure>,
     ) -> Result<Self, Failure> {
         let path = snapshot_path(folder);
-        let position = Self::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.position);
+        let reader = Self::snapshot(folder)?;
+        let snapshot = reader.as_ref().map(|reader| reader.cursor.header);
+        let checkpoint =
+            reader.map_or(Ok(Checkpoint::origin(0)), snapshot::Reader::into_checkpoint);
+        let checkpoint = checkpoint.map_err(Failure::of_file(&path))?;
+        let position = checkpoint.position;
         let metadata = if_found(fs::metadata(&path)).map_err(Failure::of_file(&path))?;
         files::remove(&files::temporary(&path)).map_err(Failure::of_file(&path))?;
         let segments = segment::list(folder).map_err(Failure::of_file(folder))?;
         let start = segments.iter().rposition(|first| *first <= position + 1).unwrap_or(0);
         let mut archive = Self {
-            catalog: Catalog { folder: folder.to_owned(), segments: segments.clone(), position },
-            snapshot_position: position,
+            catalog: Catalog {
+                folder: folder.to_owned(),
+                snapshot,
+                segments: segments.clone(),
+                position,
+            },
+            chain: Chain::new(checkpoint),
             snapshot_bytes: metadata.map_or(0, |metadata| metadata.len()),
             tail_bytes: 0,
             threshold_bytes,
             open: None,
+            condemned: None,
+            is_rewrite_due: false,
         };
         let mut last = None;
         for &first in segments.iter().skip(start) {
@@ -139,6 +137,7 @@ impl Archive {
                 Ok(Some((position, _))) if position <= self.catalog.position => {}
                 Ok(Some((position, batch))) => {
                     replay(&batch)?;
+                    self.chain.push(&batch);
                     self.catalog.position = position;
                     self.tail_bytes += batch.bytes().len() as u64;
                 }
@@ -159,6 +158,10 @@ impl Archive {
 
     pub fn catalog(&self) -> &Catalog {
         &self.catalog
+    }
+
+    pub fn chain(&self) -> &Chain {
+        &self.chain
     }
 
     fn failure(&self, error: io::Error) -> Failure {
@@ -187,9 +190,16 @@ impl Archive {
         let (out, length) = self.open.as_mut().expect("a segment was just opened");
         let written = segment::write_record(out, position, batch.bytes());
         *length += written.map_err(Failure::of_file(&self.catalog.folder))?;
+        self.chain.push(batch);
         self.catalog.position = position;
         self.tail_bytes += batch.bytes().len() as u64;
         Ok(())
+    }
+
+    /// Gives all batches to the system, so that they survive a kill, but not yet a power loss.
+    pub fn flush(&mut self) -> Result<(), Failure> {
+        let Some((out, _)) = &mut self.open else { return Ok(()) };
+        out.flush().map_err(|error| self.failure(error))
     }
 
     /// Makes all batches durable.
@@ -201,32 +211,49 @@ impl Archive {
     /// Whether a new snapshot is due. Waiting until the batches are longer than the last snapshot
     /// keeps snapshots to about half of the written bytes, or less.
     pub fn is_snapshot_due(&self) -> bool {
-        self.tail_bytes > self.threshold_bytes.max(self.snapshot_bytes)
+        self.is_rewrite_due || self.tail_bytes > self.threshold_bytes.max(self.snapshot_bytes)
+    }
+
+    /// Gives up the current files, which may be damaged. A snapshot is due at once, and replaces
+    /// them all. Further batches go to a new segment.
+    pub fn condemn(&mut self) -> Result<(), Failure> {
+        self.sync()?;
+        self.open = None;
+        self.condemned = Some(self.catalog.position);
+        self.is_rewrite_due = true;
+        Ok(())
     }
 
     /// Prepares for a snapshot of the current state, and returns the path at which to write it.
     pub fn begin_snapshot(&mut self) -> Result<PathBuf, Failure> {
         self.sync()?;
         self.tail_bytes = 0;
+        self.is_rewrite_due = false;
         Ok(files::temporary(&snapshot_path(&self.catalog.folder)))
     }
 
-    /// Makes a complete file the archive's snapshot, unless the current one is at least as new. If
-    /// the file is ahead of all batches, removes all segments.
+    /// Makes a complete file the archive's snapshot, unless the current one is intact and at least
+    /// as new. If the file is ahead of all batches, removes all segments.
     pub fn install_snapshot(&mut self, file: &Path, header: Header) -> Result<(), Failure> {
-        if header.position <= self.snapshot_position {
+        let before = self.catalog.snapshot_position();
+        let condemned = self.condemned.take_if(|last| header.position >= before.max(*last));
+        if header.position <= before && condemned.is_none() {
             return files::remove(file).map_err(Failure::of_file(file));
         }
         self.sync()?;
         let length = fs::metadata(file).map_err(Failure::of_file(file))?.len();
         files::rename(file, &snapshot_path(&self.catalog.folder))
             .map_err(Failure::of_file(file))?;
-        let before = std::mem::replace(&mut self.snapshot_position, header.position);
+        self.catalog.snapshot = Some(header);
         self.snapshot_bytes = length;
         if header.position <= self.catalog.position {
             let kept = self.catalog.segments.iter().rfind(|first| **first <= before + 1);
-            return self.remove_segments(kept.copied().unwrap_or(0));
+            let kept = kept.copied().max(condemned.map(|last| last + 1));
+            return self.remove_segments(kept.unwrap_or(0));
         }
+        let path = snapshot_path(&self.catalog.folder);
+        let checkpoint = snapshot::Reader::open(&path).and_then(snapshot::Reader::into_checkpoint);
+        self.chain.reset(checkpoint.map_err(Failure::of_file(path))?);
         self.catalog.position = header.position;
         self.tail_bytes = 0;
         self.remove_segments(u64::MAX)

@@ -74,6 +74,41 @@ impl<M> PendingRead<M> {
     }
 }
 
+/// Reads that wait in the applier's queue. The driver keeps a clone, to fail them at their
+/// deadlines.
+pub(crate) struct ReadyReads<M>(Arc<Mutex<Vec<PendingRead<M>>>>);
+
+impl<M> Clone for ReadyReads<M> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<M> ReadyReads<M> {
+    pub fn new(reads: Vec<PendingRead<M>>) -> Self {
+        Self(Arc::new(Mutex::new(reads)))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Vec<PendingRead<M>>> {
+        // No code under the lock can panic and leave an inconsistent state.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.lock().is_empty()
+    }
+
+    /// Removes one read.
+    pub fn pop(&self) -> Option<PendingRead<M>> {
+        self.lock().pop()
+    }
+
+    /// Removes the reads whose deadline satisfies `is_over`.
+    pub fn take(&self, is_over: impl Fn(Instant) -> bool) -> Vec<PendingRead<M>> {
+        self.lock().extract_if(.., |read| is_over(read.permit.deadline)).collect()
+    }
+}
+
 /// The callers that wait for a member's proposed batches, by batch number. A caller that has timed
 /// out becomes `None`, so the others stay aligned with their commands. Clones share the map.
 pub(crate) struct InFlight<R>(Arc<Mutex<Waiters<R>>>);

@@ -1,5 +1,6 @@
 //! The driver: the task between the callers, the node and the applier.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -15,6 +16,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 use tracing::{info, warn};
 
 use crate::applier::{Job, Jobs};
+use crate::batch::Batch;
 use crate::calls::PendingRead;
 use crate::error::{CallError, Failure};
 use crate::machine::StateMachine;
@@ -54,6 +56,8 @@ pub(crate) struct Driver<M: StateMachine> {
     pub node: Companion<Messages>,
     pub counters: Arc<Counters>,
     pub directory: Directory,
+    /// The addresses of the roster that the driver has given to the directory.
+    pub addresses: BTreeMap<Loc, String>,
     pub dialer: Dialer,
     pub jobs: Jobs<M>,
     pub proposals: Proposals<M::Reply>,
@@ -141,21 +145,28 @@ impl<M: StateMachine> Driver<M> {
     }
 
     /// Sends the queued calls to the node. Without a leader they stay in the queue, so that a call
-    /// that times out is known to have no effect.
+    /// that times out is known to have no effect. They also stay during an audit's dispute.
     fn send_calls(&mut self) {
-        if self.status.borrow().leader.is_none() {
+        let is_in_doubt = self.jobs.progress.is_in_doubt.load(Ordering::Relaxed);
+        if is_in_doubt || self.status.borrow().leader.is_none() {
             return;
         }
         while let Some(batch) = self.proposals.next() {
-            self.send(&Msg::Request(integer(batch.id().number), batch));
+            self.propose(batch);
         }
         if let Some(number) = self.reads.next() {
             self.send(&Msg::Read(integer(number)));
         }
     }
 
+    fn propose(&mut self, batch: Batch) {
+        self.send(&Msg::Request(integer(batch.id().number), batch));
+    }
+
     fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) {
-        self.proposals.fail(&is_over, error);
+        for withdrawal in self.proposals.fail(&is_over, error) {
+            self.propose(withdrawal);
+        }
         self.reads.fail(&is_over, error);
     }
 
@@ -168,6 +179,7 @@ impl<M: StateMachine> Driver<M> {
     fn tick(&mut self, is_report_due: bool) {
         let now = Instant::now();
         self.fail(|deadline| deadline <= now, &CallError::NotSent);
+        self.reads.fail_ready(now);
         self.limit_backlog();
         let readiness = self.counters.readiness();
         if readiness.has(Unready::Retired) || readiness.has(Unready::LostState) {
@@ -198,7 +210,9 @@ impl<M: StateMachine> Driver<M> {
                 self.limit_backlog();
             }
             Turn::Message(Msg::Readable(number, ())) => {
-                self.jobs.send(Job::Read(self.reads.finish(natural(number))));
+                if let Some(reads) = self.reads.finish(natural(number)) {
+                    self.jobs.send(Job::Read(reads));
+                }
             }
             Turn::Message(Msg::Membership(..)) => self.request_report(),
             Turn::Message(Msg::Report(report)) => self.on_report(&report),
@@ -212,7 +226,6 @@ impl<M: StateMachine> Driver<M> {
     /// Updates the proposals, the reads, the directory and the status from a report of the node.
     fn on_report(&mut self, report: &Report) {
         self.is_report_pending = false;
-        self.proposals.resume(natural(report.proposed));
         self.reads.resume(natural(report.read));
         if self.proposals.commit(natural(report.settled)) {
             self.jobs.send(Job::Committed(natural(report.settled)));
@@ -222,7 +235,7 @@ impl<M: StateMachine> Driver<M> {
         }
         self.update_directory(report);
         let status = Status {
-            applied: self.jobs.progress.index.load(Ordering::Relaxed),
+            applied: *self.jobs.progress.index.borrow(),
             is_removed: self.status.borrow().is_removed,
             ..Status::of(self.at, report, &self.directory)
         };
@@ -230,16 +243,14 @@ impl<M: StateMachine> Driver<M> {
         self.counters.publish(status.metrics());
         let before = self.status.send_replace(status.clone());
         match &status.leader {
-            leader
-                if *leader == before.leader && (leader.is_none() || status.term == before.term) => {
-            }
+            _ if status.has_leader_of(&before) => {}
             Some(leader) => info!("{}: {leader} leads term {}", self.at, status.term),
             None => info!("{}: has no leader", self.at),
         }
     }
 
-    /// Adds the members to the directory, and retires those whose removal is committed.
-    fn update_directory(&self, report: &Report) {
+    /// Adds new and moved members to the directory, and retires those whose removal is committed.
+    fn update_directory(&mut self, report: &Report) {
         for (loc, ()) in &report.members.retired {
             if *loc != self.at {
                 self.directory.retire(loc.name());
@@ -250,7 +261,9 @@ impl<M: StateMachine> Driver<M> {
         // Founders have their addresses in the configuration.
         let named = report.addresses.iter().filter(|(_, address)| !address.is_empty());
         for (loc, address) in named.filter(|(loc, _)| !self.directory.is_retired(**loc)) {
-            if let Err(error) = self.directory.add(loc.name(), address) {
+            // An unchanged roster does not undo a move by `reload`.
+            let is_new = self.addresses.insert(*loc, address.clone()).as_ref() != Some(address);
+            if is_new && let Err(error) = self.directory.add(loc.name(), address) {
                 warn!("{}: cannot reach the member {loc}: {error}", self.at);
             }
         }

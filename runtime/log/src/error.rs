@@ -1,4 +1,4 @@
-//! The errors of calls, of membership changes, and of a whole member.
+//! The errors of calls, of membership changes, of streams, and of a whole member.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use evc_net::{ConfigError, DataError, DirectoryError, RunError};
 use evc_store::StoreError;
+use tokio::task::spawn_blocking;
 
 use crate::files::{damaged, is_damage};
 
@@ -35,6 +36,9 @@ pub enum CallError {
     /// The member has stopped.
     #[error("this member has stopped")]
     Stopped,
+    /// The state machine of this member has not applied the commands before a read in time.
+    #[error("the state machine of this member is too far behind; try another member")]
+    Behind,
 }
 
 /// The error of a membership change or of a leadership transfer.
@@ -80,6 +84,27 @@ pub enum ChangeError {
     /// This member cannot handle the call.
     #[error(transparent)]
     Call(#[from] CallError),
+}
+
+/// The error of a stream of [commands](crate::Log::commands).
+#[derive(Clone, Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum StreamError {
+    /// A snapshot has replaced the next command.
+    #[error(
+        "command {index} is only in a snapshot; read the state, and follow the commands after its \
+         last one"
+    )]
+    Discarded {
+        /// Its index.
+        index: u64,
+    },
+    /// The member has stopped.
+    #[error("this member has stopped")]
+    Stopped,
+    /// The next command cannot be read.
+    #[error(transparent)]
+    Unreadable(#[from] Failure),
 }
 
 /// The reason why a member cannot start, or has stopped by itself.
@@ -164,6 +189,24 @@ pub enum Failure {
          restore a new cluster from that backup"
     )]
     Contradicted,
+    /// Another member has applied other commands, and no majority has confirmed those of this one.
+    #[error(
+        "this member has applied other commands than `{peer}`, and no majority confirms its own, \
+         so some member has lost data. Keep a copy of this member's folder. If a majority goes on, \
+         remove this member and let it join with an empty folder. Otherwise start one member \
+         alone, make a backup of it, and restore a new cluster from that backup"
+    )]
+    Diverged {
+        /// The other member.
+        peer: String,
+    },
+}
+
+/// Does work that blocks on a thread of its own.
+pub(crate) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
+) -> Result<T, Failure> {
+    spawn_blocking(work).await.map_err(|_| Failure::Panicked)?
 }
 
 impl Failure {

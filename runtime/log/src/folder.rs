@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `member.json` | its identity |
 //! | `snapshot`, `batches-*` | its archive |
+//! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
 //! | `node` | the data folder of its node |
 
 use std::fs::File;
@@ -17,7 +18,7 @@ use evc_net::handshake::MessageId;
 use evc_store::Note;
 use tracing::warn;
 
-use crate::archive::snapshot_path;
+use crate::catalog::snapshot_path;
 use crate::error::Failure;
 use crate::files::{self, damaged};
 use crate::identity::{self, FORMAT, Identity, founding_hash};

@@ -56,18 +56,23 @@
 //!
 //! # Reading order
 //!
-//! 1. `log` and `members` are the interface.
-//! 2. `open` starts a member. It uses `folder`, `recovery` and the `released` protocols.
+//! 1. `log`, `members` and `streams` are the interface.
+//! 2. `open` starts a member. It uses `folder`, `recovery`, `repair` and the `released` protocols.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
 //!    outputs.
 //! 4. The `applier` is the thread that owns the state machine and the `archive`.
 //! 5. `snapshot`, `segment`, `batch` and `command` are the formats of the archive's files, and
-//!    `transfer` copies these files between members.
+//!    `transfer` copies the files of a `catalog` between members.
+//! 6. Two tasks look for silent faults: `scrub` reads the files, and `audit` compares the hash
+//!    `chain` of the batches with those of the peers.
 
 mod applier;
 mod archive;
+mod audit;
 mod batch;
 mod calls;
+mod catalog;
+mod chain;
 mod command;
 mod driver;
 mod error;
@@ -85,16 +90,20 @@ mod raft;
 mod reads;
 mod recovery;
 mod released;
+mod repair;
+mod scrub;
 mod segment;
 mod settings;
 mod snapshot;
 mod status;
+mod streams;
 mod transfer;
 
-pub use error::{CallError, ChangeError, Failure};
+pub use error::{CallError, ChangeError, Failure, StreamError};
 pub use evc_net::{Config, ConfigError};
 pub use log::Log;
 pub use machine::{StateMachine, WriteTo};
 pub use settings::{COMMAND_BYTES_MAX, Settings, Start};
 pub use snapshot::write_backup;
 pub use status::{Member, Status};
+pub use streams::{Commands, Leaders};

@@ -1,20 +1,21 @@
 //! The handle of a running member.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use evc_net::bulk::Dialer;
 use evc_net::config::Place;
+use evc_net::directory::INCARNATION;
 use evc_net::{Certificates, Config, ConfigError, Directory, Stopper};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
-use tokio::task::spawn_blocking;
+use tracing::warn;
 
 use crate::applier::Job;
 use crate::calls::{Limits, PendingRead, Waiter};
 use crate::command::encode;
 use crate::driver::Call;
-use crate::error::{CallError, Failure};
+use crate::error::{CallError, Failure, blocking};
 use crate::machine::StateMachine;
 use crate::proposals::Proposal;
 use crate::protocol::application;
@@ -32,6 +33,8 @@ pub(crate) struct Shared<M: StateMachine> {
     /// The name of the member's host, and the member's own location.
     pub host: String,
     pub at: Loc,
+    /// The last configuration of its node.
+    pub config: Mutex<Config>,
     pub limits: Limits,
     pub calls: mpsc::UnboundedSender<Call<M>>,
     pub status: watch::Receiver<Status>,
@@ -156,18 +159,37 @@ impl<M: StateMachine> Log<M> {
             (header, state) = current_state().await.map_err(stopped)?;
         }
         let write = move || snapshot::replace(&path, header, state).map(|()| header.index);
-        spawn_blocking(write).await.map_err(|_| Failure::Panicked)?
+        blocking(write).await
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again. Services
-    /// call this at SIGHUP. It does not change the membership.
+    /// call this at SIGHUP. It does not change the membership. A member that has joined moves with
+    /// its host, but only until the next start; [`add`](Self::add) records the move for good.
     ///
     /// # Errors
     /// If the configuration lacks this member, or the certificates cannot be used. The old ones
     /// stay in use then.
     pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
-        self.0.directory.change(&for_node(config, &self.0.host, self.0.at)?);
+        let new = for_node(config, &self.0.host, self.0.at)?;
+        self.0.directory.change(&new);
+        let mut old = self.0.config.lock().unwrap_or_else(PoisonError::into_inner);
+        self.move_with_hosts(&old, &new);
+        *old = new;
         self.0.certificates.reload().into_iter().next().map_or(Ok(()), Err)
+    }
+
+    /// Gives each member that has joined the address of its host, if that has changed. An unchanged
+    /// one may be that of an earlier member with this host name.
+    fn move_with_hosts(&self, old: &Config, new: &Config) {
+        for member in self.status().members {
+            let Some((host, _)) = member.name.split_once(INCARNATION) else { continue };
+            let [before, now] = [old, new].map(|it| it.place(Loc::new(host)).map(|it| &it.address));
+            if let Some(address) = now.filter(|_| now != before)
+                && let Err(error) = self.0.directory.add(&member.name, address)
+            {
+                warn!("{}: cannot move the member {}: {error}", self.0.at, member.name);
+            }
+        }
     }
 
     /// Waits until the member has stopped, and has released its folder and its address.

@@ -40,7 +40,7 @@ fn resolve<'s>(status: &'s Status, name: &str) -> Result<&'s Member, ChangeError
 impl<M: StateMachine> Log<M> {
     /// Adds a server that was started with [`Start::Join`](crate::Start::Join) under this name and
     /// at this address. It is a learner until it has caught up. Once it votes, returns its full
-    /// name, such as `s3+7f3a09c2`.
+    /// name, such as `s3+7f3a09c2`. If the server has joined already, this records its new address.
     ///
     /// # Errors
     /// If it does not vote in time. The call can be repeated.
@@ -63,9 +63,11 @@ impl<M: StateMachine> Log<M> {
         if self.status().retired.contains(&name) {
             return Err(DirectoryError::Retired(loc).into());
         }
-        let votes = |status: &Status| status.member(&name).is_some_and(|member| member.votes);
+        let is_added = |member: &Member| member.roster_address == address;
+        let votes =
+            |status: &Status| status.member(&name).is_some_and(|it| is_added(it) && it.votes);
         match self.change(Change::Join((loc, address.to_owned())), deadline, votes).await {
-            Err(ChangeError::Unknown) if self.status().member(&name).is_some() => {
+            Err(ChangeError::Unknown) if self.status().member(&name).is_some_and(is_added) => {
                 Err(ChangeError::CatchingUp(name))
             }
             changed => changed.map(|()| name),

@@ -1,5 +1,6 @@
 //! The start of a member: its folder, its node, its applier and its driver.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
@@ -9,14 +10,15 @@ use evc_net::config::file_name;
 use evc_net::{Cluster, Config, Unready};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::JoinSet;
 use tracing::{error, info};
 
 use crate::applier::{Applier, Job};
+use crate::audit::Audit;
 use crate::batch::hash64;
 use crate::calls::{InFlight, Limits};
 use crate::driver::Driver;
-use crate::error::Failure;
+use crate::error::{Failure, blocking};
 use crate::files::damaged;
 use crate::folder::{node_folder, open_identity};
 use crate::identity::{self, FORMAT, Identity};
@@ -26,21 +28,24 @@ use crate::proposals::Proposals;
 use crate::protocol::{self, Messages, application};
 use crate::reads::Reads;
 use crate::recovery::Recovery;
-use crate::released;
+use crate::repair::Repair;
 use crate::settings::{Settings, Start};
 use crate::status::Status;
+use crate::transfer::fetch::Client;
 use crate::transfer::serve::Server;
+use crate::{released, scrub};
 
 impl<M: StateMachine> Log<M> {
     /// Starts the member `name` of a configuration on the current tokio runtime. Its data folder is
     /// `data/name`. Returns when `machine` has been restored from that folder, without waiting for
-    /// other members; calls wait for a majority.
+    /// other members; calls wait for a majority. But if its snapshot or its commands on disk are
+    /// damaged, it first fetches those of another member.
     ///
     /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS.
     ///
     /// # Errors
     /// If the configuration or the address cannot be used, a file of the folder is damaged or
-    /// missing, or `machine` has commands that the folder lacks.
+    /// missing and cannot be repaired, or `machine` has commands that the folder lacks.
     pub async fn open(
         config: &Config,
         name: &str,
@@ -95,7 +100,7 @@ impl<M: StateMachine> Log<M> {
         if identity.is_founder() {
             directory.found(identity.founding);
         }
-        let mut recovery = Recovery::of(cluster.restored());
+        let mut recovery = Recovery::of(cluster.restored(), at);
         let Application { mut companion, dialer, incoming } = cluster.application(application());
         recovery.take_batches(&mut companion).await;
         if !identity.is_founder() && identity.cluster == 0 {
@@ -107,8 +112,30 @@ impl<M: StateMachine> Log<M> {
             info!("{at}: waits until a member adds `{name}`");
         }
 
+        let (shutdown_sender, shutdown) = watch::channel(());
+        let client = |peer: &Loc| {
+            let address = directory.address(*peer)?;
+            Some(Client {
+                dialer: dialer.clone(),
+                peer: *peer,
+                address,
+                shutdown: shutdown.clone(),
+            })
+        };
+        let repair = Repair {
+            at,
+            folder: folder.clone(),
+            synced: recovery.synced(),
+            peers: recovery.peers.iter().filter_map(client).collect(),
+            patience: settings.call_timeout,
+        };
+        let can_repair = identity.cluster != 0 && !repair.peers.is_empty();
+        let own_number = companion.has_run().then_some(recovery.own_number);
         let in_flight = InFlight::new();
-        let opened = {
+        let opened = async {
+            if can_repair {
+                repair.run().await?;
+            }
             let folder = folder.clone();
             let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
@@ -124,7 +151,7 @@ impl<M: StateMachine> Log<M> {
             };
             blocking(open).await
         };
-        let (applier, jobs, identity) = match opened {
+        let (applier, jobs, identity) = match opened.await {
             Ok(opened) => opened,
             Err(failure) => {
                 // The caller may try again at once, for example with another state machine.
@@ -132,6 +159,7 @@ impl<M: StateMachine> Log<M> {
                 return Err(failure);
             }
         };
+        let chain = applier.chain();
         let (report_end, applier_end) = oneshot::channel();
         let thread = std::thread::Builder::new().name("state machine".to_owned());
         // The send fails only if the runtime has shut down.
@@ -140,19 +168,39 @@ impl<M: StateMachine> Log<M> {
 
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
-        let (shutdown_sender, shutdown) = watch::channel(());
         let (calls, called) = mpsc::unbounded_channel();
-        let applied = jobs.progress.index.load(Ordering::Relaxed);
+        let applied = *jobs.progress.index.borrow();
         let status = watch::Sender::new(Status {
             name: identity.name.clone(),
             applied,
             ..Status::default()
         });
         let identity = Mutex::new(identity);
-        let server = Server { folder, identity, directory: directory.clone(), jobs: jobs.clone() };
+        let server = Server {
+            folder,
+            identity,
+            directory: directory.clone(),
+            jobs: jobs.clone(),
+            chain: chain.clone(),
+            status: status.subscribe(),
+            suspicion: Arc::default(),
+        };
+        let scrubbing =
+            scrub::run(at, jobs.clone(), settings.scrub_interval, Arc::clone(&server.suspicion));
+        let audit = Audit {
+            at,
+            chain,
+            jobs: jobs.clone(),
+            status: status.subscribe(),
+            directory: directory.clone(),
+            dialer: dialer.clone(),
+            shutdown: shutdown.clone(),
+            patience: settings.call_timeout,
+        };
         let shared = Shared {
             host: name.to_owned(),
             at,
+            config: Mutex::new(config.clone()),
             limits: Limits::new(settings),
             calls,
             status: status.subscribe(),
@@ -169,9 +217,10 @@ impl<M: StateMachine> Log<M> {
             node: companion,
             counters,
             directory,
+            addresses: BTreeMap::new(),
             dialer,
             jobs: jobs.clone(),
-            proposals: Proposals::new(hash64(at.name().as_bytes()), in_flight),
+            proposals: Proposals::new(hash64(at.name().as_bytes()), in_flight, own_number),
             reads: Reads::new(),
             status,
             shutdown: shutdown.clone(),
@@ -188,6 +237,11 @@ impl<M: StateMachine> Log<M> {
         let end = Arc::clone(&shared.end);
         tokio::spawn(async move {
             let serving = tokio::spawn(serving);
+            let scrubbing = tokio::spawn(scrubbing);
+            let auditing = {
+                let stopper = stopper.clone();
+                tokio::spawn(async move { audit.run().await.inspect_err(|_| stopper.stop()) })
+            };
             let founding = {
                 let stopper = stopper.clone();
                 tokio::spawn(async move {
@@ -200,14 +254,17 @@ impl<M: StateMachine> Log<M> {
                 let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
                 founding.abort();
-                // Wait for the aborted task, because it holds the lock on the folder. An abort is
+                auditing.abort();
+                // Wait for the aborted tasks, because they hold the lock on the folder. An abort is
                 // not a failure.
                 let founded = founding.await.unwrap_or(Ok(()));
+                let audited = auditing.await.unwrap_or(Ok(()));
                 serving.abort();
+                scrubbing.abort();
                 drop(shutdown_sender);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
                 jobs.send(Job::Stop);
-                driven.and(founded).and(ended.map_err(Failure::from))
+                driven.and(founded).and(audited).and(ended.map_err(Failure::from))
             };
             let applier = async {
                 let ended = applier_end.await.unwrap_or(Err(Failure::Panicked));
@@ -220,10 +277,4 @@ impl<M: StateMachine> Log<M> {
         });
         Ok(Self(Arc::new(shared)))
     }
-}
-
-async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
-) -> Result<T, Failure> {
-    spawn_blocking(work).await.map_err(|_| Failure::Panicked)?
 }

@@ -2,6 +2,13 @@
 //!
 //! Only a few batches of a member are in flight at a time, and further calls queue up for the next
 //! batch. So batches grow with the load, and an idle member sends a command at once.
+//!
+//! The log has one batch for each number of a member, without gaps. An empty batch takes a number
+//! that must not have commands any more: its callers have timed out, or the member may have used
+//! it before a restart. Either batch with that number may win, so no caller waits for it.
+
+#[cfg(test)]
+mod tests;
 
 use std::collections::VecDeque;
 
@@ -11,7 +18,8 @@ use crate::batch::{BATCH_BYTES, Batch, BatchId};
 use crate::calls::{InFlight, Waiter};
 use crate::error::CallError;
 
-/// How many batches of a member may be proposed but not committed.
+/// How many batches of a member may be proposed but not committed. A later release must not lower
+/// this number, because a member relies on it after a restart.
 const WINDOW: u64 = 2;
 
 /// An encoded command with its caller.
@@ -20,42 +28,67 @@ pub(crate) struct Proposal<R> {
     pub waiter: Waiter<R>,
 }
 
+/// A proposed batch with commands.
+struct Pending {
+    number: u64,
+    /// The deadline of its last caller.
+    deadline: Instant,
+}
+
 /// The proposals of a member that are not committed.
 pub(crate) struct Proposals<R> {
     /// The hash of the member's name.
     pub proposer: u64,
     queue: VecDeque<Proposal<R>>,
+    pending: VecDeque<Pending>,
     pub in_flight: InFlight<R>,
     /// The numbers of its last proposed batch, and of its last committed one.
     proposed: u64,
     committed: u64,
+    /// The last number that it may have used before its restart.
+    fence: u64,
 }
 
 impl<R> Proposals<R> {
-    pub fn new(proposer: u64, in_flight: InFlight<R>) -> Self {
-        Self { proposer, queue: VecDeque::new(), in_flight, proposed: 0, committed: 0 }
+    /// The proposals of a member. If it has run before, `logged` is the last of its numbers in its
+    /// node's log. That log has all batches that the member knew to be committed.
+    pub fn new(proposer: u64, in_flight: InFlight<R>, logged: Option<u64>) -> Self {
+        Self {
+            proposer,
+            queue: VecDeque::new(),
+            pending: VecDeque::new(),
+            in_flight,
+            proposed: 0,
+            committed: 0,
+            fence: logged.map_or(0, |logged| logged + WINDOW),
+        }
     }
 
     pub fn push(&mut self, proposal: Proposal<R>) {
         self.queue.push_back(proposal);
     }
 
-    /// Continues the numbering after the batches that the node proposed before a restart.
-    pub fn resume(&mut self, proposed: u64) {
-        self.proposed = self.proposed.max(proposed);
-    }
-
     /// Records that the batches up to `number` are committed. Returns whether that is new.
     pub fn commit(&mut self, number: u64) -> bool {
         let is_new = number > self.committed;
         self.committed = self.committed.max(number);
+        self.proposed = self.proposed.max(number);
+        self.pending.retain(|pending| pending.number > number);
         is_new
     }
 
-    /// The next batch, if commands wait and the window has room.
+    fn empty_batch(&self, number: u64) -> Batch {
+        Batch::new(BatchId { proposer: self.proposer, number }, std::iter::empty())
+    }
+
+    /// The next batch, if one is due and the window has room.
     pub fn next(&mut self) -> Option<Batch> {
-        if self.queue.is_empty() || self.proposed >= self.committed + WINDOW {
+        if self.proposed >= self.committed + WINDOW {
             return None;
+        }
+        if self.proposed < self.fence {
+            self.proposed += 1;
+            return Some(self.empty_batch(self.proposed));
         }
         let mut bytes = 0;
         let has_room = |proposal: &&Proposal<R>| {
@@ -64,20 +97,27 @@ impl<R> Proposals<R> {
             before < BATCH_BYTES
         };
         let count = self.queue.iter().take_while(has_room).count();
+        let deadline = self.queue.iter().take(count).map(|it| it.waiter.permit.deadline).max()?;
         self.proposed += 1;
         let id = BatchId { proposer: self.proposer, number: self.proposed };
         let batch = Batch::new(id, self.queue.iter().take(count).map(|it| &it.command[..]));
         self.in_flight.insert(id.number, self.queue.drain(..count).map(|it| it.waiter));
+        self.pending.push_back(Pending { number: id.number, deadline });
         Some(batch)
     }
 
     /// Fails the calls whose deadline satisfies `is_over`. Unsent calls get `error`, and sent ones
-    /// get `Unknown`.
-    pub fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) {
+    /// get `Unknown`. Returns the empty batches that withdraw those without a caller.
+    pub fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) -> Vec<Batch> {
         while let Some(proposal) = self.queue.pop_front_if(|it| is_over(it.waiter.permit.deadline))
         {
             proposal.waiter.answer(Err(error.clone()));
         }
         self.in_flight.abandon(|_, deadline| is_over(deadline));
+        let mut withdrawals = Vec::new();
+        while let Some(pending) = self.pending.pop_front_if(|it| is_over(it.deadline)) {
+            withdrawals.push(self.empty_batch(pending.number));
+        }
+        withdrawals
     }
 }

@@ -19,6 +19,10 @@ pub(crate) type FetchRequest = raft::Snapshot<()>;
 /// replays its events with this parameter.
 pub(crate) const MESSAGE_BYTES: i64 = 1 << 20;
 
+/// How many AppendEntries messages may be on their way to one peer. Like [`MESSAGE_BYTES`], it must
+/// not change.
+const MESSAGES_IN_FLIGHT: i64 = 8;
+
 /// The approximate memory overhead of an entry, besides the bytes of its batch.
 pub(crate) const ENTRY_BYTES: i64 = 128;
 
@@ -45,7 +49,7 @@ pub(crate) fn constant<A: Datum, B: Clone + Send + Sync + 'static>(result: B) ->
 /// The process of a member in a generated module. The settings affect only when actions happen. The
 /// node's log records the actions, so the node can replay its events with any settings.
 macro_rules! process_of {
-    ($module:ident, $identity:expr, $settings:expr) => {{
+    ($module:ident, $identity:expr, $settings:expr $(, $newer:ident: $value:expr)*) => {{
         use evc_runtime::{Bag, Fixed, Function, Loc};
         use $crate::protocol::{ENTRY_BYTES, MESSAGE_BYTES, application, constant, integer};
 
@@ -68,6 +72,7 @@ macro_rules! process_of {
             interval: integer(settings.memory_bytes),
             may_campaign: constant(constant(true)),
             may_fill: constant(true),
+            $($newer: $value,)*
         };
         let process = $module::at(&Fixed::new(params), identity.loc());
         process.expect("no parameter faults").expect("every location has a server")
@@ -77,5 +82,5 @@ pub(crate) use process_of;
 
 /// The process of a member.
 pub(crate) fn process(identity: &Identity, settings: &Settings) -> Node {
-    process_of!(raft, identity, settings)
+    process_of!(raft, identity, settings, window: MESSAGES_IN_FLIGHT, defers: true)
 }

@@ -1,8 +1,10 @@
 //! The reads of a member. One round of the protocol serves all reads that began before it.
 
+use std::collections::VecDeque;
+
 use tokio::time::Instant;
 
-use crate::calls::PendingRead;
+use crate::calls::{PendingRead, ReadyReads};
 use crate::error::CallError;
 
 /// The reads that wait for the protocol.
@@ -15,11 +17,19 @@ pub(crate) struct Reads<M> {
     was_open_before: bool,
     /// The reads for the next round.
     queue: Vec<PendingRead<M>>,
+    /// The reads of earlier rounds that may still wait for the applier, from the oldest.
+    ready: VecDeque<ReadyReads<M>>,
 }
 
 impl<M> Reads<M> {
     pub fn new() -> Self {
-        Self { number: 0, open: Vec::new(), was_open_before: false, queue: Vec::new() }
+        Self {
+            number: 0,
+            open: Vec::new(),
+            was_open_before: false,
+            queue: Vec::new(),
+            ready: VecDeque::new(),
+        }
     }
 
     pub fn push(&mut self, read: PendingRead<M>) {
@@ -49,12 +59,22 @@ impl<M> Reads<M> {
         (was_open && !self.open.is_empty()).then_some(self.number)
     }
 
-    /// Takes the reads of a round that has succeeded.
-    pub fn finish(&mut self, number: u64) -> Vec<PendingRead<M>> {
-        if number == self.number { std::mem::take(&mut self.open) } else { Vec::new() }
+    /// Returns the reads of a round that has succeeded, unless it is an old one.
+    pub fn finish(&mut self, number: u64) -> Option<ReadyReads<M>> {
+        while self.ready.pop_front_if(|reads| reads.is_empty()).is_some() {}
+        let reads =
+            (number == self.number).then(|| ReadyReads::new(std::mem::take(&mut self.open)))?;
+        self.ready.push_back(reads.clone());
+        Some(reads)
     }
 
-    /// Fails the reads whose deadline satisfies `is_over`.
+    /// Fails the reads that wait for the applier beyond their deadlines.
+    pub fn fail_ready(&self, now: Instant) {
+        let late = self.ready.iter().flat_map(|reads| reads.take(|deadline| deadline <= now));
+        late.for_each(|read| read.answer(Err(CallError::Behind)));
+    }
+
+    /// Fails the reads that wait for the protocol, if their deadline satisfies `is_over`.
     pub fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) {
         for reads in [&mut self.open, &mut self.queue] {
             let over = reads.extract_if(.., |read| is_over(read.permit.deadline));

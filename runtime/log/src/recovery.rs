@@ -1,7 +1,10 @@
 //! The state that a member's node has recovered from its folder. The archive has to match it.
 
+use std::collections::BTreeSet;
+
 use evc_net::Companion;
 use evc_net::companion::Turn;
+use evc_runtime::{Loc, Sum};
 
 use crate::batch::Batch;
 use crate::protocol::{Messages, Msg, Node, natural};
@@ -12,18 +15,40 @@ pub(crate) struct Recovery {
     pub position: u64,
     /// Whether its term is above 0.
     pub has_term: bool,
-    /// The batches that it has applied since its last stored state, with their positions.
+    /// The batches that it has applied since its last stored state, with their positions. After a
+    /// restart, a node applies its last batches again, so positions may repeat.
     pub batches: Vec<(u64, Batch)>,
+    /// The batches in its log after `position`. A crash may have lost the commits of some.
+    pub uncommitted: Vec<Batch>,
+    /// The number of the last batch of its own in its log or its state machine.
+    pub own_number: u64,
+    /// The other members.
+    pub peers: Vec<Loc>,
 }
 
 impl Recovery {
-    /// The progress of a process, without its batches.
-    pub fn of(process: &Node) -> Self {
+    /// The progress of the process at a location, without its applied batches.
+    pub fn of(process: &Node, at: Loc) -> Self {
         let server = process.state_of_server();
+        let machine = &server.machine;
+        let mut own_number = machine.numbers.get(&at).map_or(0, |number| natural(*number));
+        let mut uncommitted = Vec::new();
+        for (_, entry) in server.log.entries.iter().filter(|(index, _)| **index > machine.index) {
+            if let Sum::Inl(proposal) = &entry.content {
+                uncommitted.push(proposal.cmd.clone());
+                if proposal.origin == at {
+                    own_number = natural(proposal.number);
+                }
+            }
+        }
+        let members = machine.members.addresses.iter().map(|(loc, _)| *loc);
         Self {
-            position: natural(server.machine.count),
+            position: natural(machine.count),
             has_term: server.term > 0,
             batches: Vec::new(),
+            uncommitted,
+            own_number,
+            peers: members.filter(|loc| *loc != at).collect(),
         }
     }
 
@@ -41,8 +66,8 @@ impl Recovery {
     /// batches. It cannot replay those before its last stored state, or before a snapshot that it
     /// has installed since.
     pub fn synced(&self) -> u64 {
-        let newest_first = self.batches.iter().rev().zip((1..=self.position).rev());
-        let repeated = newest_first.take_while(|((found, _), expected)| found == expected);
-        self.position - repeated.count() as u64
+        let replayed: BTreeSet<u64> = self.batches.iter().map(|(position, _)| *position).collect();
+        let last = replayed.last().map_or(self.position, |last| self.position.max(*last));
+        (1..=last).rev().find(|position| !replayed.contains(position)).unwrap_or(0)
     }
 }

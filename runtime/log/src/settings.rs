@@ -30,7 +30,8 @@ pub struct Settings {
     /// The time between two heartbeats of a leader: 50 ms.
     pub heartbeat: Duration,
     /// The minimum election timeout: 300 ms. A member without a leader waits between one and two
-    /// times as long before it starts an election.
+    /// times as long before it starts an election. After elections that have led to no commit, it
+    /// waits three and then nine times as long.
     pub election_timeout: Duration,
     /// How long a call waits for its result: 10 s.
     pub call_timeout: Duration,
@@ -43,6 +44,9 @@ pub struct Settings {
     /// The threshold for snapshots: 64 MiB. The member writes a snapshot when the commands since
     /// the last snapshot are longer than both this threshold and that snapshot.
     pub snapshot_bytes: u64,
+    /// The time after which the member reads its snapshot and its commands on disk again, and
+    /// replaces damaged files: one hour.
+    pub scrub_interval: Duration,
     /// The address at which the member listens, if it is not the one in the configuration.
     pub listen: Option<String>,
     /// The address of its pages `/metrics`, `/health` and `/ready`.
@@ -59,6 +63,7 @@ impl Default for Settings {
             call_bytes_max: 32 << 20,
             memory_bytes: 4 << 20,
             snapshot_bytes: 64 << 20,
+            scrub_interval: Duration::from_secs(3600),
             listen: None,
             metrics: None,
         }
@@ -77,6 +82,10 @@ impl Settings {
         require(
             self.election_timeout / 2 >= self.heartbeat,
             "`election_timeout` must be at least twice `heartbeat`",
+        )?;
+        require(
+            (Duration::from_millis(1)..=1000 * HOUR).contains(&self.scrub_interval),
+            "`scrub_interval` must be from 1 ms to 1,000 hours",
         )?;
         require(is_limit(self.calls_max), "`calls_max` must be from 1 to `u32::MAX`")?;
         require(is_limit(self.call_bytes_max), "`call_bytes_max` must be from 1 to `u32::MAX`")?;

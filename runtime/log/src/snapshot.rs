@@ -13,20 +13,25 @@
 //! A chunk is a [record](crate::segment) whose key is the sum of the random number and its offset
 //! in the file. So each chunk can be checked on its own, and a transfer resumes after the last
 //! valid one.
+//!
+//! The *trailer* after the last chunk is one more such record. It has the origin and the hash of
+//! the [chain](crate::chain) at the snapshot's position. Backups lack it, and version 0.1.0 ignores
+//! it.
 
 #[cfg(test)]
 mod tests;
 
 use std::fs::File;
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use evc_net::handshake::MessageId;
 use serde::{Deserialize, Serialize};
 
+use crate::chain::Checkpoint;
 use crate::error::Failure;
-use crate::files::{self, damaged};
+use crate::files::{self, damaged, is_damage};
 use crate::machine::WriteTo;
 use crate::segment::{read_record, write_record};
 
@@ -34,6 +39,9 @@ const MAGIC: [u8; 8] = *b"evcsnap\x01";
 
 /// The length of the header, which is the offset of the first chunk.
 pub(crate) const HEADER_BYTES: u64 = 36;
+
+/// The length of the trailer's record.
+const TRAILER_BYTES: u64 = 24;
 
 const CHUNK_BYTES: usize = 1 << 20;
 
@@ -103,11 +111,38 @@ impl Cursor {
     }
 
     /// Writes the chunk at the cursor, and advances the cursor.
-    pub fn write(&mut self, file: &mut File, chunk: &[u8]) -> io::Result<()> {
+    pub fn write(&mut self, out: &mut impl Write, chunk: &[u8]) -> io::Result<()> {
+        self.offset += write_record(out, self.key(), chunk)?;
+        Ok(())
+    }
+
+    /// Does the same for a file, which it syncs from time to time.
+    pub fn store(&mut self, file: &mut File, chunk: &[u8]) -> io::Result<()> {
         let before = self.offset;
-        self.offset += write_record(file, self.key(), chunk)?;
-        let is_due = chunk.is_empty() || before / SYNC_BYTES != self.offset / SYNC_BYTES;
-        if is_due { file.sync_all() } else { Ok(()) }
+        self.write(file, chunk)?;
+        if before / SYNC_BYTES == self.offset / SYNC_BYTES { Ok(()) } else { file.sync_all() }
+    }
+
+    /// Reads the trailer at the cursor, if there is an intact one.
+    pub fn read_trailer(mut self, input: &mut impl Read) -> io::Result<Option<Checkpoint>> {
+        let mut content = Vec::new();
+        match self.read(input, &mut content) {
+            Err(error) if is_damage(&error) => return Ok(None),
+            read => read?,
+        }
+        let [origin, hash] = *content.as_chunks().0 else { return Ok(None) };
+        let [origin, hash] = [origin, hash].map(u64::from_be_bytes);
+        Ok(Some(Checkpoint { origin, position: self.header.position, hash }))
+    }
+
+    /// Writes the trailer at the cursor, if there is a checkpoint.
+    pub fn write_trailer(
+        &mut self,
+        out: &mut impl Write,
+        checkpoint: Option<Checkpoint>,
+    ) -> io::Result<()> {
+        let Some(Checkpoint { origin, hash, .. }) = checkpoint else { return Ok(()) };
+        self.write(out, [origin, hash].map(u64::to_be_bytes).as_flattened())
     }
 }
 
@@ -131,8 +166,26 @@ impl Reader {
         io::copy(self, &mut io::sink()).map(drop)
     }
 
-    pub fn into_file(self) -> File {
-        self.input.into_inner()
+    /// The checkpoint in the trailer, or else the origin of a new chain.
+    pub fn into_checkpoint(mut self) -> io::Result<Checkpoint> {
+        let length = self.input.seek(SeekFrom::End(0))?;
+        let offset = self.input.seek(SeekFrom::Start(length.saturating_sub(TRAILER_BYTES)))?;
+        let trailer = Cursor { offset, ..self.cursor }.read_trailer(&mut self.input)?;
+        Ok(trailer.unwrap_or(Checkpoint::origin(self.cursor.header.position)))
+    }
+
+    /// Checks and copies the chunks from a cursor on, and then the trailer.
+    pub fn copy(mut self, mut cursor: Cursor, out: &mut impl Write) -> io::Result<()> {
+        self.input.seek(SeekFrom::Start(cursor.offset))?;
+        let mut chunk = Vec::new();
+        loop {
+            { cursor }.read(&mut self.input, &mut chunk)?;
+            cursor.write(out, &chunk)?;
+            if chunk.is_empty() {
+                let checkpoint = cursor.read_trailer(&mut self.input)?;
+                return cursor.write_trailer(out, checkpoint);
+            }
+        }
     }
 }
 
@@ -170,7 +223,7 @@ impl Write for Writer<'_> {
             return Err(io::Error::other("the member is stopping"));
         }
         if !self.chunk.is_empty() {
-            self.cursor.write(&mut self.file, &self.chunk)?;
+            self.cursor.store(&mut self.file, &self.chunk)?;
             self.chunk.clear();
         }
         Ok(())
@@ -181,6 +234,7 @@ impl Write for Writer<'_> {
 pub(crate) fn write(
     path: &Path,
     header: Header,
+    checkpoint: Option<Checkpoint>,
     state: impl WriteTo,
     is_cancelled: &AtomicBool,
 ) -> io::Result<u64> {
@@ -192,6 +246,8 @@ pub(crate) fn write(
         state.write_to(&mut out)?;
         out.flush()?;
         out.cursor.write(&mut out.file, &[])?;
+        out.cursor.write_trailer(&mut out.file, checkpoint)?;
+        out.file.sync_all()?;
         Ok(out.cursor.offset)
     };
     write().or_else(|error| files::remove(path).and(Err(error)))
@@ -200,7 +256,7 @@ pub(crate) fn write(
 /// Replaces a file by a snapshot, atomically.
 pub(crate) fn replace(path: &Path, header: Header, state: impl WriteTo) -> Result<(), Failure> {
     let temporary = files::temporary(path);
-    let written = write(&temporary, header, state, &AtomicBool::new(false));
+    let written = write(&temporary, header, None, state, &AtomicBool::new(false));
     written.and_then(|_| files::rename(&temporary, path)).map_err(Failure::of_file(path))
 }
 

@@ -26,6 +26,8 @@ pub struct Status {
     pub retired: Vec<String>,
     /// Whether the cluster has removed this member, or knows that it has lost data.
     pub is_removed: bool,
+    /// The commit index of its node.
+    pub(crate) commit: u64,
 }
 
 /// A member of a cluster.
@@ -40,6 +42,8 @@ pub struct Member {
     pub votes: bool,
     /// How many entries of the leader's log it lacks. Only the leader knows that.
     pub lag: Option<u64>,
+    /// Its address in the committed roster, which is empty for a founder.
+    pub(crate) roster_address: String,
 }
 
 impl Status {
@@ -49,7 +53,7 @@ impl Status {
             Sum::Inl(leader) => Some(leader),
             Sum::Inr(()) => None,
         };
-        let member = |(loc, _): (&Loc, _)| {
+        let member = |(loc, roster_address): (&Loc, &String)| {
             let own = (leader == Some(at) && *loc == at).then_some(&report.last);
             let matched = report.matched.get(loc).or(own);
             Member {
@@ -57,11 +61,13 @@ impl Status {
                 address: directory.address(*loc),
                 votes: report.members.voters.contains_key(loc),
                 lag: matched.map(|matched| natural(report.last).saturating_sub(natural(*matched))),
+                roster_address: roster_address.clone(),
             }
         };
         Self {
             name: at.name().to_owned(),
             term: natural(report.term),
+            commit: natural(report.commit),
             leader: leader.map(|leader| leader.name().to_owned()),
             members: report.members.addresses.iter().map(member).collect(),
             retired: report.members.retired.iter().map(|(loc, ())| loc.to_string()).collect(),
@@ -72,6 +78,11 @@ impl Status {
     /// Whether this member leads.
     pub fn is_leader(&self) -> bool {
         self.leader.as_ref() == Some(&self.name)
+    }
+
+    /// Whether it has the same leader in the same term as another status, or both have none.
+    pub(crate) fn has_leader_of(&self, other: &Self) -> bool {
+        self.leader == other.leader && (self.leader.is_none() || self.term == other.term)
     }
 
     /// The member with exactly this name.

@@ -38,6 +38,17 @@ pub(crate) enum Request {
     /// Asks for the data after a position. The response is a [`FetchResponse`]. `resume` is the end
     /// of a partly fetched snapshot.
     Fetch { after: u64, resume: Option<Cursor> },
+    /// Asks for the checkpoint of the hash chain at a position, or at its end if that comes first.
+    /// The response is `None` if the position is too old.
+    Checkpoint { position: u64, sender: Option<Whereabouts> },
+}
+
+/// The address of a member in its roster at a commit index. A peer that has missed the member's
+/// move needs it: its answers would go to the old address, so it might never get that roster.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Whereabouts {
+    pub address: String,
+    pub commit: u64,
 }
 
 /// The response to a fetch. It announces the data that follow.

@@ -2,12 +2,14 @@
 
 use std::fs;
 use std::path::Path;
+use std::sync::atomic::AtomicBool;
 
-use super::{Archive, incoming_path, snapshot_path};
+use super::Archive;
 use crate::batch::{Batch, BatchId};
+use crate::catalog::{incoming_path, snapshot_path};
 use crate::error::Failure;
 use crate::segment;
-use crate::snapshot::{Header, replace};
+use crate::snapshot::{self, Header, replace};
 
 /// The length of the record of each batch here.
 const RECORD_BYTES: usize = 8 + 16 + 4 + 2;
@@ -113,6 +115,51 @@ fn the_segments_since_the_snapshot_before_the_last_stay() {
     install_snapshot(&mut archive, 9);
     assert_eq!(segment::list(folder.path()).unwrap(), [7, 10, 13]);
     assert_eq!(open(folder.path()).unwrap().1, [12, 13, 14]);
+}
+
+#[test]
+fn a_check_finds_damage_in_each_file_and_the_next_snapshot_replaces_them() {
+    let running = AtomicBool::new(false);
+    for (name, later) in
+        ["snapshot", "batches-00000000000000000001", "batches-00000000000000000007"]
+            .into_iter()
+            .flat_map(|name| [(name, 0), (name, 2)])
+    {
+        let folder = tempfile::tempdir().unwrap();
+        let mut archive = fill(folder.path(), 8);
+        install_snapshot(&mut archive, 8);
+        archive.catalog().check(&running).unwrap();
+        let path = folder.path().join(name);
+        let intact = fs::read(&path).unwrap();
+        for length in 0..intact.len() {
+            fs::write(&path, &intact[..length]).unwrap();
+            let checked = archive.catalog().check(&running);
+            assert!(matches!(checked, Err(Failure::File { path: named, .. }) if named == path));
+        }
+        archive.condemn().unwrap();
+        assert!(archive.is_snapshot_due());
+        (9..9 + later).for_each(|position| archive.append(position, &batch(position)).unwrap());
+        install_snapshot(&mut archive, 8);
+        archive.catalog().check(&running).unwrap();
+        assert!(open_synced(folder.path(), 8 + later).unwrap().1.into_iter().eq(9..9 + later));
+    }
+}
+
+#[test]
+fn the_chain_goes_on_from_the_trailer_of_a_snapshot() {
+    let [folder, other] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let whole = fill(other.path(), 9);
+    let mut archive = fill(folder.path(), 2);
+    let path = incoming_path(folder.path());
+    let header = Header::new(5, 5);
+    snapshot::write(&path, header, whole.chain().at(5), Vec::new(), &AtomicBool::new(false))
+        .unwrap();
+    archive.install_snapshot(&path, header).unwrap();
+    assert_eq!(Some(archive.chain().last()), whole.chain().at(5));
+    assert_eq!(fill(folder.path(), 9).chain().last(), whole.chain().last());
+    // A snapshot without a trailer begins a new chain.
+    install_snapshot(&mut fill(folder.path(), 9), 7);
+    assert_eq!(fill(folder.path(), 9).chain().last().origin, 7);
 }
 
 #[test]

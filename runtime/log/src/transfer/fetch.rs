@@ -9,14 +9,43 @@ use evc_runtime::Loc;
 use tokio::task::spawn_blocking;
 use tracing::info;
 
-use super::{Connection, FetchResponse, Request, Shutdown};
+use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
 use crate::applier::{Job, Jobs};
-use crate::archive::{Catalog, incoming_path};
 use crate::batch::Batch;
+use crate::catalog::{Catalog, incoming_path};
+use crate::chain::Checkpoint;
 use crate::files::{damaged, is_damage};
 use crate::machine::StateMachine;
 use crate::segment::read_record;
-use crate::snapshot::{self, Cursor, SYNC_BYTES};
+use crate::snapshot::{self, Cursor, Header, SYNC_BYTES};
+
+/// An archive that takes fetched data. All methods may block.
+pub(crate) trait Sink: Clone + Send + 'static {
+    /// Waits until all data so far are on disk, and returns the catalog.
+    fn sync(&self) -> io::Result<Catalog>;
+
+    /// Appends batches with their positions.
+    fn append(&self, batches: Vec<(u64, Batch)>) -> io::Result<()>;
+
+    /// Installs the incoming snapshot, which is complete.
+    fn install(&self, header: Header) -> io::Result<()>;
+}
+
+impl<M: StateMachine> Sink for Jobs<M> {
+    fn sync(&self) -> io::Result<Catalog> {
+        Self::sync(self)
+    }
+
+    fn append(&self, batches: Vec<(u64, Batch)>) -> io::Result<()> {
+        self.send(Job::Fetched(batches));
+        Ok(())
+    }
+
+    fn install(&self, header: Header) -> io::Result<()> {
+        self.send(Job::Install(header));
+        Ok(())
+    }
+}
 
 /// A client for the transfer server of a peer.
 pub(crate) struct Client {
@@ -43,19 +72,28 @@ impl Client {
         .await
     }
 
+    /// The checkpoint of the peer's chain at a position, or at its end if that comes first.
+    pub async fn checkpoint(
+        &self,
+        position: u64,
+        sender: Option<Whereabouts>,
+    ) -> io::Result<Option<Checkpoint>> {
+        self.with_connection(move |connection| {
+            connection
+                .send(&Request::Checkpoint { position, sender })
+                .and_then(|()| connection.receive())
+        })
+        .await
+    }
+
     /// Extends the archive of the member `at` up to the position `wanted`, or as far as the peer's
     /// archive reaches. Returns the position that is on disk.
-    pub async fn catch_up<M: StateMachine>(
-        &self,
-        at: Loc,
-        jobs: &Jobs<M>,
-        wanted: u64,
-    ) -> io::Result<u64> {
+    pub async fn catch_up(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
         let mut reached = None;
         loop {
-            let queue = jobs.clone();
+            let archive = sink.clone();
             let read_progress = move || {
-                let catalog = queue.sync()?;
+                let catalog = archive.sync()?;
                 let resume = (catalog.position < wanted).then(|| resume_point(&catalog.folder));
                 io::Result::Ok((catalog, resume.transpose()?.flatten()))
             };
@@ -64,13 +102,13 @@ impl Client {
             if position >= wanted || reached.replace(position) == Some(position) {
                 return Ok(position);
             }
-            let jobs = jobs.clone();
+            let sink = sink.clone();
             let peer = self.peer;
             let fetch = move |connection: &mut Connection| {
                 connection.send(&Request::Fetch { after: position, resume })?;
                 match connection.receive()? {
                     FetchResponse::Batches { last } => {
-                        receive_batches(connection, &jobs, position, last)
+                        receive_batches(connection, &sink, position, last)
                     }
                     FetchResponse::Snapshot(cursor) => {
                         let offset = cursor.offset;
@@ -80,8 +118,7 @@ impl Client {
                             info!("{at}: fetches the snapshot of {peer}")
                         }
                         receive_snapshot(connection, &incoming_path(&folder), cursor, resume)?;
-                        jobs.send(Job::Install(cursor.header));
-                        Ok(())
+                        sink.install(cursor.header)
                     }
                 }
             };
@@ -108,9 +145,9 @@ fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
     }
 }
 
-fn receive_batches<M: StateMachine>(
+fn receive_batches(
     connection: &mut Connection,
-    jobs: &Jobs<M>,
+    sink: &impl Sink,
     after: u64,
     last: u64,
 ) -> io::Result<()> {
@@ -130,10 +167,10 @@ fn receive_batches<M: StateMachine>(
         let received = receive();
         // Keep these batches even if the connection broke, so that the next transfer resumes after
         // them.
-        jobs.send(Job::Fetched(batches));
+        sink.append(batches)?;
         received?;
         // Waiting for the applier bounds the memory of queued batches.
-        jobs.sync()?;
+        sink.sync()?;
     }
     Ok(())
 }
@@ -159,9 +196,11 @@ fn receive_snapshot(
     let mut chunk = Vec::new();
     loop {
         { cursor }.read(connection, &mut chunk)?;
-        cursor.write(&mut file, &chunk)?;
+        cursor.store(&mut file, &chunk)?;
         if chunk.is_empty() {
-            return Ok(());
+            let checkpoint = cursor.read_trailer(connection)?;
+            cursor.write_trailer(&mut file, checkpoint)?;
+            return file.sync_all();
         }
     }
 }

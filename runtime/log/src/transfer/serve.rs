@@ -1,22 +1,27 @@
 //! The server of transfers: it sends a member's archive to its peers.
 
-use std::io::{self, BufReader, BufWriter, Seek, SeekFrom, Write};
+use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_net::Directory;
 use evc_net::bulk::Incoming;
+use evc_runtime::Loc;
+use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
 use tracing::info;
 
-use super::{Connection, FetchResponse, Request, Shutdown};
+use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
 use crate::applier::Jobs;
-use crate::archive::{Catalog, snapshot_path};
+use crate::catalog::{Catalog, snapshot_path};
+use crate::chain::Chain;
 use crate::error::Failure;
+use crate::files::{damaged, is_damage};
 use crate::identity::Identity;
 use crate::machine::StateMachine;
 use crate::segment;
 use crate::snapshot::{self, Cursor};
+use crate::status::Status;
 
 /// How many transfers a member serves at a time. Further ones wait.
 const TRANSFERS_MAX: usize = 8;
@@ -27,6 +32,10 @@ pub(crate) struct Server<M: StateMachine> {
     pub identity: Mutex<Identity>,
     pub directory: Directory,
     pub jobs: Jobs<M>,
+    pub chain: Chain,
+    pub status: watch::Receiver<Status>,
+    /// The signal for the scrubber that a file may be damaged.
+    pub suspicion: Arc<Notify>,
 }
 
 impl<M: StateMachine> Server<M> {
@@ -39,7 +48,7 @@ impl<M: StateMachine> Server<M> {
                 next = incoming.recv(), if transfers.len() < TRANSFERS_MAX => {
                     let Some((peer, stream)) = next else { return };
                     let server = Arc::clone(&self);
-                    let answer = move |connection: &mut Connection| server.answer(connection);
+                    let answer = move |connection: &mut Connection| server.answer(peer, connection);
                     let served = Connection::run(stream, shutdown.clone(), answer);
                     transfers.spawn(async move {
                         if let Err(error) = served.await {
@@ -68,21 +77,42 @@ impl<M: StateMachine> Server<M> {
         Ok(())
     }
 
-    fn answer(&self, connection: &mut Connection) -> io::Result<()> {
+    fn answer(&self, peer: Loc, connection: &mut Connection) -> io::Result<()> {
         match connection.receive()? {
             Request::AssignCluster { cluster } => connection.send(&self.assign_cluster(cluster)?),
             Request::Fetch { after, resume } => {
                 let catalog = self.jobs.sync()?;
                 let start = catalog.segments.iter().rposition(|first| *first - 1 <= after);
-                match start {
+                let sent = match start {
                     _ if after >= catalog.position => {
                         connection.send(&FetchResponse::Batches { last: after })
                     }
                     Some(start) => send_batches(connection, &catalog, start, after),
                     None => send_snapshot(connection, &catalog, resume),
+                };
+                let is_suspect =
+                    |error: &io::Error| is_damage(error) || error.kind() == ErrorKind::NotFound;
+                if sent.as_ref().is_err_and(is_suspect) {
+                    self.suspicion.notify_one();
                 }
+                sent
+            }
+            Request::Checkpoint { position, sender } => {
+                sender.map_or(Ok(()), |sender| self.follow_move(peer, &sender))?;
+                connection.send(&self.chain.at(position.min(self.chain.last().position)))
             }
         }
+    }
+
+    /// Takes the address of a peer, if a roster that this member has not committed has changed it.
+    fn follow_move(&self, peer: Loc, whereabouts: &Whereabouts) -> io::Result<()> {
+        let status = self.status.borrow().clone();
+        let known = status.member(peer.name()).map(|member| &member.roster_address);
+        if whereabouts.commit > status.commit && known.is_some_and(|it| *it != whereabouts.address)
+        {
+            self.directory.add(peer.name(), &whereabouts.address).map_err(io::Error::other)?;
+        }
+        Ok(())
     }
 
     /// Accepts a cluster ID if the member is waiting to join, and returns the member's name. Fails
@@ -111,16 +141,13 @@ fn send_batches(
 ) -> io::Result<()> {
     connection.send(&FetchResponse::Batches { last: catalog.position })?;
     let mut out = BufWriter::with_capacity(1 << 16, connection);
-    for first in catalog.segments.iter().skip(start) {
-        let mut reader = segment::Reader::open(&catalog.folder, *first)?;
-        // The applier may be writing the batch after the last one.
-        while reader.position <= catalog.position
-            && let Some((position, batch)) = reader.next()?
-        {
+    for index in start..catalog.segments.len() {
+        catalog.read_segment(index, |position, batch| {
             if position > after {
                 segment::write_record(&mut out, position, batch.bytes())?;
             }
-        }
+            Ok(())
+        })?;
     }
     out.flush()
 }
@@ -132,10 +159,12 @@ fn send_snapshot(
     resume: Option<Cursor>,
 ) -> io::Result<()> {
     let reader = snapshot::Reader::open(&snapshot_path(&catalog.folder))?;
+    if reader.cursor.header.position < catalog.snapshot_position() {
+        return Err(damaged("the snapshot is outdated"));
+    }
     let cursor = resume.filter(|it| it.header == reader.cursor.header).unwrap_or(reader.cursor);
-    let mut file = reader.into_file();
-    file.seek(SeekFrom::Start(cursor.offset))?;
     connection.send(&FetchResponse::Snapshot(cursor))?;
-    io::copy(&mut BufReader::with_capacity(1 << 18, file), connection)?;
-    connection.flush()
+    let mut out = BufWriter::new(connection);
+    reader.copy(cursor, &mut out)?;
+    out.flush()
 }

@@ -1,9 +1,10 @@
 //! Commands and reads, while leaders change and members are away.
 
-use std::sync::Arc;
+use std::io::{self, Read};
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-use evc_log::{COMMAND_BYTES_MAX, CallError, Failure};
+use evc_log::{COMMAND_BYTES_MAX, CallError, Failure, StateMachine};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::{Cluster, List};
@@ -11,7 +12,7 @@ use crate::cluster::{Cluster, List};
 #[tokio::test]
 async fn each_command_is_applied_once_while_the_leader_changes() {
     let cluster = Cluster::new(3);
-    let logs = [cluster.list("s1").await, cluster.list("s2").await, cluster.list("s3").await];
+    let logs = cluster.trio().await;
     let [first, ..] = &logs;
     let mut answered = Vec::new();
     for (round, successor) in (0..6).zip(["s1", "s2", "s3"].into_iter().cycle()) {
@@ -72,6 +73,45 @@ async fn calls_are_limited_and_fail_without_an_effect_until_all_founders_run() {
     assert_eq!(cluster.list("s2").await.propose(4).await, Ok(1));
     first.stop().await.unwrap();
     assert_eq!(first.propose(5).await, Err(CallError::Stopped));
+}
+
+#[tokio::test]
+async fn a_read_behind_a_slow_state_machine_ends_at_its_deadline() {
+    /// A state machine that applies no command before the channel is closed.
+    struct Stalled(mpsc::Receiver<()>);
+    impl StateMachine for Stalled {
+        type Command = ();
+        type Reply = ();
+        type Snapshot = Vec<u8>;
+
+        fn apply(&mut self, _: u64, (): ()) -> io::Result<()> {
+            self.0.recv().unwrap_err();
+            Ok(())
+        }
+
+        fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+            Ok(Vec::new())
+        }
+
+        fn restore(&mut self, _: u64, _: &mut dyn Read) -> io::Result<()> {
+            Ok(())
+        }
+    }
+    let mut cluster = Cluster::new(2);
+    let fast = cluster.open("s1", List::<()>::default()).await.unwrap();
+    cluster.settings.call_timeout = Duration::from_millis(200);
+    let (gate, stall) = mpsc::channel();
+    let slow = cluster.open("s2", Stalled(stall)).await.unwrap();
+    fast.propose(()).await.unwrap();
+    let read = async || loop {
+        match slow.read(|_| ()).await {
+            Err(CallError::NotSent) => {}
+            result => return result,
+        }
+    };
+    assert_eq!(read().await, Err(CallError::Behind));
+    drop(gate);
+    while read().await.is_err() {}
 }
 
 #[tokio::test]

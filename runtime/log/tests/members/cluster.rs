@@ -81,6 +81,11 @@ impl Cluster {
         self.start(name, Start::Found, machine).await
     }
 
+    /// Founds a cluster of three members.
+    pub async fn trio(&self) -> [Log<List<u32>>; 3] {
+        [self.list("s1").await, self.list("s2").await, self.list("s3").await]
+    }
+
     pub async fn list(&self, name: &str) -> Log<List<u32>> {
         self.open(name, List::default()).await.unwrap()
     }

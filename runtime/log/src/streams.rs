@@ -1,0 +1,170 @@
+//! Streams of a member's applied commands and of its leaders.
+//!
+//! A stream of commands reads the segments of the archive. So a slow consumer takes no memory, and
+//! does not delay the member.
+
+use std::collections::VecDeque;
+use std::io::{self, ErrorKind};
+use std::sync::Arc;
+
+use tokio::sync::{SetOnce, oneshot, watch};
+
+use crate::applier::{Job, Jobs};
+use crate::catalog::Catalog;
+use crate::command::decode;
+use crate::error::{Failure, StreamError, blocking};
+use crate::files::damaged;
+use crate::log::Log;
+use crate::machine::StateMachine;
+use crate::segment;
+use crate::status::Status;
+
+/// How many bytes of commands a stream reads at a time.
+const CHUNK_BYTES: usize = 1 << 20;
+
+/// The commands that a member applies, from [`Log::commands`]. It does not keep the member running.
+pub struct Commands<M: StateMachine> {
+    jobs: Jobs<M>,
+    end: Arc<SetOnce<Result<(), Failure>>>,
+    /// The index of the next command, which is the first of `ready`.
+    wanted: u64,
+    ready: VecDeque<Vec<u8>>,
+    /// The place after those commands. `None` if the stream has to search for it.
+    place: Option<Place>,
+}
+
+/// A place between two batches of an archive.
+struct Place {
+    reader: segment::Reader,
+    /// The index of the last command before it.
+    index: u64,
+}
+
+/// Some encoded commands, and the place after them.
+struct Chunk {
+    commands: VecDeque<Vec<u8>>,
+    place: Place,
+}
+
+/// The changes of the leader that a member sees, from [`Log::leaders`].
+pub struct Leaders {
+    status: watch::Receiver<Status>,
+    /// The last status that the stream has given.
+    last: Option<Status>,
+}
+
+impl<M: StateMachine> Log<M> {
+    /// The commands that this member has applied and will apply, from an index on. The first
+    /// command of a cluster has the index 1. The member keeps at least those after its snapshot.
+    pub fn commands(&self, from: u64) -> Commands<M> {
+        Commands {
+            jobs: self.0.server.jobs.clone(),
+            end: Arc::clone(&self.0.end),
+            wanted: from.max(1),
+            ready: VecDeque::new(),
+            place: None,
+        }
+    }
+
+    /// The changes of the leader. Like [`status`](Self::status), they may be late, so two members
+    /// may both take themselves for the leader for a moment.
+    pub fn leaders(&self) -> Leaders {
+        Leaders { status: self.0.status.clone(), last: None }
+    }
+}
+
+impl Leaders {
+    /// The current status at the first call, and later the next one with another leader, with a
+    /// new term of the leader, or without one. A slow caller gets only the latest change. `None`
+    /// when the member has stopped.
+    pub async fn next(&mut self) -> Option<Status> {
+        let is_change =
+            |now: &Status| self.last.as_ref().is_none_or(|last| !now.has_leader_of(last));
+        self.last = Some(self.status.wait_for(is_change).await.ok()?.clone());
+        self.last.clone()
+    }
+}
+
+impl<M: StateMachine> Commands<M> {
+    /// Waits for the next command, and returns it with its index. Cancelling the future loses
+    /// nothing.
+    ///
+    /// # Errors
+    /// If the member has stopped, no longer has that command, or cannot read it.
+    pub async fn next(&mut self) -> Result<(u64, M::Command), StreamError> {
+        let index = self.wanted;
+        if self.ready.is_empty() {
+            self.fill().await?;
+        }
+        let bytes = self.ready.front().expect("a chunk has a command");
+        let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
+        self.ready.pop_front();
+        self.wanted += 1;
+        Ok((index, command))
+    }
+
+    /// Waits until the member has applied the wanted command, and reads a chunk from there.
+    async fn fill(&mut self) -> Result<(), StreamError> {
+        let wanted = self.wanted;
+        let mut progress = self.jobs.progress.index.subscribe();
+        tokio::select! {
+            _ = progress.wait_for(|applied| *applied >= wanted) => {}
+            _ = self.end.wait() => return Err(StreamError::Stopped),
+        }
+        let (sender, receiver) = oneshot::channel();
+        self.jobs.send(Job::Follow(sender));
+        let (catalog, applied) = receiver.await.map_err(|_| StreamError::Stopped)?;
+        let place = self.place.take();
+        let read = move || {
+            let place = place.map_or_else(|| find(&catalog, applied, wanted), Ok);
+            match place.and_then(|place| read_chunk(&catalog, place, wanted)) {
+                Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+                chunk => chunk.map(Some).map_err(Failure::of_file(&catalog.folder)),
+            }
+        };
+        let chunk = blocking(read).await?.ok_or(StreamError::Discarded { index: wanted })?;
+        self.ready = chunk.commands;
+        self.place = Some(chunk.place);
+        Ok(())
+    }
+}
+
+/// The beginning of the segment with the wanted command. Segments have no indices, so this counts
+/// back from `applied`, the index of the catalog's last command.
+fn find(catalog: &Catalog, applied: u64, wanted: u64) -> io::Result<Place> {
+    let mut index = applied;
+    for (number, first) in catalog.segments.iter().enumerate().rev() {
+        catalog.read_segment(number, |_, batch| {
+            index -= batch.commands().count() as u64;
+            Ok(())
+        })?;
+        if index < wanted {
+            return Ok(Place { reader: segment::Reader::open(&catalog.folder, *first)?, index });
+        }
+    }
+    Err(ErrorKind::NotFound.into())
+}
+
+/// Reads commands from the wanted one on, which comes after the place and is in the catalog.
+fn read_chunk(catalog: &Catalog, mut place: Place, wanted: u64) -> io::Result<Chunk> {
+    let mut commands = VecDeque::new();
+    let mut bytes = 0;
+    while bytes < CHUNK_BYTES && place.reader.position <= catalog.position {
+        match place.reader.next()? {
+            Some((_, batch)) => {
+                for command in batch.commands() {
+                    place.index += 1;
+                    if place.index >= wanted {
+                        bytes += command.len();
+                        commands.push_back(command.to_vec());
+                    }
+                }
+            }
+            // The next segment may be gone, but these commands are not.
+            None if !commands.is_empty() => break,
+            None if place.reader.offset == 0 => return Err(damaged("a segment is empty")),
+            None => place.reader = segment::Reader::open(&catalog.folder, place.reader.position)?,
+        }
+    }
+    Ok(Chunk { commands, place })
+}
