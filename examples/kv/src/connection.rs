@@ -71,6 +71,8 @@ pub struct Session {
     transaction: Option<Transaction>,
     /// The keys that must not change before the next transaction.
     watches: Vec<Watch>,
+    /// Whether a `WATCH` has failed. The next transaction would run unguarded, so it aborts.
+    has_failed_watch: bool,
     /// The memory for the input, the transaction and the watches.
     share: Share,
     /// Replies that are not written.
@@ -101,6 +103,7 @@ impl Session {
             count: 0,
             transaction: None,
             watches: Vec::new(),
+            has_failed_watch: false,
             output: Vec::new(),
         };
         session.run().await
@@ -233,7 +236,7 @@ impl Session {
             }
             (b"discard", [], Some(_)) => {
                 self.transaction = None;
-                self.watches.clear();
+                self.unwatch();
                 Reply::Done("OK")
             }
             (b"multi", [], None) => {
@@ -264,7 +267,7 @@ impl Session {
     /// The reply to a command that only a replicated log has, if this is one.
     async fn ask_log(&mut self, name: &[u8], arguments: &[&[u8]]) -> Option<Reply<'static>> {
         let Backend::Log(member) = &self.backend else { return None };
-        Some(match (name, arguments) {
+        let reply = match (name, arguments) {
             (b"watch", keys @ [_, ..]) => match member.watch(keys).await {
                 Ok(new)
                     if watched_bytes(&self.watches) + watched_bytes(&new) > REQUEST_BYTES_MAX =>
@@ -281,7 +284,7 @@ impl Session {
                 Err(failure) => Reply::Error(failure.to_string()),
             },
             (b"unwatch", []) => {
-                self.watches.clear();
+                self.unwatch();
                 Reply::Done("OK")
             }
             (b"watch" | b"unwatch", _) => Reply::Error(wrong_number(name)),
@@ -289,7 +292,15 @@ impl Session {
             (b"save", _) => member.save(arguments).await,
             (b"info", _) => Reply::Text(format!("{}\r\n{}", greeting::INFO, member.info())),
             _ => return None,
-        })
+        };
+        self.has_failed_watch |=
+            name == b"watch" && !arguments.is_empty() && matches!(reply, Reply::Error(_));
+        Some(reply)
+    }
+
+    fn unwatch(&mut self) {
+        self.watches.clear();
+        self.has_failed_watch = false;
     }
 
     fn reply(&mut self, reply: &Reply<'_>) {
@@ -310,13 +321,18 @@ impl Session {
         Ok(())
     }
 
-    /// Has the transaction performed, unless one of its commands was refused.
+    /// Has the transaction performed, unless one of its commands or watches has failed.
     async fn execute(&mut self) -> std::io::Result<()> {
         let Transaction { requests, count, spoiled } = self.transaction.take().unwrap_or_default();
         let watches = std::mem::take(&mut self.watches);
+        let has_failed_watch = std::mem::take(&mut self.has_failed_watch);
         if spoiled {
             let problem = "EXECABORT Transaction discarded because of previous errors.";
             self.reply(&Reply::Error(problem.to_owned()));
+            return Ok(());
+        }
+        if has_failed_watch {
+            self.reply(&Reply::Aborted);
             return Ok(());
         }
         if count == 0 && watches.is_empty() {

@@ -41,6 +41,9 @@ Options:
       --quota-mib N       with `raft`: the size of the data at which writes fail [default: 2048]
       --snapshot-kib N    with `raft`: the least size of the commands between two snapshots
                           [default: 65536]
+      --heartbeat MS      with `raft`: the time between two heartbeats of a leader [default: 50]
+      --election-timeout MS  with `raft`: the least wait for a leader. Choose several times the
+                          time of a sync and a round trip [default: 300]
       --password-file FILE  clients need `AUTH` with the first line of this file
       --tls-certificate FILE, --tls-key FILE
                           clients connect with TLS 1.3, to this certificate (PEM)
@@ -144,10 +147,20 @@ pub struct Request {
     pub quota_bytes: u64,
     /// The least size of the commands between two snapshots.
     pub snapshot_bytes: Option<u64>,
+    /// The time between two heartbeats of Raft.
+    pub heartbeat: Option<Duration>,
+    /// The least wait for a leader of Raft.
+    pub election_timeout: Option<Duration>,
     /// The password and the certificate for clients.
     pub access: Access,
     /// The settings of the log.
     pub log: Log,
+}
+
+/// Reads the value of an option as a positive number of milliseconds.
+fn milliseconds(parser: &mut lexopt::Parser) -> Result<Duration, lexopt::Error> {
+    let count: NonZero<u32> = parser.value()?.parse()?;
+    Ok(Duration::from_millis(count.get().into()))
 }
 
 impl Request {
@@ -173,6 +186,8 @@ impl Request {
             export: None,
             quota_bytes: QUOTA_BYTES,
             snapshot_bytes: None,
+            heartbeat: None,
+            election_timeout: None,
             access: Access::default(),
             log: Log::new(LevelFilter::INFO),
         };
@@ -192,9 +207,10 @@ impl Request {
                 }
                 Long("liar") => request.liars.push(parser.value()?.string()?),
                 Long("data") => request.data = Some(PathBuf::from(parser.value()?)),
-                Long("timeout") => {
-                    let milliseconds: NonZero<u32> = parser.value()?.parse()?;
-                    request.timeout = Duration::from_millis(milliseconds.get().into());
+                Long("timeout") => request.timeout = milliseconds(&mut parser)?,
+                Long("heartbeat") => request.heartbeat = Some(milliseconds(&mut parser)?),
+                Long("election-timeout") => {
+                    request.election_timeout = Some(milliseconds(&mut parser)?)
                 }
                 Long("history-mib") => {
                     let mib: NonZero<usize> = parser.value()?.parse()?;
@@ -271,6 +287,11 @@ impl Request {
             Agreement::Aneris | Agreement::Pbft if is_for_raft => {
                 "`--found`, `--join`, `--restore`, `--quota-mib` and `--snapshot-kib` are for \
                  `--protocol raft`"
+            }
+            Agreement::Aneris | Agreement::Pbft
+                if self.heartbeat.or(self.election_timeout).is_some() =>
+            {
+                "`--heartbeat` and `--election-timeout` are for `--protocol raft`"
             }
             _ => return Ok(agreement),
         }))

@@ -53,6 +53,8 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
     let limits = Limits::new(&config, locs.len(), request.timeout, gate);
     let mut settings = Settings::default();
     settings.call_timeout = request.timeout;
+    settings.heartbeat = request.heartbeat.unwrap_or(settings.heartbeat);
+    settings.election_timeout = request.election_timeout.unwrap_or(settings.election_timeout);
     settings.metrics.clone_from(&request.metrics);
     if let Some(bytes) = request.snapshot_bytes {
         settings.snapshot_bytes = bytes;

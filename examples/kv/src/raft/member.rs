@@ -45,7 +45,7 @@ pub struct Member {
 impl From<CallError> for Failure {
     fn from(error: CallError) -> Self {
         match error {
-            CallError::Busy => Self::Busy,
+            CallError::Busy | CallError::Behind => Self::Busy,
             CallError::NotSent => Self::NoQuorum,
             CallError::Removed | CallError::Stopped => Self::NoMember,
             CallError::Invalid(why) => unreachable!("scripts are short and can be decoded: {why}"),

@@ -70,6 +70,20 @@ fn a_server_without_a_quorum_says_so_and_its_write_has_no_effect() {
     assert_eq!(trio.insist::<Value>(others[0], "GET a"), Value::Nil);
 }
 
+#[test]
+fn a_transaction_aborts_if_its_watch_has_failed() {
+    let options = ["--timeout=500", "--heartbeat=20", "--election-timeout=200"];
+    let mut trio = Trio::found(&options, false);
+    let mut connection = connect(trio.port(0)).unwrap();
+    (1..3).for_each(|machine| trio.kill(machine));
+    assert!(cmd("WATCH").arg("a").exec(&mut connection).is_err());
+    trio.start(1, &[]);
+    trio.insist::<()>(0, "SET a other");
+    let mut transaction = || pipe().atomic().set("a", "mine").query::<Value>(&mut connection);
+    assert_eq!(transaction(), Ok(Value::Nil));
+    until("the next one is performed", || transaction() == Ok(Value::Array(vec![Value::Okay])));
+}
+
 /// The replies of a server to some lines, over TLS. The last line has to end the connection.
 #[allow(deprecated, reason = "the provider is that of the server")]
 fn over_tls(trio: &Trio, lines: &str) -> std::io::Result<String> {
