@@ -4,13 +4,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread::{self, JoinHandle};
-use std::time::Duration;
 
 use evc_net::companion::Save;
+use evc_net::host;
 use evc_runtime::Loc;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tracing::{info, warn};
 
 use crate::archive::Archive;
@@ -24,9 +22,6 @@ use crate::identity::{FORMAT, Identity};
 use crate::machine::StateMachine;
 use crate::recovery::Recovery;
 use crate::snapshot::{self, Header};
-
-/// How often an idle applier checks whether the snapshot thread has finished.
-const POLL: Duration = Duration::from_millis(100);
 
 /// A job of the applier.
 pub(crate) enum Job<M: StateMachine> {
@@ -42,7 +37,7 @@ pub(crate) enum Job<M: StateMachine> {
     /// The node is about to store its state and drop its batches, so the archive has to be synced.
     Save(Save),
     /// A transfer needs the archive synced, and its catalog.
-    Sync(mpsc::Sender<Catalog>),
+    Sync(oneshot::Sender<Catalog>),
     /// A stream needs the catalog, and the index of the last command in it.
     Follow(oneshot::Sender<(Catalog, u64)>),
     /// A fetched snapshot is complete.
@@ -69,7 +64,7 @@ pub(crate) struct Progress {
 
 /// The sending end of an applier's queue.
 pub(crate) struct Jobs<M: StateMachine> {
-    sender: mpsc::Sender<Job<M>>,
+    sender: mpsc::UnboundedSender<Job<M>>,
     pub progress: Arc<Progress>,
 }
 
@@ -90,9 +85,9 @@ impl<M: StateMachine> Jobs<M> {
 
     /// Blocks until all jobs so far are done and on disk, and returns the catalog.
     pub fn sync(&self) -> io::Result<Catalog> {
-        let (sender, catalog) = mpsc::channel();
+        let (sender, catalog) = oneshot::channel();
         self.send(Job::Sync(sender));
-        catalog.recv().map_err(|_| io::Error::other("the member is stopping"))
+        host::block_on(catalog).map_err(|_| io::Error::other("the member is stopping"))
     }
 }
 
@@ -153,7 +148,15 @@ impl<M: StateMachine> Replica<M> {
 struct SnapshotTask {
     path: PathBuf,
     header: Header,
-    thread: JoinHandle<io::Result<u64>>,
+    written: oneshot::Receiver<io::Result<u64>>,
+}
+
+/// The next input of an applier.
+enum Work<M: StateMachine> {
+    /// `None` if all senders are gone.
+    Job(Option<Job<M>>),
+    /// The result of the snapshot's thread; `None` if it has panicked.
+    Snapshot(Option<io::Result<u64>>),
 }
 
 /// The state of the thread.
@@ -163,7 +166,7 @@ pub(crate) struct Applier<M: StateMachine> {
     replica: Replica<M>,
     archive: Archive,
     in_flight: InFlight<M::Reply>,
-    jobs: mpsc::Receiver<Job<M>>,
+    jobs: mpsc::UnboundedReceiver<Job<M>>,
     progress: Arc<Progress>,
     snapshot_task: Option<SnapshotTask>,
 }
@@ -194,7 +197,7 @@ impl<M: StateMachine> Applier<M> {
         replica.restore(folder)?;
         let replay = |batch: &Batch| replica.apply(batch, std::iter::empty());
         let archive = Archive::open(folder, recovery.synced(), snapshot_bytes, replay)?;
-        let (sender, jobs) = mpsc::channel();
+        let (sender, jobs) = mpsc::unbounded_channel();
         let progress = Arc::new(Progress::default());
         let queue = Jobs { sender, progress: Arc::clone(&progress) };
         let at = identity.loc();
@@ -247,25 +250,35 @@ impl<M: StateMachine> Applier<M> {
         let ended = self.work();
         self.progress.is_cancelled.store(true, Ordering::Relaxed);
         // The result does not matter: the next start removes the temporary file.
-        drop(self.snapshot_task.map(|snapshot_task| snapshot_task.thread.join()));
+        drop(self.snapshot_task.map(|snapshot_task| host::block_on(snapshot_task.written)));
         ended
     }
 
     fn work(&mut self) -> Result<(), Failure> {
         while !self.progress.is_cancelled.load(Ordering::Relaxed) {
-            let job = match self.snapshot_task {
-                Some(_) => self.jobs.recv_timeout(POLL),
-                None => self.jobs.recv().map_err(RecvTimeoutError::from),
-            };
-            match job {
-                Ok(Job::Stop) | Err(RecvTimeoutError::Disconnected) => break,
-                Ok(job) => self.perform(job)?,
-                Err(RecvTimeoutError::Timeout) => {}
+            match host::block_on(self.next()) {
+                Work::Job(Some(Job::Stop) | None) => break,
+                Work::Job(Some(job)) => self.perform(job)?,
+                Work::Snapshot(written) => {
+                    let task = self.snapshot_task.take().expect("its thread has ended");
+                    self.finish_snapshot(task, written.ok_or(Failure::Panicked)?)?;
+                }
             }
             self.publish_index();
-            self.maintain_snapshot()?;
+            self.begin_snapshot()?;
         }
         Ok(())
+    }
+
+    async fn next(&mut self) -> Work<M> {
+        let Some(snapshot_task) = &mut self.snapshot_task else {
+            return Work::Job(self.jobs.recv().await);
+        };
+        tokio::select! {
+            biased;
+            written = &mut snapshot_task.written => Work::Snapshot(written.ok()),
+            job = self.jobs.recv() => Work::Job(job),
+        }
     }
 
     fn publish_index(&self) {
@@ -363,31 +376,37 @@ impl<M: StateMachine> Applier<M> {
         Ok((header, self.replica.machine.snapshot().map_err(Failure::of_machine)?))
     }
 
-    /// Installs the snapshot if its thread has finished, and starts the next one when it is due.
-    fn maintain_snapshot(&mut self) -> Result<(), Failure> {
-        if let Some(SnapshotTask { path, header, thread }) =
-            self.snapshot_task.take_if(|snapshot_task| snapshot_task.thread.is_finished())
-        {
-            match thread.join().map_err(|_| Failure::Panicked)? {
-                Ok(_) => self.archive.install_snapshot(&path, header)?,
-                Err(error) => warn!(
-                    "{}: cannot write `{}`, so the batches stay until the next attempt: {error}",
-                    self.at,
-                    path.display()
-                ),
-            }
+    /// Starts the thread of a snapshot, if one is due.
+    fn begin_snapshot(&mut self) -> Result<(), Failure> {
+        if self.snapshot_task.is_some() || self.is_ahead() || !self.archive.is_snapshot_due() {
+            return Ok(());
         }
-        if self.snapshot_task.is_none() && !self.is_ahead() && self.archive.is_snapshot_due() {
-            let path = self.archive.begin_snapshot()?;
-            let (header, state) = self.current_state()?;
-            let progress = Arc::clone(&self.progress);
-            let file = path.clone();
-            let checkpoint = Some(self.archive.chain().last());
-            let write =
-                move || snapshot::write(&file, header, checkpoint, state, &progress.is_cancelled);
-            let thread = thread::Builder::new().name("snapshot".to_owned()).spawn(write);
-            let thread = thread.map_err(Failure::of_file(&path))?;
-            self.snapshot_task = Some(SnapshotTask { path, header, thread });
+        let path = self.archive.begin_snapshot()?;
+        let (header, state) = self.current_state()?;
+        let progress = Arc::clone(&self.progress);
+        let file = path.clone();
+        let checkpoint = Some(self.archive.chain().last());
+        let write =
+            move || snapshot::write(&file, header, checkpoint, state, &progress.is_cancelled);
+        let written = host::spawn("snapshot", write).map_err(Failure::of_file(&path))?;
+        self.snapshot_task = Some(SnapshotTask { path, header, written });
+        Ok(())
+    }
+
+    /// Installs a snapshot whose thread has ended.
+    fn finish_snapshot(
+        &mut self,
+        task: SnapshotTask,
+        written: io::Result<u64>,
+    ) -> Result<(), Failure> {
+        let SnapshotTask { path, header, .. } = task;
+        match written {
+            Ok(_) => self.archive.install_snapshot(&path, header)?,
+            Err(error) => warn!(
+                "{}: cannot write `{}`, so the batches stay until the next attempt: {error}",
+                self.at,
+                path.display()
+            ),
         }
         Ok(())
     }

@@ -11,9 +11,10 @@
 #[cfg(test)]
 mod tests;
 
-use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
+
+use evc_store::fs::{self, File};
 
 use crate::batch::Batch;
 use crate::catalog::{Catalog, snapshot_path};
@@ -22,13 +23,6 @@ use crate::error::Failure;
 use crate::files::{self, damaged, if_found, is_damage};
 use crate::segment;
 use crate::snapshot::{self, Header, SYNC_BYTES};
-
-/// Truncates a segment at `offset`, and opens it for appending.
-fn truncate(path: &Path, offset: u64) -> io::Result<File> {
-    let file = OpenOptions::new().append(true).open(path)?;
-    file.set_len(offset)?;
-    Ok(file)
-}
 
 /// An open archive.
 pub(crate) struct Archive {
@@ -71,7 +65,7 @@ impl Archive {
             reader.map_or(Ok(Checkpoint::origin(0)), snapshot::Reader::into_checkpoint);
         let checkpoint = checkpoint.map_err(Failure::of_file(&path))?;
         let position = checkpoint.position;
-        let metadata = if_found(fs::metadata(&path)).map_err(Failure::of_file(&path))?;
+        let length = if_found(fs::length(&path)).map_err(Failure::of_file(&path))?;
         files::remove(&files::temporary(&path)).map_err(Failure::of_file(&path))?;
         let segments = segment::list(folder).map_err(Failure::of_file(folder))?;
         let start = segments.iter().rposition(|first| *first <= position + 1).unwrap_or(0);
@@ -83,7 +77,7 @@ impl Archive {
                 position,
             },
             chain: Chain::new(checkpoint),
-            snapshot_bytes: metadata.map_or(0, |metadata| metadata.len()),
+            snapshot_bytes: length.unwrap_or(0),
             tail_bytes: 0,
             threshold_bytes,
             open: None,
@@ -111,7 +105,7 @@ impl Archive {
         }
         match last {
             Some((path, reader)) if reader.position > position => {
-                let file = truncate(&path, reader.offset).map_err(Failure::of_file(&path))?;
+                let file = File::resume(&path, reader.offset).map_err(Failure::of_file(&path))?;
                 archive.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
             }
             // A crash has interrupted the installation of a fetched snapshot.
@@ -205,7 +199,7 @@ impl Archive {
     /// Makes all batches durable.
     pub fn sync(&mut self) -> Result<(), Failure> {
         let Some((out, _)) = &mut self.open else { return Ok(()) };
-        out.flush().and_then(|()| out.get_ref().sync_data()).map_err(|error| self.failure(error))
+        out.flush().and_then(|()| out.get_mut().sync()).map_err(|error| self.failure(error))
     }
 
     /// Whether a new snapshot is due. Waiting until the batches are longer than the last snapshot
@@ -241,7 +235,7 @@ impl Archive {
             return files::remove(file).map_err(Failure::of_file(file));
         }
         self.sync()?;
-        let length = fs::metadata(file).map_err(Failure::of_file(file))?.len();
+        let length = fs::length(file).map_err(Failure::of_file(file))?;
         files::rename(file, &snapshot_path(&self.catalog.folder))
             .map_err(Failure::of_file(file))?;
         self.catalog.snapshot = Some(header);

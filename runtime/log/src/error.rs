@@ -4,9 +4,8 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use evc_net::{ConfigError, DataError, DirectoryError, RunError};
+use evc_net::{ConfigError, DataError, DirectoryError, RunError, host};
 use evc_store::StoreError;
-use tokio::task::spawn_blocking;
 
 use crate::files::{damaged, is_damage};
 
@@ -206,7 +205,7 @@ pub enum Failure {
 pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
-    spawn_blocking(work).await.map_err(|_| Failure::Panicked)?
+    host::blocking(work).await.ok_or(Failure::Panicked)?
 }
 
 impl Failure {

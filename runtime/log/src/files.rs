@@ -1,8 +1,9 @@
 //! File operations that are durable across a crash.
 
-use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
+
+use evc_store::fs;
 
 /// The temporary path at which a file is written before it is renamed to `path`.
 pub(crate) fn temporary(path: &Path) -> PathBuf {
@@ -18,13 +19,12 @@ pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
 /// Syncs the parent folder of `path`, which makes the name of the file or folder durable.
 pub(crate) fn sync_parent(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    // Only Unix can open a folder.
-    if cfg!(unix) { File::open(folder.unwrap_or(Path::new(".")))?.sync_all() } else { Ok(()) }
+    fs::sync_folder(folder.unwrap_or(Path::new(".")))
 }
 
 /// Creates a folder and its parents, so that they all survive a crash.
 pub(crate) fn create_folder(folder: &Path) -> io::Result<()> {
-    let is_new = |path: &&Path| !path.as_os_str().is_empty() && !path.exists();
+    let is_new = |path: &&Path| !path.as_os_str().is_empty() && !fs::exists(path);
     let parents = folder.ancestors().skip(1).take_while(is_new);
     let unsynced: Vec<&Path> = parents.chain([folder]).collect();
     fs::create_dir_all(folder)?;

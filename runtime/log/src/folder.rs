@@ -7,7 +7,6 @@
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
 //! | `node` | the data folder of its node |
 
-use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -16,6 +15,7 @@ use evc_net::config::file_name;
 use evc_net::directory::INCARNATION;
 use evc_net::handshake::MessageId;
 use evc_store::Note;
+use evc_store::fs::{self, File};
 use tracing::warn;
 
 use crate::catalog::snapshot_path;
@@ -43,7 +43,7 @@ pub(crate) fn open_identity(
         return create(config, name, folder, start);
     };
     let starts = node_folder(folder).join(file_name(identity.loc())).join(Note::Starts.name());
-    if identity.has_run && !starts.exists() {
+    if identity.has_run && !fs::exists(&starts) {
         let lost = damaged("it is missing, so the votes of the member are lost");
         return Err(Failure::of_own_file(starts)(lost));
     }
@@ -86,7 +86,7 @@ fn check_restored_from(identity: &Identity, folder: &Path, backup: &Path) -> Res
 
 fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<Identity, Failure> {
     let segments = files::if_found(segment::list(folder)).map_err(Failure::of_file(folder))?;
-    if node_folder(folder).exists() || segments.is_some_and(|segments| !segments.is_empty()) {
+    if fs::exists(&node_folder(folder)) || segments.is_some_and(|segments| !segments.is_empty()) {
         let lost = damaged("it is missing, but the folder has other files of a member");
         return Err(Failure::of_own_file(identity::path(folder))(lost));
     }
@@ -94,7 +94,7 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
         return Err(Failure::NoFolder(folder.to_owned()));
     }
     let make = || {
-        if folder.join(Note::Starts.name()).exists() {
+        if fs::exists(&folder.join(Note::Starts.name())) {
             return Err(damaged("it has the data of a node, but no `member.json`"));
         }
         files::create_folder(folder)?;
@@ -136,6 +136,6 @@ fn import(backup: &Path, to: &Path) -> io::Result<Header> {
     reader.check()?;
     let mut copy = File::create(to)?;
     io::copy(&mut File::open(backup)?, &mut copy)?;
-    copy.sync_all()?;
+    copy.sync()?;
     Ok(reader.cursor.header)
 }

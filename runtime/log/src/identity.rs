@@ -1,11 +1,11 @@
 //! The identity of a member: its name and its cluster, in the file `member.json` of its folder.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use evc_runtime::Loc;
+use evc_store::fs::{self, File};
 use serde::{Deserialize, Serialize};
 
 use crate::batch::hash64;
@@ -95,7 +95,7 @@ impl Identity {
 
     /// The identity in a member's folder, if there is one.
     pub fn read(folder: &Path) -> Result<Option<Self>, Failure> {
-        let bytes = if_found(fs::read(path(folder)));
+        let bytes = if_found(fs::read(&path(folder)));
         let read = bytes.and_then(|bytes| bytes.as_deref().map(Self::parse).transpose());
         read.map_err(Failure::of_own_file(path(folder)))
     }
@@ -129,7 +129,7 @@ impl Identity {
             let temporary = files::temporary(&path);
             let mut file = File::create(&temporary)?;
             file.write_all(format!("{}\n", serde_json::to_string_pretty(&checked)?).as_bytes())?;
-            file.sync_all()?;
+            file.sync()?;
             files::rename(&temporary, &path)
         };
         write().map_err(Failure::of_file(&path))

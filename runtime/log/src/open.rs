@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex};
 
 use evc_net::cluster::{Application, OpenNode};
 use evc_net::config::file_name;
-use evc_net::{Cluster, Config, Unready};
+use evc_net::{Cluster, Config, Unready, host};
 use evc_runtime::Loc;
-use tokio::sync::{SetOnce, mpsc, oneshot, watch};
+use tokio::sync::{SetOnce, mpsc, watch};
 use tokio::task::JoinSet;
 use tracing::{error, info};
 
@@ -160,11 +160,8 @@ impl<M: StateMachine> Log<M> {
             }
         };
         let chain = applier.chain();
-        let (report_end, applier_end) = oneshot::channel();
-        let thread = std::thread::Builder::new().name("state machine".to_owned());
-        // The send fails only if the runtime has shut down.
-        let spawned = thread.spawn(move || drop(report_end.send(applier.run())));
-        spawned.map_err(Failure::of_machine)?;
+        let applier_end = host::spawn("state machine", move || applier.run());
+        let applier_end = applier_end.map_err(Failure::of_machine)?;
 
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
@@ -179,6 +176,7 @@ impl<M: StateMachine> Log<M> {
         let server = Server {
             folder,
             identity,
+            renewal: Mutex::default(),
             directory: directory.clone(),
             jobs: jobs.clone(),
             chain: chain.clone(),

@@ -4,14 +4,15 @@
 //! one into the subfolder `repair`, and touches its own files only when that is complete. A crash
 //! in between leaves a mixture of true files, which the next start accepts or repairs again.
 
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use evc_net::host;
 use evc_runtime::Loc;
+use evc_store::fs;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
@@ -33,7 +34,7 @@ struct Replacement(Arc<Mutex<Archive>>);
 
 impl Replacement {
     fn lock(&self) -> MutexGuard<'_, Archive> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.0)
     }
 }
 
@@ -125,7 +126,7 @@ fn subfolder(folder: &Path) -> PathBuf {
 }
 
 fn remove_subfolder(folder: &Path) -> io::Result<()> {
-    if_found(fs::remove_dir_all(subfolder(folder))).map(drop)
+    if_found(fs::remove_dir_all(&subfolder(folder))).map(drop)
 }
 
 /// Reads the files from which a member restores its state machine.

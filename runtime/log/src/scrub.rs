@@ -5,9 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use evc_net::host;
 use evc_runtime::Loc;
 use tokio::sync::Notify;
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tracing::warn;
 
@@ -25,7 +25,7 @@ pub(crate) async fn run<M: StateMachine>(
         // Both ends of the wait lead to a check.
         drop(timeout(interval, suspicion.notified()).await);
         let jobs = jobs.clone();
-        spawn_blocking(move || check(at, &jobs)).await.expect("a check does not panic");
+        host::blocking(move || check(at, &jobs)).await.expect("a check does not panic");
     }
 }
 

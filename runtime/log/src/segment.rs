@@ -8,9 +8,10 @@
 //!      8      n  the content
 //! ```
 
-use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
+
+use evc_store::fs::{self, File};
 
 use crate::batch::Batch;
 use crate::files::damaged;
@@ -62,11 +63,8 @@ pub(crate) fn path(folder: &Path, first: u64) -> PathBuf {
 
 /// The first positions of the segments in a folder, ascending.
 pub(crate) fn list(folder: &Path) -> io::Result<Vec<u64>> {
-    let mut all = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let name = entry?.file_name();
-        all.extend(name.to_str().and_then(|name| name.strip_prefix(PREFIX)?.parse::<u64>().ok()));
-    }
+    let first = |name: &String| name.strip_prefix(PREFIX)?.parse().ok();
+    let mut all: Vec<u64> = fs::names(folder)?.iter().filter_map(first).collect();
     all.sort_unstable();
     Ok(all)
 }
@@ -82,7 +80,7 @@ pub(crate) struct Reader {
 
 impl Reader {
     pub fn open(folder: &Path, first: u64) -> io::Result<Self> {
-        let input = BufReader::with_capacity(1 << 16, File::open(path(folder, first))?);
+        let input = BufReader::with_capacity(1 << 16, File::open(&path(folder, first))?);
         Ok(Self { input, position: first, offset: 0, content: Vec::new() })
     }
 

@@ -21,12 +21,12 @@
 #[cfg(test)]
 mod tests;
 
-use std::fs::File;
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use evc_net::handshake::MessageId;
+use evc_store::fs::File;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::Checkpoint;
@@ -120,7 +120,7 @@ impl Cursor {
     pub fn store(&mut self, file: &mut File, chunk: &[u8]) -> io::Result<()> {
         let before = self.offset;
         self.write(file, chunk)?;
-        if before / SYNC_BYTES == self.offset / SYNC_BYTES { Ok(()) } else { file.sync_all() }
+        if before / SYNC_BYTES == self.offset / SYNC_BYTES { Ok(()) } else { file.sync() }
     }
 
     /// Reads the trailer at the cursor, if there is an intact one.
@@ -247,7 +247,7 @@ pub(crate) fn write(
         out.flush()?;
         out.cursor.write(&mut out.file, &[])?;
         out.cursor.write_trailer(&mut out.file, checkpoint)?;
-        out.file.sync_all()?;
+        out.file.sync()?;
         Ok(out.cursor.offset)
     };
     write().or_else(|error| files::remove(path).and(Err(error)))

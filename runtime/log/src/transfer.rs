@@ -15,11 +15,12 @@ use std::io::{self, BufReader, Read, Write};
 use std::time::Duration;
 
 use evc_net::bulk::Stream;
+use evc_net::host;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::runtime::Handle;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 use crate::files::damaged;
@@ -78,7 +79,8 @@ fn wait<T>(
     shutdown: &mut Shutdown,
     operation: impl Future<Output = io::Result<T>>,
 ) -> io::Result<T> {
-    runtime.block_on(async {
+    let _timers = runtime.enter();
+    host::block_on(async {
         tokio::select! {
             biased;
             _ = shutdown.changed() => Err(io::Error::other("the member is stopping")),
@@ -120,10 +122,7 @@ impl Connection {
     ) -> io::Result<T> {
         let blocking = Blocking { stream, runtime: Handle::current(), shutdown };
         let mut connection = Self(BufReader::with_capacity(1 << 16, blocking));
-        let (sender, result) = oneshot::channel();
-        let thread = std::thread::Builder::new().name("transfer".to_owned());
-        // The caller may have given up.
-        thread.spawn(move || drop(sender.send(work(&mut connection))))?;
+        let result = host::spawn("transfer", move || work(&mut connection))?;
         result.await.map_err(|_| io::Error::other("the thread of the transfer has panicked"))?
     }
 

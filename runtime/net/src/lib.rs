@@ -95,6 +95,8 @@ mod generated;
 mod guest_links;
 #[doc(hidden)]
 pub mod handshake;
+#[doc(hidden)]
+pub mod host;
 mod http;
 mod inbox;
 pub mod inputs;

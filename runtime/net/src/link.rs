@@ -258,7 +258,9 @@ async fn connect(route: &Route) -> Result<Connection, DialError> {
     if let Some(local_dialer) = &route.local_dialer {
         return local_dialer.dial().map_err(DialError::Connect);
     }
-    let stream = socket::connect(&route.address.now()).await.map_err(DialError::Connect)?;
+    let stream = socket::connect(route.hello.from, &route.address.now())
+        .await
+        .map_err(DialError::Connect)?;
     let to = route.hello.to;
     let machine = route.link_context.versions.directory.as_ref().map_or(to, |it| it.machine(to));
     let secured = route.security.dial(stream, machine).await;

@@ -12,18 +12,24 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use evc_config::unix_socket;
+use evc_runtime::Loc;
 #[cfg(unix)]
 use tokio::net::UnixStream;
 use tokio::net::{TcpListener, lookup_host};
+use tokio::sync::Mutex;
 use tracing::debug;
 
 use crate::connection::Connection;
+use crate::host;
 
 pub use tcp::PEER_TIMEOUT;
 pub(crate) use tcp::bind as bind_tcp;
 
-/// Connects to an address of a configuration.
-pub(crate) async fn connect(address: &str) -> io::Result<Connection> {
+/// Connects a location to an address of a configuration.
+pub(crate) async fn connect(from: Loc, address: &str) -> io::Result<Connection> {
+    if let Some(host) = host::simulated() {
+        return host.connect(from, address).await.map(Connection::over);
+    }
     match unix_socket(address) {
         #[cfg(unix)]
         Some(path) => UnixStream::connect(path).await.map(Connection::over),
@@ -44,11 +50,15 @@ pub(crate) enum Acceptor {
     Tcp(TcpListener, SocketAddr),
     #[cfg(unix)]
     Unix(unix::Acceptor),
+    Simulated(Mutex<host::Incoming>, Box<str>),
 }
 
 impl Acceptor {
     /// Binds an address of a configuration.
     pub async fn bind(address: &str) -> io::Result<Self> {
+        if let Some(host) = host::simulated() {
+            return Ok(Self::Simulated(Mutex::new(host.listen(address)?), address.into()));
+        }
         match unix_socket(address) {
             #[cfg(unix)]
             Some(path) => unix::Acceptor::bind(path).await.map(Self::Unix),
@@ -74,6 +84,11 @@ impl Acceptor {
             },
             #[cfg(unix)]
             Self::Unix(acceptor) => Ok((Connection::over(acceptor.accept().await?), self.here())),
+            Self::Simulated(incoming, _) => {
+                let stream =
+                    incoming.lock().await.recv().await.ok_or(io::ErrorKind::NotConnected)?;
+                Ok((Connection::over(stream), self.here()))
+            }
         }
     }
 
@@ -83,6 +98,7 @@ impl Acceptor {
             Self::Tcp(_, here) => Peer::Tcp(*here),
             #[cfg(unix)]
             Self::Unix(acceptor) => Peer::Unix(acceptor.path().into()),
+            Self::Simulated(_, address) => Peer::Simulated(address.clone()),
         }
     }
 }
@@ -94,6 +110,8 @@ pub(crate) enum Peer {
     /// On this machine, at the other end of the Unix socket with this path.
     #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has such sockets"))]
     Unix(Box<str>),
+    /// At the other end of a connection to this simulated address.
+    Simulated(Box<str>),
 }
 
 impl Peer {
@@ -101,7 +119,7 @@ impl Peer {
     pub fn address(&self) -> SocketAddr {
         match self {
             Self::Tcp(address) => *address,
-            Self::Unix(_) => SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
+            Self::Unix(_) | Self::Simulated(_) => SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
         }
     }
 
@@ -110,6 +128,7 @@ impl Peer {
         Ok(match (self, unix_socket(address)) {
             (Self::Unix(bound), Some(path)) => **bound == *path,
             (Self::Tcp(bound), None) => lookup_host(address).await?.any(|found| found == *bound),
+            (Self::Simulated(bound), _) => **bound == *address,
             _ => false,
         })
     }
@@ -120,6 +139,7 @@ impl Display for Peer {
         match self {
             Self::Tcp(address) => write!(f, "{address}"),
             Self::Unix(path) => write!(f, "unix:{path}"),
+            Self::Simulated(address) => f.write_str(address),
         }
     }
 }

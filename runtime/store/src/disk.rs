@@ -1,6 +1,6 @@
 //! A folder of the real file system.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
+use std::fs::{OpenOptions, TryLockError};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::direct::{BLOCK, Direct};
 use crate::files::Files;
+use crate::fs::{self, File};
 
 /// The file whose lock says that a program uses the folder.
 const LOCK: &str = "lock";
@@ -23,7 +24,7 @@ pub struct Disk {
     /// Whether the file system does not support direct writes; the same for all clones.
     is_indirect: Arc<AtomicBool>,
     /// The lock, which is held while this value or a clone lives; `None` for readers.
-    lock: Option<Arc<File>>,
+    lock: Option<Arc<std::fs::File>>,
 }
 
 impl Clone for Disk {
@@ -45,6 +46,9 @@ impl Disk {
     /// [`io::ErrorKind::WouldBlock`] if another program uses it, otherwise what the system says.
     pub fn open(folder: &Path) -> io::Result<Self> {
         create(folder)?;
+        if fs::is_simulated() {
+            return Ok(Self { is_indirect: Arc::new(true.into()), ..Self::reader(folder) });
+        }
         let lock = folder.join(LOCK);
         let lock = OpenOptions::new().write(true).create(true).truncate(false).open(lock)?;
         match lock.try_lock() {
@@ -70,7 +74,7 @@ impl Disk {
     fn file(&mut self, name: &str) -> io::Result<&mut File> {
         let open = match self.open.take().filter(|(open, _)| open == name) {
             Some(open) => open,
-            None => (name.to_owned(), OpenOptions::new().write(true).open(self.at(name))?),
+            None => (name.to_owned(), File::edit(&self.at(name))?),
         };
         Ok(&mut self.open.insert(open).1)
     }
@@ -98,7 +102,7 @@ impl Disk {
 
 /// Creates a folder and its parents, so that they all survive a crash.
 fn create(folder: &Path) -> io::Result<()> {
-    if folder.is_dir() {
+    if fs::exists(folder) {
         return Ok(());
     }
     let above = match folder.parent() {
@@ -106,24 +110,8 @@ fn create(folder: &Path) -> io::Result<()> {
         _ => Path::new("."),
     };
     create(above)?;
-    match fs::create_dir(folder) {
-        // Another node of the same program may have been quicker.
-        Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
-        _ => {}
-    }
-    sync(above)
-}
-
-/// Waits until the names in a folder would survive a crash.
-#[cfg(unix)]
-fn sync(folder: &Path) -> io::Result<()> {
-    File::open(folder)?.sync_all()
-}
-
-/// Other systems write names in order, and cannot sync a folder.
-#[cfg(not(unix))]
-fn sync(_folder: &Path) -> io::Result<()> {
-    Ok(())
+    fs::create_dir_all(folder)?;
+    fs::sync_folder(above)
 }
 
 impl Files for Disk {
@@ -136,18 +124,15 @@ impl Files for Disk {
     }
 
     fn names(&self) -> io::Result<Vec<String>> {
-        let entries = fs::read_dir(&self.folder)?;
-        let names = entries.map(|entry| entry.map(|entry| entry.file_name().into_string().ok()));
-        // A name that is not text is none of ours.
-        names.filter_map(Result::transpose).collect()
+        fs::names(&self.folder)
     }
 
     fn read(&self, name: &str) -> io::Result<Vec<u8>> {
-        fs::read(self.at(name))
+        fs::read(&self.at(name))
     }
 
     fn create(&mut self, name: &str) -> io::Result<()> {
-        let file = File::create(self.at(name))?;
+        let file = File::create(&self.at(name))?;
         self.open = Some((name.to_owned(), file));
         Ok(())
     }
@@ -163,7 +148,7 @@ impl Files for Disk {
     }
 
     fn sync(&mut self, name: &str) -> io::Result<()> {
-        self.file(name)?.sync_data()
+        self.file(name)?.sync()
     }
 
     fn fill(&mut self, name: &str, place: u64, blocks: &[u8]) -> io::Result<()> {
@@ -180,15 +165,15 @@ impl Files for Disk {
     fn rename(&mut self, from: &str, to: &str) -> io::Result<()> {
         // Some systems do not rename open files.
         (self.open, self.direct) = (None, None);
-        fs::rename(self.at(from), self.at(to))
+        fs::rename(&self.at(from), &self.at(to))
     }
 
     fn remove(&mut self, name: &str) -> io::Result<()> {
         self.open.take_if(|(open, _)| open == name);
-        fs::remove_file(self.at(name))
+        fs::remove_file(&self.at(name))
     }
 
     fn sync_folder(&mut self) -> io::Result<()> {
-        sync(&self.folder)
+        fs::sync_folder(&self.folder)
     }
 }

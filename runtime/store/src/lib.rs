@@ -13,13 +13,15 @@
 //!   interrupted them.
 //!
 //! [`Files`] is what the store needs from a file system. [`Disk`] is the real one; the tests use
-//! one that loses, tears and reorders what was not synced.
+//! one that loses, tears and reorders what was not synced. A simulation of whole programs keeps
+//! [`Disk`], and replaces the [`fs`] below it.
 
 mod direct;
 pub mod disk;
 pub mod files;
 mod folder;
 pub mod format;
+pub mod fs;
 mod note;
 mod problems;
 mod reading;

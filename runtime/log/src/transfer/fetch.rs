@@ -1,12 +1,12 @@
 //! The client of a transfer: a member catches up from the archive of another member.
 
-use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
 
 use evc_net::bulk::Dialer;
+use evc_net::host;
 use evc_runtime::Loc;
-use tokio::task::spawn_blocking;
+use evc_store::fs::File;
 use tracing::info;
 
 use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
@@ -98,7 +98,7 @@ impl Client {
                 io::Result::Ok((catalog, resume.transpose()?.flatten()))
             };
             let (Catalog { folder, position, .. }, resume) =
-                spawn_blocking(read_progress).await??;
+                host::blocking(read_progress).await.expect("it does not panic")?;
             if position >= wanted || reached.replace(position) == Some(position) {
                 return Ok(position);
             }
@@ -183,9 +183,7 @@ fn receive_snapshot(
     resume: Option<Cursor>,
 ) -> io::Result<()> {
     let mut file = if resume == Some(cursor) {
-        let file = OpenOptions::new().append(true).open(path)?;
-        file.set_len(cursor.offset)?;
-        file
+        File::resume(path, cursor.offset)?
     } else if cursor == Cursor::first(cursor.header) {
         let mut file = File::create(path)?;
         file.write_all(&cursor.header.bytes())?;
@@ -200,7 +198,7 @@ fn receive_snapshot(
         if chunk.is_empty() {
             let checkpoint = cursor.read_trailer(connection)?;
             cursor.write_trailer(&mut file, checkpoint)?;
-            return file.sync_all();
+            return file.sync();
         }
     }
 }

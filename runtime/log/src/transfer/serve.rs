@@ -4,8 +4,8 @@ use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use evc_net::Directory;
 use evc_net::bulk::Incoming;
+use evc_net::{Directory, host};
 use evc_runtime::Loc;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
@@ -30,6 +30,8 @@ const TRANSFERS_MAX: usize = 8;
 pub(crate) struct Server<M: StateMachine> {
     pub folder: PathBuf,
     pub identity: Mutex<Identity>,
+    /// The lock for a change of the identity, which is held while its file is written.
+    pub renewal: Mutex<()>,
     pub directory: Directory,
     pub jobs: Jobs<M>,
     pub chain: Chain,
@@ -67,11 +69,12 @@ impl<M: StateMachine> Server<M> {
 
     /// Stores the cluster ID, unless the member already has one. Blocks.
     pub fn store_cluster_id(&self, cluster: u64) -> Result<(), Failure> {
-        let mut identity = self.identity();
+        let _renewal = host::lock(&self.renewal);
+        let identity = self.identity().clone();
         if identity.cluster == 0 {
-            let numbered = Identity { cluster, ..identity.clone() };
+            let numbered = Identity { cluster, ..identity };
             numbered.write(&self.folder)?;
-            *identity = numbered;
+            *self.identity() = numbered;
             self.directory.join(cluster);
         }
         Ok(())

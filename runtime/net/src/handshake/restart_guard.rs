@@ -1,7 +1,6 @@
 //! Runs and the numbers of their messages, by which nodes recognise peers that have restarted.
 
 use std::collections::BTreeMap;
-use std::hash::{BuildHasher, Hasher};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
@@ -10,6 +9,7 @@ use evc_store::Note;
 use tokio::sync::{Notify, SetOnce};
 
 use super::error::HandshakeError;
+use crate::host;
 use crate::note_writer::NoteWriter;
 use crate::starts::{StartId, Witnessed};
 
@@ -28,10 +28,8 @@ pub struct MessageId {
 impl MessageId {
     /// The first message of a new run.
     pub fn begin() -> Self {
-        // The standard library's source of randomness without a dependency. Readers of traces may
-        // support only numbers of 53 bits.
-        let chance = std::collections::hash_map::RandomState::new().build_hasher().finish();
-        Self { run: chance >> 11, number: 0 }
+        // Readers of traces may support only numbers of 53 bits.
+        Self { run: host::random() >> 11, number: 0 }
     }
 
     /// The first message of a new run of a node that keeps its state on disk. Peers recognise such

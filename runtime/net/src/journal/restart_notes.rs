@@ -67,6 +67,9 @@ impl Stored {
 
 /// The creation time of a folder, in nanoseconds since 1970, if its file system keeps that.
 fn creation(folder: &Path) -> Option<Vec<u8>> {
+    if evc_store::fs::is_simulated() {
+        return None;
+    }
     let created = std::fs::metadata(folder).and_then(|metadata| metadata.created()).ok()?;
     Some(created.duration_since(UNIX_EPOCH).ok()?.as_nanos().to_be_bytes().to_vec())
 }

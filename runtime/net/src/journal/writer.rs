@@ -10,13 +10,14 @@ mod tests;
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::thread;
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use evc_runtime::{Loc, stack};
 use evc_store::{Files, Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
+
+use crate::host::{self, Condvar};
 
 /// How many batches can be written at the same time. With a limit of one, each batch would wait for
 /// the previous write, which has often just begun.
@@ -103,18 +104,18 @@ struct SharedLog<F> {
 impl<F> SharedLog<F> {
     fn new(store: Store<F>) -> Self {
         let log = Log { store, unsynced: VecDeque::new(), is_awaited: false, has_failed: false };
-        Self { log: Mutex::new(log), idle: Condvar::new() }
+        Self { log: Mutex::new(log), idle: Condvar::default() }
     }
 
     fn lock(&self) -> MutexGuard<'_, Log<F>> {
         // After a panic, nothing more is written.
-        self.log.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.log)
     }
 
     /// Waits until no batch is being written. Other threads may take jobs in the meantime.
     fn wait_idle(&self, mut log: MutexGuard<'_, Log<F>>) {
         log.is_awaited = true;
-        drop(self.idle.wait(log).unwrap_or_else(PoisonError::into_inner));
+        drop(self.idle.wait(&self.log, log));
     }
 }
 
@@ -135,8 +136,8 @@ impl Shared {
         Self {
             at,
             waiting: Mutex::default(),
-            work: Condvar::new(),
-            begun: Condvar::new(),
+            work: Condvar::default(),
+            begun: Condvar::default(),
             synced: AtomicU64::new(0),
             changed: Notify::new(),
         }
@@ -144,7 +145,7 @@ impl Shared {
 
     fn lock(&self) -> MutexGuard<'_, Waiting> {
         // No code under the lock can panic and leave an inconsistent state.
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.waiting)
     }
 
     /// The next job, if there is one and the log has not ended.
@@ -158,7 +159,7 @@ impl Shared {
         let mut waiting = self.lock();
         while waiting.jobs.is_empty() && !waiting.closed && !waiting.has_ended {
             waiting.idle += 1;
-            waiting = self.work.wait(waiting).unwrap_or_else(PoisonError::into_inner);
+            waiting = self.work.wait(&self.waiting, waiting);
             waiting.idle -= 1;
         }
         !waiting.jobs.is_empty() && !waiting.has_ended
@@ -312,9 +313,11 @@ impl Shared {
 
     /// The writer of the state, as soon as its log has begun; nothing if the log has ended.
     fn keep(&self) -> Option<WriteState> {
-        let waits = |waiting: &mut Waiting| waiting.keep.is_none() && !waiting.has_ended;
-        let waiting = self.begun.wait_while(self.lock(), waits);
-        waiting.unwrap_or_else(PoisonError::into_inner).keep.take()
+        let mut waiting = self.lock();
+        while waiting.keep.is_none() && !waiting.has_ended {
+            waiting = self.begun.wait(&self.waiting, waiting);
+        }
+        waiting.keep.take()
     }
 
     /// Cancels the snapshot, and keeps the log.
@@ -387,7 +390,7 @@ impl Writer {
             let worker = Arc::clone(&shared);
             let shared_log = Arc::clone(&shared_log);
             shared.lock().threads += 1;
-            thread::Builder::new().name(format!("log of {at}")).spawn(move || {
+            host::spawn(&format!("log of {at}"), move || {
                 let (head, log) = &*shared_log;
                 let written = catch_unwind(AssertUnwindSafe(|| worker.write(head, log)));
                 if let Err(error) = written.unwrap_or_else(|_| Err(panic_error(at))) {
@@ -479,8 +482,7 @@ impl Saving {
         self.shared.lock().state = Progress::Writing;
         let at = self.shared.at;
         let shared = Arc::clone(&self.shared);
-        let thread = thread::Builder::new().name(format!("state of {at}"));
-        if let Err(error) = thread.spawn(move || shared.save(state)) {
+        if let Err(error) = host::spawn(&format!("state of {at}"), move || shared.save(state)) {
             warn!("{at}: its state cannot be written now, because there is no thread: {error}");
             self.shared.give_up();
         }

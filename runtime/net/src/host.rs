@@ -1,0 +1,146 @@
+//! The machine on which nodes run: the real one, or the one that a simulation has given to this
+//! thread. It has threads, sockets and random numbers. [`evc_store::fs`] has its files, and tokio
+//! its clock.
+//!
+//! A simulation runs one thread at a time. So a thread of a node or a log may wait only through
+//! this module, and may hold a lock across a sync only if all threads take it with [`lock`].
+
+use std::cell::RefCell;
+use std::collections::hash_map::RandomState;
+use std::hash::{BuildHasher, Hasher};
+use std::io;
+use std::pin::{Pin, pin};
+use std::sync::{self, Arc, Mutex, MutexGuard, PoisonError, TryLockError};
+use std::thread;
+use std::time::Duration;
+
+use evc_runtime::Loc;
+use tokio::sync::{Notify, mpsc, oneshot};
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use crate::connection::Stream;
+
+/// The pause between two attempts of a simulated thread to take a lock.
+const LOCK_PAUSE: Duration = Duration::from_millis(1);
+
+/// The connections that arrive at a simulated address.
+pub type Incoming = mpsc::UnboundedReceiver<Box<dyn Stream>>;
+
+/// A simulated connection that is being opened.
+pub type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Stream>>> + Send>>;
+
+/// A simulation of machines.
+pub trait Host: Send + Sync {
+    /// A random number.
+    fn random(&self) -> u64;
+
+    /// Starts a thread that has this host, too.
+    fn spawn(&self, work: Box<dyn FnOnce() + Send>);
+
+    /// Blocks such a thread until a future is ready.
+    fn block_on(&self, future: Pin<&mut dyn Future<Output = ()>>);
+
+    /// Binds an address, until the result is dropped.
+    fn listen(&self, address: &str) -> io::Result<Incoming>;
+
+    /// Connects a location to an address.
+    fn connect(&self, from: Loc, address: &str) -> Connecting;
+}
+
+thread_local! {
+    static SIMULATED: RefCell<Option<Arc<dyn Host>>> = const { RefCell::new(None) };
+}
+
+/// Gives this thread a simulated host, or the real one again.
+pub fn simulate(host: Option<Arc<dyn Host>>) {
+    SIMULATED.set(host);
+}
+
+pub(crate) fn simulated() -> Option<Arc<dyn Host>> {
+    SIMULATED.with_borrow(Clone::clone)
+}
+
+/// A random number.
+pub(crate) fn random() -> u64 {
+    // The keys of a hash map are the standard library's source of randomness.
+    simulated().map_or_else(|| RandomState::new().build_hasher().finish(), |host| host.random())
+}
+
+/// Starts a thread. The result gets its value, or is closed if it panics.
+///
+/// # Errors
+/// If the system provides no thread.
+pub fn spawn<T: Send + 'static>(
+    name: &str,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> io::Result<oneshot::Receiver<T>> {
+    let (sender, result) = oneshot::channel();
+    // The caller may have given up.
+    let work = move || drop(sender.send(work()));
+    match simulated() {
+        Some(host) => host.spawn(Box::new(work)),
+        None => drop(thread::Builder::new().name(name.to_owned()).spawn(work)?),
+    }
+    Ok(result)
+}
+
+/// Does short work that blocks on another thread; `None` if it panics.
+pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    if simulated().is_none() {
+        return spawn_blocking(work).await.ok();
+    }
+    spawn("blocking", work).expect("a simulation has threads").await.ok()
+}
+
+/// Blocks a thread of [`spawn`] or [`blocking`] until a future is ready.
+pub fn block_on<T>(future: impl Future<Output = T>) -> T {
+    let Some(host) = simulated() else { return pollster::block_on(future) };
+    let mut result = None;
+    host.block_on(pin!(async { result = Some(future.await) }));
+    result.expect("the future is ready")
+}
+
+/// Takes a lock, also after a panic of the last thread that had it.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    loop {
+        match mutex.try_lock() {
+            Ok(guard) => return guard,
+            Err(TryLockError::Poisoned(error)) => return error.into_inner(),
+            Err(TryLockError::WouldBlock) if simulated().is_some() => block_on(sleep(LOCK_PAUSE)),
+            Err(TryLockError::WouldBlock) => {
+                return mutex.lock().unwrap_or_else(PoisonError::into_inner);
+            }
+        }
+    }
+}
+
+/// A condition variable for real and for simulated threads. A wait may end without a notification.
+#[derive(Default)]
+pub(crate) struct Condvar {
+    real: sync::Condvar,
+    simulated: Notify,
+}
+
+impl Condvar {
+    /// Releases the guard of a mutex, waits for a notification, and takes the lock again.
+    pub fn wait<'m, T>(&self, mutex: &'m Mutex<T>, guard: MutexGuard<'m, T>) -> MutexGuard<'m, T> {
+        if simulated().is_none() {
+            return self.real.wait(guard).unwrap_or_else(PoisonError::into_inner);
+        }
+        // No other thread runs before this one waits.
+        drop(guard);
+        block_on(self.simulated.notified());
+        lock(mutex)
+    }
+
+    pub fn notify_one(&self) {
+        self.real.notify_one();
+        self.simulated.notify_one();
+    }
+
+    pub fn notify_all(&self) {
+        self.real.notify_all();
+        self.simulated.notify_waiters();
+    }
+}
