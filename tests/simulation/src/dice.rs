@@ -1,0 +1,55 @@
+//! The random choices of a run, and its trace.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use evc_net::host::lock;
+use evc_runtime::rng::Rng;
+
+use crate::threads::elapsed;
+
+/// The source of all choices. Clones share it.
+#[derive(Clone)]
+pub struct Dice {
+    rng: Arc<Mutex<Rng>>,
+    /// The hash of all writes to disks and links, with their times.
+    trace: Arc<Mutex<DefaultHasher>>,
+}
+
+impl Dice {
+    pub fn new(seed: u64) -> Self {
+        Self { rng: Arc::new(Mutex::new(Rng::new(seed))), trace: Arc::default() }
+    }
+
+    pub fn bits(&self) -> u64 {
+        lock(&self.rng).next_u64()
+    }
+
+    pub fn below(&self, bound: usize) -> usize {
+        lock(&self.rng).below(bound as u64) as usize
+    }
+
+    /// `true` in one of so many cases.
+    pub fn one_in(&self, cases: usize) -> bool {
+        self.below(cases) == 0
+    }
+
+    /// One of some items, of which there is at least one.
+    pub fn pick<T: Clone>(&self, items: &[T]) -> T {
+        items.get(self.below(items.len())).expect("the index is below the length").clone()
+    }
+
+    /// A time up to so many milliseconds.
+    pub fn millis(&self, most: u64) -> Duration {
+        Duration::from_millis(lock(&self.rng).within(0, most))
+    }
+
+    pub fn record(&self, event: impl Hash) {
+        (elapsed(), event).hash(&mut *lock(&self.trace));
+    }
+
+    pub fn trace(&self) -> u64 {
+        lock(&self.trace).finish()
+    }
+}

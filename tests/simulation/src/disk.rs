@@ -1,0 +1,329 @@
+//! Simulated disks. The first part of a path names the machine.
+//!
+//! A sync takes time. A power loss keeps any subset of the sectors and of the names that were not
+//! synced. After a kill or a power loss, all operations fail until the machine boots again, so the
+//! old member can end in its own time.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use evc_net::host::{block_on, lock};
+use evc_store::fs::{FileSystem, SimulatedFile};
+use tokio::time::sleep;
+
+use crate::dice::Dice;
+use crate::threads::can_wait;
+
+/// The unit in which bytes reach a disk, or do not.
+const SECTOR_BYTES: usize = 512;
+
+/// The bytes of a file.
+#[derive(Default)]
+struct Content {
+    now: Vec<u8>,
+    /// Those that survive a power loss.
+    synced: Vec<u8>,
+    /// The numbers of the last sync that has begun, and of the one that has made `synced`.
+    syncs_begun: u64,
+    last_sync: u64,
+}
+
+impl Content {
+    fn lose_power(&mut self, dice: &Dice) {
+        if self.now == self.synced {
+            return;
+        }
+        let length = dice.pick(&[self.now.len(), self.synced.len()]);
+        let loses_all = dice.one_in(3);
+        self.now.resize(length, 0);
+        self.synced.resize(length, 0);
+        for (new, old) in self.now.chunks_mut(SECTOR_BYTES).zip(self.synced.chunks(SECTOR_BYTES)) {
+            if new != old && (loses_all || dice.one_in(2)) {
+                new.copy_from_slice(old);
+            }
+        }
+        self.synced.clone_from(&self.now);
+    }
+}
+
+/// A file, or `None` for a folder.
+type Inode = Option<Arc<Mutex<Content>>>;
+
+/// The disk of one machine.
+#[derive(Default)]
+pub struct Disk {
+    names: BTreeMap<PathBuf, Inode>,
+    synced_names: BTreeMap<PathBuf, Inode>,
+    /// The longest time of a sync, in milliseconds.
+    pub sync_millis: u64,
+    /// The number of syncs so far.
+    pub syncs: u64,
+    pub is_off: bool,
+    /// Whether no file can grow.
+    pub is_full: bool,
+    /// Whether syncs of files fail.
+    pub is_failing: bool,
+    /// Whether an operation has failed for one of these two reasons.
+    pub has_refused: bool,
+}
+
+impl Disk {
+    fn refuse(&mut self, kind: ErrorKind) -> io::Error {
+        self.has_refused = true;
+        kind.into()
+    }
+
+    /// Leaves what a power loss leaves.
+    pub fn lose_power(&mut self, dice: &Dice) {
+        let paths: BTreeSet<PathBuf> =
+            self.names.keys().chain(self.synced_names.keys()).cloned().collect();
+        let mut found = BTreeMap::new();
+        for path in paths {
+            let has_parent = parent(&path).is_none_or(|parent| found.contains_key(parent));
+            let names = if dice.one_in(2) { &self.names } else { &self.synced_names };
+            found.extend(
+                names.get(&path).filter(|_| has_parent).map(|inode| (path.clone(), inode.clone())),
+            );
+        }
+        found.values().flatten().for_each(|content| lock(content).lose_power(dice));
+        self.synced_names.clone_from(&found);
+        self.names = found;
+    }
+
+    /// Removes all files and folders.
+    pub fn erase(&mut self) {
+        self.names.clear();
+        self.synced_names.clear();
+    }
+
+    /// The paths of the files that are not empty.
+    pub fn files(&self) -> Vec<PathBuf> {
+        let has_bytes = |inode: &Inode| inode.as_ref().is_some_and(|it| !lock(it).now.is_empty());
+        self.names
+            .iter()
+            .filter(|(_, inode)| has_bytes(inode))
+            .map(|(path, _)| path.clone())
+            .collect()
+    }
+
+    /// Flips a bit of one of these files, cuts it, or removes it. Returns a word for the damage.
+    pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {
+        let inode = self.names.get(path).cloned().flatten().expect("the file exists");
+        let Content { now, synced, .. } = &mut *lock(&inode);
+        // Most of a node's log consists of zeros that are not in use yet.
+        let place = dice.below(now.iter().rposition(|byte| *byte != 0).map_or(1, |last| last + 1));
+        match dice.below(3) {
+            0 => {
+                [now, synced]
+                    .into_iter()
+                    .filter_map(|it| it.get_mut(place))
+                    .for_each(|it| *it ^= 1);
+                "flipped"
+            }
+            1 => {
+                [now, synced].into_iter().for_each(|bytes| bytes.truncate(place));
+                "cut"
+            }
+            _ => {
+                self.names.remove(path);
+                self.synced_names.remove(path);
+                "missing"
+            }
+        }
+    }
+}
+
+fn parent(path: &Path) -> Option<&Path> {
+    path.parent().filter(|parent| !parent.as_os_str().is_empty())
+}
+
+/// The disks of all machines. Clones share them.
+#[derive(Clone)]
+pub struct Disks {
+    all: Arc<BTreeMap<PathBuf, Mutex<Disk>>>,
+    dice: Dice,
+}
+
+impl Disks {
+    pub fn new(machines: &[&str], dice: Dice) -> Self {
+        let disks = machines.iter().map(|machine| (PathBuf::from(machine), Mutex::default()));
+        Self { all: Arc::new(disks.collect()), dice }
+    }
+
+    /// The disk with a path, or of a machine.
+    pub fn of(&self, path: impl AsRef<Path>) -> MutexGuard<'_, Disk> {
+        let machine = path.as_ref().iter().next().expect("a path names its machine");
+        lock(self.all.get(Path::new(machine)).expect("each machine has a disk"))
+    }
+
+    /// The same, unless its machine is off.
+    fn running(&self, path: &Path) -> io::Result<MutexGuard<'_, Disk>> {
+        Some(self.of(path))
+            .filter(|disk| !disk.is_off)
+            .ok_or_else(|| io::Error::other("the machine is off"))
+    }
+
+    /// Lets the time of a sync pass. A member that syncs on the thread of the runtime would stall
+    /// all machines, so that takes no time.
+    fn wait_for_sync(&self, path: &Path) -> io::Result<()> {
+        let most = self.running(path)?.sync_millis;
+        self.of(path).syncs += 1;
+        if can_wait() {
+            block_on(sleep(self.dice.millis(most / 2) + self.dice.millis(most - most / 2)));
+        }
+        self.dice.record(path);
+        Ok(())
+    }
+}
+
+impl FileSystem for Disks {
+    fn open(&self, path: &Path, creates: bool) -> io::Result<Box<dyn SimulatedFile>> {
+        let mut disk = self.running(path)?;
+        if creates && parent(path).is_some_and(|parent| disk.names.contains_key(parent)) {
+            let inode = disk.names.entry(path.to_owned()).or_insert_with(|| Some(Arc::default()));
+            inode.iter().for_each(|content| lock(content).now.clear());
+        }
+        let content = disk.names.get(path).cloned().flatten().ok_or(ErrorKind::NotFound)?;
+        Ok(Box::new(OpenFile { disks: self.clone(), path: path.to_owned(), content, offset: 0 }))
+    }
+
+    fn exists(&self, path: &Path) -> bool {
+        self.of(path).names.contains_key(path)
+    }
+
+    fn names(&self, folder: &Path) -> io::Result<Vec<String>> {
+        let disk = self.running(folder)?;
+        disk.names.get(folder).ok_or(ErrorKind::NotFound)?;
+        let inside = disk.names.keys().filter(|path| parent(path) == Some(folder));
+        Ok(inside.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
+    }
+
+    fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
+        let mut disk = self.running(from)?;
+        let inode = disk.names.remove(from).ok_or(ErrorKind::NotFound)?;
+        disk.names.insert(to.to_owned(), inode);
+        Ok(())
+    }
+
+    fn create_dir_all(&self, folder: &Path) -> io::Result<()> {
+        let mut disk = self.running(folder)?;
+        for folder in std::iter::successors(Some(folder), |folder| parent(folder)) {
+            disk.names.entry(folder.to_owned()).or_default();
+            if parent(folder).is_none() {
+                disk.synced_names.insert(folder.to_owned(), None);
+            }
+        }
+        Ok(())
+    }
+
+    fn remove(&self, path: &Path) -> io::Result<()> {
+        let mut disk = self.running(path)?;
+        disk.names.get(path).ok_or(ErrorKind::NotFound)?;
+        disk.names.retain(|other, _| !other.starts_with(path));
+        Ok(())
+    }
+
+    fn sync_folder(&self, folder: &Path) -> io::Result<()> {
+        // This is the parent of the machines, whose own folders are always durable.
+        if folder == Path::new(".") {
+            return Ok(());
+        }
+        self.wait_for_sync(folder)?;
+        let Disk { names, synced_names, .. } = &mut *self.running(folder)?;
+        synced_names.retain(|path, _| parent(path) != Some(folder));
+        let inside = names.iter().filter(|(path, _)| parent(path) == Some(folder));
+        synced_names.extend(inside.map(|(path, inode)| (path.clone(), inode.clone())));
+        Ok(())
+    }
+}
+
+struct OpenFile {
+    disks: Disks,
+    path: PathBuf,
+    content: Arc<Mutex<Content>>,
+    offset: usize,
+}
+
+impl fmt::Debug for OpenFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.path.fmt(f)
+    }
+}
+
+impl Read for OpenFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let _disk = self.disks.running(&self.path)?;
+        let length = lock(&self.content).now.get(self.offset..).unwrap_or_default().read(buffer)?;
+        self.offset += length;
+        Ok(length)
+    }
+}
+
+impl Write for OpenFile {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let mut disk = self.disks.running(&self.path)?;
+        // The content of a node's reserve means nothing, and is long.
+        if self.path.ends_with("reserve.new") {
+            return Ok(bytes.len());
+        }
+        let now = &mut lock(&self.content).now;
+        let end = self.offset + bytes.len();
+        if end > now.len() {
+            if disk.is_full {
+                return Err(disk.refuse(ErrorKind::StorageFull));
+            }
+            now.extend(vec![0; end - now.len()]);
+        }
+        now.get_mut(self.offset..end).expect("the file is long enough").copy_from_slice(bytes);
+        self.disks.dice.record((&self.path, self.offset, end));
+        self.offset = end;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Seek for OpenFile {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        let offset = match to {
+            SeekFrom::Start(offset) => Some(offset as usize),
+            SeekFrom::Current(step) => self.offset.checked_add_signed(step as isize),
+            SeekFrom::End(step) => lock(&self.content).now.len().checked_add_signed(step as isize),
+        };
+        self.offset = offset.ok_or(ErrorKind::InvalidInput)?;
+        Ok(self.offset as u64)
+    }
+}
+
+impl SimulatedFile for OpenFile {
+    fn set_len(&mut self, length: u64) -> io::Result<()> {
+        let _disk = self.disks.running(&self.path)?;
+        lock(&self.content).now.resize(length as usize, 0);
+        Ok(())
+    }
+
+    /// Syncs only the bytes that the file has at the beginning of the call.
+    fn sync(&mut self) -> io::Result<()> {
+        let mut content = lock(&self.content);
+        content.syncs_begun += 1;
+        let number = content.syncs_begun;
+        let bytes = content.now.clone();
+        drop(content);
+        self.disks.wait_for_sync(&self.path)?;
+        let mut disk = self.disks.running(&self.path)?;
+        if disk.is_failing {
+            return Err(disk.refuse(ErrorKind::Other));
+        }
+        let mut content = lock(&self.content);
+        if number > content.last_sync {
+            content.last_sync = number;
+            content.synced = bytes;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,160 @@
+//! The state machine of a run, and the judge that sees all its copies and all calls.
+//!
+//! The state is the list of all commands, and each command is unique. So a history is linearizable
+//! if all members apply one list, and no call misses a command that an earlier call has seen.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::{self, Display};
+use std::io::{self, Read};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use evc_log::StateMachine;
+use evc_net::host::{block_on, lock};
+use tokio::time::sleep;
+use tracing::error;
+
+/// The identifier of a command, and text that makes it long.
+pub type Command = (u32, String);
+
+/// How often each kind of event has happened, so that a reader sees what the runs cover.
+#[derive(Clone, Default)]
+pub struct Coverage(BTreeMap<&'static str, u64>);
+
+impl Coverage {
+    pub fn add(&mut self, other: &Self) {
+        other.0.iter().for_each(|(event, count)| *self.0.entry(event).or_default() += count);
+    }
+}
+
+impl Display for Coverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|(event, count)| writeln!(f, "{count:9} {event}"))
+    }
+}
+
+#[derive(Default)]
+struct Record {
+    /// The commands that any member has applied.
+    order: Vec<u32>,
+    /// Those, and the commands whose callers were told that they have no effect.
+    settled: BTreeSet<u32>,
+    /// The greatest index that a finished call has seen.
+    seen: u64,
+    violation: Option<String>,
+    coverage: Coverage,
+}
+
+/// The judge of a run. Clones share it.
+#[derive(Clone, Default)]
+pub struct Judge(Arc<Mutex<Record>>);
+
+impl Judge {
+    /// Records a violation unless a condition holds. The first one counts.
+    pub fn require(&self, holds: bool, violation: impl Display) {
+        if !holds {
+            error!("VIOLATION: {violation}");
+            lock(&self.0).violation.get_or_insert_with(|| violation.to_string());
+        }
+    }
+
+    pub fn violation(&self) -> Option<String> {
+        lock(&self.0).violation.clone()
+    }
+
+    pub fn count(&self, event: &'static str) {
+        *lock(&self.0).coverage.0.entry(event).or_default() += 1;
+    }
+
+    pub fn coverage(&self) -> Coverage {
+        lock(&self.0).coverage.clone()
+    }
+
+    /// The greatest index that a finished call has seen.
+    pub fn seen(&self) -> u64 {
+        lock(&self.0).seen
+    }
+
+    /// Judges a call that has seen the commands up to an index, and had to see those up to `least`.
+    pub fn saw(&self, call: &str, index: u64, least: u64) {
+        self.require(index >= least, format_args!("{call} sees {index} commands, not {least}"));
+        let seen = &mut lock(&self.0).seen;
+        *seen = index.max(*seen);
+    }
+
+    /// Judges the claim of a member that a command has an index.
+    pub fn placed(&self, id: u32, index: u64) {
+        let found = lock(&self.0).order.get(index as usize - 1).copied();
+        self.require(found == Some(id), format_args!("command {index} is {found:?} and also {id}"));
+    }
+
+    /// Judges the end of a command: its first application, or the answer that it has no effect.
+    pub fn settle(&self, id: u32) {
+        let is_first = lock(&self.0).settled.insert(id);
+        self.require(is_first, format_args!("{id} is applied twice, or although it was refused"));
+    }
+
+    fn applied(&self, id: u32, index: u64) {
+        if index == lock(&self.0).order.len() as u64 + 1 {
+            lock(&self.0).order.push(id);
+            self.settle(id);
+        }
+        self.placed(id, index);
+    }
+}
+
+/// A state machine that lists its commands.
+#[derive(Clone)]
+pub struct List {
+    /// If a later start gets a clone, this is a disk that loses nothing.
+    ids: Arc<Mutex<Vec<u32>>>,
+    /// The time that each command takes.
+    effort: Arc<Mutex<Duration>>,
+    judge: Judge,
+}
+
+impl List {
+    pub fn new(judge: &Judge, effort: &Arc<Mutex<Duration>>) -> Self {
+        Self { ids: Arc::default(), effort: Arc::clone(effort), judge: judge.clone() }
+    }
+}
+
+impl StateMachine for List {
+    type Command = Command;
+    /// The identifier and the index.
+    type Reply = (u32, u64);
+    type Snapshot = Vec<u8>;
+
+    fn applied(&self) -> u64 {
+        lock(&self.ids).len() as u64
+    }
+
+    fn apply(&mut self, index: u64, (id, _): Command) -> io::Result<(u32, u64)> {
+        let effort = *lock(&self.effort);
+        if !effort.is_zero() {
+            block_on(sleep(effort));
+        }
+        let last = self.applied();
+        self.judge.require(index == last + 1, format_args!("command {index} follows {last}"));
+        self.judge.applied(id, index);
+        lock(&self.ids).push(id);
+        Ok((id, index))
+    }
+
+    fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+        self.judge.count("snapshots written");
+        Ok(lock(&self.ids).iter().flat_map(|id| id.to_be_bytes()).collect())
+    }
+
+    fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()> {
+        let mut bytes = Vec::new();
+        from.read_to_end(&mut bytes)?;
+        let ids: Vec<u32> = bytes.as_chunks().0.iter().copied().map(u32::from_be_bytes).collect();
+        let length = ids.len() as u64;
+        self.judge.require(length == index, format_args!("snapshot {index} has {length} commands"));
+        ids.iter().zip(1..).for_each(|(id, index)| self.judge.placed(*id, index));
+        self.judge.count("snapshots restored");
+        *lock(&self.ids) = ids;
+        Ok(())
+    }
+}

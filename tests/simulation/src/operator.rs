@@ -1,0 +1,70 @@
+//! The operator, who does what the manual says: replaces and moves members, and makes backups.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use evc_log::{Config, Log, Start, StateMachine};
+use evc_store::fs;
+use tokio::time::sleep;
+
+use crate::judge::List;
+use crate::servers::{Cluster, POLL, Server};
+use crate::world::{OFFICE, machine_of};
+
+/// Adds each server that has a new disk or a new address.
+pub async fn keep_members(cluster: Arc<Cluster>) {
+    loop {
+        sleep(POLL).await;
+        for server in &cluster.servers {
+            if let Some(log) = server.log() {
+                let is_excluded = log.status().is_removed;
+                cluster.judge.require(!is_excluded, format_args!("{} is excluded", server.name));
+            }
+            let helper = cluster.world.dice.pick(&cluster.servers);
+            if server.state().awaits_operator && helper.name != server.name {
+                let is_added = add(server, &helper).await.is_some();
+                server.state().awaits_operator = !is_added;
+            }
+        }
+    }
+}
+
+/// Removes the earlier members of a server, and adds its current one; `None` if a call fails.
+async fn add(server: &Server, helper: &Server) -> Option<String> {
+    let name = server.log()?.status().name;
+    let log = helper.log()?;
+    log.read(|_| ()).await.ok()?;
+    // A status follows a commit after a fraction of a second.
+    sleep(5 * POLL).await;
+    for member in log.status().members {
+        if machine_of(&member.name) == server.name && member.name != name {
+            log.remove(&member.name).await.ok()?;
+        }
+    }
+    log.add(server.name, &server.address()).await.ok()
+}
+
+/// Makes backups, and restores each one.
+pub async fn keep_backups(cluster: Arc<Cluster>) {
+    let Cluster { world, judge, .. } = &*cluster;
+    let file = Path::new(OFFICE).join("backup");
+    let text = format!("[locations]\n{OFFICE} = \"{OFFICE}:1\"\n");
+    let config = Config::parse("office.toml", &text).expect("the configuration is right");
+    loop {
+        sleep(world.dice.millis(8000)).await;
+        let Some(log) = world.dice.pick(&cluster.servers).log() else { continue };
+        world.disks.of(OFFICE).erase();
+        fs::create_dir_all(Path::new(OFFICE)).expect("the disk of the office works");
+        let least = judge.seen();
+        if log.read(|_| ()).await.is_err() || log.backup(&file).await.is_err() {
+            continue;
+        }
+        let list = List::new(judge, &Arc::default());
+        match Log::open(&config, OFFICE, OFFICE, Start::Restore(file.clone()), list.clone()).await {
+            Ok(restored) => judge.require(restored.stop().await.is_ok(), "a restored member fails"),
+            Err(failure) => judge.require(false, format_args!("a backup is refused: {failure}")),
+        }
+        judge.saw("a backup", list.applied(), least);
+        judge.count("backups restored");
+    }
+}

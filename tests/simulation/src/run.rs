@@ -1,0 +1,180 @@
+//! One run of the simulation.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use evc_log::Settings;
+use tokio::runtime::{Builder, Runtime};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tracing::info;
+
+use crate::clients::Clients;
+use crate::faults::{self, FAULTS, Fault, Weather};
+use crate::judge::{Coverage, Judge};
+use crate::operator;
+use crate::servers::{Cluster, End, POLL, Server};
+use crate::threads::{begin_run, elapsed};
+use crate::world::{MACHINES, World};
+
+/// How long clients call the cluster while it has faults.
+const FAULT_TIME: Duration = Duration::from_secs(20);
+
+/// The time in which a cluster without faults has to answer at all its running members. It covers
+/// a connection that times out, an election after failed ones, and the replacement of a member.
+const PROGRESS_TIME: Duration = Duration::from_secs(60);
+
+/// The bytes that a member may send in a second apart from commands.
+const OVERHEAD_BYTES: u64 = 20_000;
+
+/// The result of a run.
+pub struct Outcome {
+    pub violation: Option<String>,
+    pub trace: u64,
+    pub coverage: Coverage,
+}
+
+/// A runtime with one thread and a paused clock. A task that panics ends it.
+#[cfg_attr(not(tokio_unstable), expect(unused_variables, reason = "`main` refuses this build"))]
+fn runtime(seed: u64) -> Runtime {
+    let mut builder = Builder::new_current_thread();
+    #[cfg(tokio_unstable)]
+    builder
+        .rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_be_bytes()))
+        .unhandled_panic(tokio::runtime::UnhandledPanic::ShutdownRuntime);
+    builder.enable_all().start_paused(true).build().expect("the system provides a runtime")
+}
+
+/// Simulates and judges the run of a seed.
+pub fn simulate(seed: u64) -> Outcome {
+    let judge = Judge::default();
+    let run = {
+        let judge = judge.clone();
+        move || {
+            let world = World::new(seed);
+            world.enter();
+            runtime(seed).block_on(async {
+                begin_run();
+                live(world.clone(), judge).await;
+                world.dice.trace()
+            })
+        }
+    };
+    let trace = std::thread::spawn(run).join();
+    let violation = judge.violation().or(trace.is_err().then(|| "a panic".to_owned()));
+    Outcome { violation, trace: trace.unwrap_or(0), coverage: judge.coverage() }
+}
+
+async fn live(world: World, judge: Judge) {
+    let dice = world.dice.clone();
+    // A calm run has no faults, but slow disks or narrow links. It counts bytes and syncs.
+    let is_calm = dice.one_in(8);
+    let mut settings = Settings::default();
+    settings.call_timeout = Duration::from_secs(3);
+    if !is_calm {
+        settings.scrub_interval = Duration::from_secs(dice.pick(&[2, 3600]));
+        settings.memory_bytes = dice.pick(&[1000, 30_000, 4 << 20]);
+        settings.snapshot_bytes = dice.pick(&[500, 30_000, 64 << 20]);
+    }
+    let weather = Weather {
+        sync_millis: dice.pick(if is_calm { &[2, 40, 400] } else { &[0, 2, 40] }),
+        delay: dice.millis(dice.pick(&[1, 20])),
+        rate: is_calm.then_some(300_000),
+    };
+    let machines = MACHINES.iter().take(dice.pick(&[3, 3, 3, 5]));
+    let servers = machines.map(|name| Arc::new(Server::new(name))).collect();
+    let cluster = Arc::new(Cluster { world, judge: judge.clone(), servers, settings });
+    info!("== {weather:?}, {:?}", cluster.settings);
+    weather.restore(&cluster);
+    let mut supervisors = JoinSet::new();
+    for server in &cluster.servers {
+        supervisors.spawn(Arc::clone(&cluster).supervise(Arc::clone(server)));
+    }
+    let lengths: &[usize] = if is_calm { &[20_000] } else { &[0, 0, 50, 3000] };
+    let clients = Arc::new(Clients::new(Arc::clone(&cluster), lengths));
+    await_progress(&cluster, &clients, "after its founding").await;
+
+    let mut background = JoinSet::new();
+    background.spawn(operator::keep_members(Arc::clone(&cluster)));
+    background.spawn(operator::keep_backups(Arc::clone(&cluster)));
+    let mut load = JoinSet::new();
+    for _ in 0..if is_calm { 1 } else { dice.pick(&[1, 4]) } {
+        load.spawn(Arc::clone(&clients).run());
+    }
+    let kinds: Vec<Fault> = FAULTS.into_iter().filter(|_| !is_calm && dice.one_in(2)).collect();
+    if !kinds.is_empty() {
+        load.spawn(faults::cause(Arc::clone(&cluster), kinds, weather));
+    }
+    sleep(FAULT_TIME).await;
+    load.shutdown().await;
+    if is_calm {
+        count_bytes(&cluster, &clients);
+        count_idle_syncs(&cluster, &clients).await;
+    }
+
+    info!("== the faults end");
+    weather.restore(&cluster);
+    if !cluster.servers.iter().any(|server| server.is_impaired()) && dice.one_in(2) {
+        let server = dice.pick(&cluster.servers);
+        server.state().stays_down = true;
+        cluster.end(&server, End::Kill);
+    }
+    await_progress(&cluster, &clients, "after its faults").await;
+
+    background.shutdown().await;
+    for server in &cluster.servers {
+        server.state().stays_down = true;
+        cluster.end(server, End::Stop);
+    }
+    let stopped = timeout(PROGRESS_TIME, supervisors.join_all()).await;
+    judge.require(stopped.is_ok(), "a member does not stop");
+    // The member of the last backup ends in this time.
+    sleep(PROGRESS_TIME).await;
+}
+
+/// Requires that each server that is meant to run is a member, and answers a write and a read.
+async fn await_progress(cluster: &Cluster, clients: &Clients, when: &str) {
+    let mut waiting = "";
+    let progress = async {
+        for server in cluster.servers.iter().filter(|server| !server.state().stays_down) {
+            waiting = server.name;
+            loop {
+                let is_settled = !server.state().awaits_operator;
+                if let Some(log) = server.log().filter(|_| is_settled)
+                    && clients.write(&log).await
+                    && clients.read(&log).await
+                {
+                    break;
+                }
+                sleep(POLL).await;
+            }
+        }
+    };
+    let has_progressed = timeout(PROGRESS_TIME, progress).await.is_ok();
+    cluster.judge.require(has_progressed, format_args!("{waiting} answers no call {when}"));
+}
+
+/// Requires that each command has crossed the links about once for each member.
+fn count_bytes(cluster: &Cluster, clients: &Clients) {
+    let members = cluster.servers.len() as u64;
+    let commands = clients.bytes.load(Ordering::Relaxed);
+    let allowed = members * (commands * 3 / 2 + OVERHEAD_BYTES * elapsed().as_secs());
+    let sent = cluster.world.network.links().bytes;
+    let excess = format_args!("{members} members send {sent} bytes for commands of {commands}");
+    cluster.judge.require(sent <= allowed, excess);
+}
+
+/// Requires that heartbeats and reads cause no syncs, apart from a write of the node's events.
+async fn count_idle_syncs(cluster: &Cluster, clients: &Clients) {
+    let server = cluster.world.dice.pick(&cluster.servers);
+    let syncs = || cluster.world.disks.of(server.name).syncs;
+    sleep(2 * cluster.settings.call_timeout).await;
+    let before = syncs();
+    for _ in 0..20 {
+        clients.read(&server.log().expect("a calm run stops no member")).await;
+        sleep(POLL).await;
+    }
+    let count = syncs() - before;
+    cluster.judge.require(count <= 2, format_args!("20 reads cause {count} syncs"));
+}
