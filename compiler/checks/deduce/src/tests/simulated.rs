@@ -383,9 +383,9 @@ fn the_theory_allows_the_steps_of_four_fifths() {
 fn the_theory_allows_10_000_steps_of_raft() {
     expect![[r#"
         10000 steps, 0 with lies
-        7988 messages and signatures
-        81 of 176 paths
-        never received: inspect
+        7984 messages and signatures
+        80 of 237 paths
+        never received: restarted inspect relay_probe relay_probed
     "#]]
     .assert_eq(&compare(&RAFT, 20, 500));
 }
