@@ -6,6 +6,7 @@ mod script;
 
 use std::fs;
 use std::process::Command;
+use std::thread;
 
 use super::failures::{copy_examples, examples, replace_in};
 use crate::command::{folder, root, run};
@@ -66,7 +67,9 @@ impl Run {
         let script = fs::read_to_string(script).expect("the script is there");
         let end = self.until.map(|text| script.find(text).expect("the script has this text"));
         let script = &script[..end.unwrap_or(script.len())];
-        let config = folder(&format!("repairs/{name}")).join("run.toml");
+        // Tests that play the same script run side by side, so each needs its own folder.
+        let test = thread::current().name().expect("it has the test's name").replace("::", "-");
+        let config = folder(&format!("repairs/{test}")).join("run.toml");
         fs::write(&config, self.configuration()).expect("the folder can be written");
         let copies = config.with_file_name("examples");
         copy_examples(&copies);
