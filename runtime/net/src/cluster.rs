@@ -544,6 +544,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut tasks = JoinSet::new();
         let mut places = BTreeMap::new();
         let mut metric_sources = Vec::new();
+        let mut note_writers = Vec::new();
         let local_dialers = self.local_dialers();
         let fast = self.nodes.iter().filter(|prepared| prepared.node.has_fast_path);
         let node_senders: BTreeMap<Loc, _> = fast
@@ -571,6 +572,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let expiries = listener.security.expiries();
             metric_sources.push(MetricSources { at: loc, counters, inbox, queues, expiries });
             let admission = Arc::clone(&node.admission);
+            note_writers.extend(admission.folder().map(|folder| folder.note_writer.clone()));
             let stopping = node.stopping.clone();
             let listening = async move {
                 // To its peers, an excluded node looks like one that has stopped.
@@ -618,6 +620,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         streams::flush();
         if let (Some(recorder), Ok(())) = (&self.recorder, &result) {
             recorder.drain();
+        }
+        for note_writer in note_writers {
+            note_writer.close().await;
         }
         result
     }

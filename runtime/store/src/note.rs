@@ -9,6 +9,8 @@ pub enum Note {
     Starts,
     /// The last start of each of its peers.
     Peers,
+    /// The same again, in case a disk goes back to an older file.
+    PeersMirror,
     /// The time at which the folder was created, which a copy does not share.
     Origin,
     /// The reason for which the node must not use this folder.
@@ -18,8 +20,15 @@ pub enum Note {
 }
 
 impl Note {
-    pub(crate) const ALL: [Self; 6] =
-        [Self::Agreement, Self::Starts, Self::Peers, Self::Origin, Self::Refusal, Self::Directory];
+    pub(crate) const ALL: [Self; 7] = [
+        Self::Agreement,
+        Self::Starts,
+        Self::Peers,
+        Self::PeersMirror,
+        Self::Origin,
+        Self::Refusal,
+        Self::Directory,
+    ];
 
     /// The name of its file.
     #[must_use]
@@ -28,6 +37,7 @@ impl Note {
             Self::Agreement => "note",
             Self::Starts => "starts",
             Self::Peers => "peers",
+            Self::PeersMirror => "peers-mirror",
             Self::Origin => "origin",
             Self::Refusal => "refused",
             Self::Directory => "directory",

@@ -45,8 +45,21 @@ impl MessageId {
 pub(crate) struct Peers(BTreeMap<Loc, (u64, StartId)>);
 
 impl Peers {
+    /// The two notes that store it. With an older start of a peer beside the count of its newer
+    /// messages, a node would exclude that healthy peer. So one outdated file must not matter.
+    pub const NOTES: [Note; 2] = [Note::Peers, Note::PeersMirror];
+
+    /// The later start of each peer in two notes.
+    pub fn merge(notes: &[Self; 2]) -> Self {
+        let mut all: Vec<_> = notes.iter().flat_map(|peers| peers.0.clone()).collect();
+        all.sort_by_key(|(_, (_, start))| start.index);
+        let mut latest = BTreeMap::new();
+        latest.extend(all);
+        Self(latest)
+    }
+
     /// Its bytes in a data folder, in the form of [`evc_runtime::wire`].
-    fn bytes(&self) -> Vec<u8> {
+    pub fn bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
         wire::put_len(self.0.len(), &mut out);
         for (loc, (run, StartId { index, nonce })) in &self.0 {
@@ -243,8 +256,10 @@ impl RestartGuard {
         let mut after = peers.clone();
         after.0.insert(loc, (run, start));
         if let Some(note_writer) = self.note_writer.as_ref().filter(|_| after != *peers) {
-            let written = note_writer.write(Note::Peers, after.bytes()).await;
-            written.map_err(|error| HandshakeError::Cut(std::io::Error::other(error)))?;
+            for note in Peers::NOTES {
+                let written = note_writer.write(note, after.bytes()).await;
+                written.map_err(|error| HandshakeError::Cut(std::io::Error::other(error)))?;
+            }
         }
         *peers = after;
         self.recorded.notify_waiters();

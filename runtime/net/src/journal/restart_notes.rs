@@ -22,7 +22,7 @@ pub(crate) struct RestartNotes {
 /// The notes as a starting node finds them. Folders of the formats 1 to 3 have none.
 pub(super) struct Stored {
     starts: Starts,
-    peers: Peers,
+    peers: [Peers; 2],
     origin: Option<Vec<u8>>,
     refusal: Option<String>,
 }
@@ -30,9 +30,10 @@ pub(super) struct Stored {
 impl Stored {
     pub fn read(kept: &Kept) -> Result<Self, WireError> {
         let note = |note| kept.notes.get(&note).map(Vec::as_slice);
+        let [peers, mirror] = Peers::NOTES.map(|it| note(it).map(Peers::read).transpose());
         Ok(Self {
             starts: note(Note::Starts).map(Starts::read).transpose()?.unwrap_or_default(),
-            peers: note(Note::Peers).map(Peers::read).transpose()?.unwrap_or_default(),
+            peers: [peers?, mirror?].map(Option::unwrap_or_default),
             origin: note(Note::Origin).map(<[u8]>::to_vec),
             refusal: note(Note::Refusal).map(|text| String::from_utf8_lossy(text).into_owned()),
         })
@@ -47,9 +48,15 @@ impl Stored {
         mut notes: Notes<Disk>,
         is_founder: bool,
     ) -> Result<RestartNotes, StoreError> {
-        let Self { mut starts, peers, origin, refusal } = self;
+        let Self { mut starts, peers: found, origin, refusal } = self;
         starts.begin(MessageId::begin().run, sent.clone());
         notes.write(Note::Starts, &starts.bytes())?;
+        let peers = Peers::merge(&found);
+        for (note, found) in Peers::NOTES.into_iter().zip(found) {
+            if found != peers {
+                notes.write(note, &peers.bytes())?;
+            }
+        }
         let unconfirmed = match (origin, creation(path)) {
             (None, created) if is_founder => Some((Unconfirmed::New, created.unwrap_or_default())),
             (Some(origin), Some(created)) if origin != created => {
