@@ -1,4 +1,4 @@
-//! Links that can be cut and delayed.
+//! Links that can be cut, delayed and narrowed.
 
 #[cfg(test)]
 mod tests;
@@ -35,6 +35,8 @@ struct Weather {
     cut: bool,
     ended: bool,
     delay: Duration,
+    /// The time that a connection takes for each byte.
+    byte_time: Duration,
     /// How many more bytes pass before the link is cut, if that is planned.
     bytes_left: Option<usize>,
     /// Both ends of all connections there have been since the last cut.
@@ -86,9 +88,11 @@ impl Link {
 
     fn read(&self, mut from: TcpStream, chunks: &Sender<(Instant, Vec<u8>)>) {
         let mut buffer = vec![0; CHUNK_BYTES];
+        let mut sent = now();
         while let Ok(count @ 1..) = from.read(&mut buffer) {
             let mut weather = self.weather();
-            let due = now() + weather.delay;
+            sent = sent.max(now()) + weather.byte_time * count as u32;
+            let due = sent + weather.delay;
             let is_last = weather.bytes_left.is_some_and(|left| left < count);
             weather.bytes_left = weather.bytes_left.map(|left| left.saturating_sub(count));
             drop(weather);
@@ -165,6 +169,11 @@ impl Proxy {
     /// Has all bytes that come from now on arrive later by so much, in both directions.
     pub fn delay(&self, delay: Duration) {
         self.link.weather().delay = delay;
+    }
+
+    /// Limits each direction of each connection to so many bytes a second.
+    pub fn narrow(&self, rate: u32) {
+        self.link.weather().byte_time = Duration::from_secs(1) / rate;
     }
 }
 

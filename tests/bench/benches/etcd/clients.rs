@@ -1,4 +1,4 @@
-//! The smallest clients that write keys: RESP for `kv`, and gRPC for etcd.
+//! The smallest clients that read and write keys: RESP for `kv`, and gRPC for etcd.
 
 use std::error::Error;
 use std::ops::Range;
@@ -9,8 +9,6 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 
 type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
-
-const VALUE: [u8; 100] = [b'v'; 100];
 
 /// The two systems.
 #[derive(Clone, Copy, Debug)]
@@ -51,19 +49,42 @@ impl Client {
         })
     }
 
-    /// Writes some keys in one request.
-    pub async fn write(&mut self, keys: Range<u64>) -> Outcome<()> {
+    /// Writes some keys in one request, with values of a length.
+    pub async fn write(&mut self, keys: Range<u64>, bytes: usize) -> Outcome<()> {
+        let value = vec![b'v'; bytes];
         match self {
-            Self::Kv(stream) => set(stream, keys).await,
-            Self::Etcd(requests) => put(requests, keys).await,
+            Self::Kv(stream) => set(stream, keys, &value).await,
+            Self::Etcd(requests) => put(requests, keys, &value).await,
+        }
+    }
+
+    /// A linearizable read of a key.
+    pub async fn read(&mut self, number: u64) -> Outcome<()> {
+        match self {
+            Self::Kv(stream) => get(stream, &key(number)).await,
+            Self::Etcd(requests) => call(requests, "Range", &field(1, &key(number))).await,
         }
     }
 }
 
-async fn set(stream: &mut BufReader<TcpStream>, keys: Range<u64>) -> Outcome<()> {
+async fn get(stream: &mut BufReader<TcpStream>, key: &[u8]) -> Outcome<()> {
+    let head = format!("*2\r\n$3\r\nGET\r\n${}\r\n", key.len());
+    stream.write_all(&[head.as_bytes(), key, b"\r\n"].concat()).await?;
+    let mut reply = String::new();
+    stream.read_line(&mut reply).await?;
+    if !reply.starts_with('$') {
+        return Err(reply.into());
+    }
+    if reply != "$-1\r\n" {
+        stream.read_line(&mut reply).await?;
+    }
+    Ok(())
+}
+
+async fn set(stream: &mut BufReader<TcpStream>, keys: Range<u64>, value: &[u8]) -> Outcome<()> {
     let mut request =
         format!("*{}\r\n$4\r\nMSET\r\n", 1 + 2 * (keys.end - keys.start)).into_bytes();
-    for word in keys.flat_map(|number| [key(number), VALUE.to_vec()]) {
+    for word in keys.flat_map(|number| [key(number), value.to_vec()]) {
         request.extend([format!("${}\r\n", word.len()).as_bytes(), &word, b"\r\n"].concat());
     }
     stream.write_all(&request).await?;
@@ -73,17 +94,21 @@ async fn set(stream: &mut BufReader<TcpStream>, keys: Range<u64>) -> Outcome<()>
 }
 
 /// One key is a `PutRequest`. Several are the successes of a `TxnRequest`.
-async fn put(requests: &SendRequest<Bytes>, keys: Range<u64>) -> Outcome<()> {
-    let put = |number| [field(1, &key(number)), field(2, &VALUE)].concat();
+async fn put(requests: &SendRequest<Bytes>, keys: Range<u64>, value: &[u8]) -> Outcome<()> {
+    let put = |number| [field(1, &key(number)), field(2, value)].concat();
     let (method, message) = match keys.end - keys.start {
         1 => ("Put", put(keys.start)),
         _ => ("Txn", keys.flat_map(|number| field(2, &field(2, &put(number)))).collect()),
     };
+    call(requests, method, &message).await
+}
+
+async fn call(requests: &SendRequest<Bytes>, method: &str, message: &[u8]) -> Outcome<()> {
     let head = http::Request::post(format!("http://etcd/etcdserverpb.KV/{method}"));
     let head = head.header("content-type", "application/grpc").header("te", "trailers").body(())?;
     let (response, mut body) = requests.clone().ready().await?.send_request(head, false)?;
     let length = u32::try_from(message.len())?.to_be_bytes();
-    body.send_data([&[0], &length[..], &message].concat().into(), true)?;
+    body.send_data([&[0], &length[..], message].concat().into(), true)?;
     let mut reply = response.await?.into_body();
     while let Some(data) = reply.data().await {
         reply.flow_control().release_capacity(data?.len())?;
