@@ -28,9 +28,14 @@ summary() {
 ours=(--workspace --exclude raft-log --exclude omnipaxos-log)
 
 # Makes `cargo test` use the profile `searches` of Cargo.toml. Tests that run cargo in other
-# projects pass the variables on, so the second one defines that profile there.
+# projects pass the variables on, so the second one defines that profile there. The flag lets the
+# simulation of evc-log seed tokio's choices, and so share this build.
 optimise_searches() {
   export CARGO_PROFILE_TEST_INHERITS=searches CARGO_PROFILE_SEARCHES_INHERITS=dev
+  seed_tokio
+}
+seed_tokio() {
+  [[ ${RUSTFLAGS:-} = *tokio_unstable* ]] || export RUSTFLAGS="${RUSTFLAGS:+$RUSTFLAGS }--cfg tokio_unstable"
 }
 
 # Installs a package of Debian, where this user may do so.

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 
 use evc_net::companion::Save;
 use evc_net::host;
@@ -13,14 +13,15 @@ use tracing::{info, warn};
 
 use crate::archive::Archive;
 use crate::batch::{Batch, hash64};
-use crate::calls::{InFlight, ReadyReads, Waiter};
-use crate::catalog::{Catalog, incoming_path, snapshot_path};
+use crate::calls::{InFlight, ReadyReads};
+use crate::catalog::{Catalog, incoming_path};
 use crate::chain::Chain;
-use crate::command::decode;
 use crate::error::{CallError, Failure};
 use crate::identity::{FORMAT, Identity};
 use crate::machine::StateMachine;
 use crate::recovery::Recovery;
+use crate::refusals::Refusals;
+use crate::replica::{Image, Replica};
 use crate::snapshot::{self, Header};
 
 /// A job of the applier.
@@ -38,15 +39,23 @@ pub(crate) enum Job<M: StateMachine> {
     Save(Save),
     /// A transfer needs the archive synced, and its catalog.
     Sync(oneshot::Sender<Catalog>),
-    /// A stream needs the catalog, and the index of the last command in it.
-    Follow(oneshot::Sender<(Catalog, u64)>),
+    /// A stream needs the applied commands.
+    Follow(oneshot::Sender<History>),
     /// A fetched snapshot is complete.
     Install(Header),
     /// A new snapshot has to replace all files of the archive, because one is damaged or outdated.
     Rewrite,
     /// A backup needs the current state.
-    Backup(oneshot::Sender<(Header, M::Snapshot)>),
+    Backup(oneshot::Sender<Image<M>>),
     Stop,
+}
+
+/// The applied commands in an archive.
+pub(crate) struct History {
+    pub catalog: Catalog,
+    pub refusals: Arc<Refusals>,
+    /// The index of the last one.
+    pub index: u64,
 }
 
 /// The progress of an applier, shared with other threads.
@@ -54,6 +63,8 @@ pub(crate) enum Job<M: StateMachine> {
 pub(crate) struct Progress {
     /// The index of the last command that it has applied.
     pub index: watch::Sender<u64>,
+    /// The version of commands on which the cluster has agreed.
+    pub command_version: AtomicU32,
     /// The total length of the batches in its queue.
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
@@ -88,59 +99,6 @@ impl<M: StateMachine> Jobs<M> {
         let (sender, catalog) = oneshot::channel();
         self.send(Job::Sync(sender));
         host::block_on(catalog).map_err(|_| io::Error::other("the member is stopping"))
-    }
-}
-
-/// A state machine, with the index of the last command that it has applied or skipped.
-struct Replica<M> {
-    machine: M,
-    index: u64,
-    /// The index that the state machine had on its own disk at the start. Commands up to this index
-    /// are skipped.
-    persisted: u64,
-}
-
-impl<M: StateMachine> Replica<M> {
-    /// Restores the snapshot in a member's folder, if there is one and the machine is behind it.
-    fn restore(&mut self, folder: &Path) -> Result<(), Failure> {
-        let Some(mut reader) = Archive::snapshot(folder)? else { return Ok(()) };
-        self.index = reader.cursor.header.index;
-        if self.index <= self.persisted {
-            return Ok(());
-        }
-        let path = snapshot_path(folder);
-        let Err(error) =
-            self.machine.restore(self.index, &mut reader).and_then(|()| reader.check())
-        else {
-            return Ok(());
-        };
-        // The error does not tell whether the file is damaged or the state machine rejects an
-        // intact one. The checksums decide.
-        let checked = snapshot::Reader::open(&path).and_then(|mut reader| reader.check());
-        checked.map_err(Failure::of_own_file(&path))?;
-        Err(Failure::of_file(path)(error))
-    }
-
-    /// Applies the commands of a batch, and answers their callers.
-    fn apply(
-        &mut self,
-        batch: &Batch,
-        mut waiters: impl Iterator<Item = Option<Waiter<M::Reply>>>,
-    ) -> Result<(), Failure> {
-        for bytes in batch.commands() {
-            self.index += 1;
-            let index = self.index;
-            let waiter = waiters.next().flatten();
-            if index <= self.persisted {
-                continue;
-            }
-            let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
-            let reply = self.machine.apply(index, command).map_err(Failure::of_machine)?;
-            if let Some(waiter) = waiter {
-                waiter.answer(Ok(reply));
-            }
-        }
-        Ok(())
     }
 }
 
@@ -184,18 +142,17 @@ impl<M: StateMachine> Applier<M> {
     ) -> Result<(Self, Jobs<M>), Failure> {
         let applied = machine.applied();
         let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
-        let mut replica = Replica { persisted: applied, index: 0, machine };
-        if !identity.has_run && recovery.position == identity.inherited {
-            // This is the first start, so any commands in the state machine come from another
-            // cluster. The backup replaces them.
+        let is_first_start = !identity.has_run && recovery.position == identity.inherited;
+        if is_first_start {
+            // Any commands in the state machine come from another cluster. The backup replaces them.
             let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.index);
             if applied > stored {
                 return Err(ahead(stored));
             }
-            replica.persisted = 0;
         }
+        let mut replica = Replica::new(machine, if is_first_start { 0 } else { applied });
         replica.restore(folder)?;
-        let replay = |batch: &Batch| replica.apply(batch, std::iter::empty());
+        let replay = |position, batch: &Batch| replica.apply(position, batch, std::iter::empty());
         let archive = Archive::open(folder, recovery.synced(), snapshot_bytes, replay)?;
         let (sender, jobs) = mpsc::unbounded_channel();
         let progress = Arc::new(Progress::default());
@@ -206,12 +163,12 @@ impl<M: StateMachine> Applier<M> {
             Self { at, proposer, replica, archive, in_flight, jobs, progress, snapshot_task: None };
         for (position, batch) in &recovery.batches {
             let is_new = applier.store(*position, batch)?;
-            applier.apply(batch, is_new)?;
+            applier.apply(*position, batch, is_new)?;
         }
         if identity.format == FORMAT && !applier.commit_persisted(&recovery)? {
-            return Err(ahead(applier.replica.index));
+            return Err(ahead(applier.replica.ledger.index()));
         }
-        applier.publish_index();
+        applier.publish_progress();
         Ok((applier, queue))
     }
 
@@ -222,14 +179,13 @@ impl<M: StateMachine> Applier<M> {
         let archived = self.archive.catalog().position;
         let batches = (recovery.position + 1..).zip(&recovery.uncommitted);
         let batches = batches.filter(|(position, _)| *position > archived);
-        let commands = batches.clone().flat_map(|(_, batch)| batch.commands()).count() as u64;
-        if self.replica.index + commands < self.replica.persisted {
+        if self.is_ahead() && self.replica.stays_ahead(batches.clone().map(|(_, batch)| batch)) {
             return Ok(false);
         }
         for (position, batch) in batches {
             if self.is_ahead() {
                 self.archive.append(position, batch)?;
-                self.apply(batch, true)?;
+                self.apply(position, batch, true)?;
             }
         }
         Ok(true)
@@ -238,7 +194,12 @@ impl<M: StateMachine> Applier<M> {
     /// Whether the state machine has commands that the archive lacks. Only a folder of format 1
     /// allows that.
     pub fn is_ahead(&self) -> bool {
-        self.replica.persisted > self.replica.index
+        self.replica.is_ahead()
+    }
+
+    /// The newest version of commands that the state machine knows.
+    pub fn command_version(&self) -> u32 {
+        self.replica.machine.command_version()
     }
 
     pub fn chain(&self) -> Chain {
@@ -264,7 +225,7 @@ impl<M: StateMachine> Applier<M> {
                     self.finish_snapshot(task, written.ok_or(Failure::Panicked)?)?;
                 }
             }
-            self.publish_index();
+            self.publish_progress();
             self.begin_snapshot()?;
         }
         Ok(())
@@ -281,8 +242,9 @@ impl<M: StateMachine> Applier<M> {
         }
     }
 
-    fn publish_index(&self) {
-        let now = self.replica.index;
+    fn publish_progress(&self) {
+        self.progress.command_version.store(self.replica.ledger.version(), Ordering::Relaxed);
+        let now = self.replica.ledger.index();
         self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }
 
@@ -293,7 +255,7 @@ impl<M: StateMachine> Applier<M> {
                 let is_new = self.store(position, &batch)?;
                 // The node may forget this commit, but a backup after a kill has to have it.
                 self.archive.flush()?;
-                self.apply(&batch, is_new)?;
+                self.apply(position, &batch, is_new)?;
             }
             Job::Fetched(batches) => {
                 let before = self.archive.catalog().position;
@@ -304,7 +266,7 @@ impl<M: StateMachine> Applier<M> {
                 // disk ahead of the archive.
                 self.archive.sync()?;
                 for (position, batch) in &batches {
-                    self.apply(batch, *position > before)?;
+                    self.apply(*position, batch, *position > before)?;
                 }
             }
             Job::Read(reads) => {
@@ -324,8 +286,13 @@ impl<M: StateMachine> Applier<M> {
             }
             Job::Follow(reply) => {
                 self.archive.flush()?;
+                let history = History {
+                    catalog: self.archive.catalog().clone(),
+                    refusals: Arc::clone(&self.replica.refusals),
+                    index: self.replica.ledger.index(),
+                };
                 // The caller may have given up.
-                drop(reply.send((self.archive.catalog().clone(), self.replica.index)));
+                drop(reply.send(history));
             }
             Job::Install(header) => {
                 let Catalog { folder, position, .. } = self.archive.catalog().clone();
@@ -337,7 +304,9 @@ impl<M: StateMachine> Applier<M> {
             }
             Job::Rewrite => self.archive.condemn()?,
             // The caller may have given up.
-            Job::Backup(reply) => drop(reply.send(self.current_state()?)),
+            Job::Backup(reply) => {
+                drop(reply.send(self.replica.image(self.archive.catalog().position)?))
+            }
             Job::Stop => unreachable!("the loop ends at this job"),
         }
         Ok(())
@@ -356,24 +325,16 @@ impl<M: StateMachine> Applier<M> {
     }
 
     /// Applies a batch if it is new, and answers its callers.
-    fn apply(&mut self, batch: &Batch, is_new: bool) -> Result<(), Failure> {
+    fn apply(&mut self, position: u64, batch: &Batch, is_new: bool) -> Result<(), Failure> {
         let id = batch.id();
         let own = (id.proposer == self.proposer).then(|| self.in_flight.take(id.number));
         let waiters = own.into_iter().flatten();
         if is_new {
-            return self.replica.apply(batch, waiters);
+            return self.replica.apply(position, batch, waiters);
         }
         // A fetched snapshot has the batch, but not its replies.
         waiters.flatten().for_each(|waiter| waiter.answer(Err(CallError::Unknown)));
         Ok(())
-    }
-
-    /// The current state, with a snapshot header. The position in the header is too low if the
-    /// state machine [is ahead](Self::is_ahead) of the archive.
-    fn current_state(&mut self) -> Result<(Header, M::Snapshot), Failure> {
-        let index = self.replica.index.max(self.replica.persisted);
-        let header = Header::new(self.archive.catalog().position, index);
-        Ok((header, self.replica.machine.snapshot().map_err(Failure::of_machine)?))
     }
 
     /// Starts the thread of a snapshot, if one is due.
@@ -382,12 +343,13 @@ impl<M: StateMachine> Applier<M> {
             return Ok(());
         }
         let path = self.archive.begin_snapshot()?;
-        let (header, state) = self.current_state()?;
+        let image = self.replica.image(self.archive.catalog().position)?;
+        let header = image.header;
         let progress = Arc::clone(&self.progress);
         let file = path.clone();
         let checkpoint = Some(self.archive.chain().last());
         let write =
-            move || snapshot::write(&file, header, checkpoint, state, &progress.is_cancelled);
+            move || snapshot::write(&file, header, checkpoint, image, &progress.is_cancelled);
         let written = host::spawn("snapshot", write).map_err(Failure::of_file(&path))?;
         self.snapshot_task = Some(SnapshotTask { path, header, written });
         Ok(())
@@ -401,7 +363,12 @@ impl<M: StateMachine> Applier<M> {
     ) -> Result<(), Failure> {
         let SnapshotTask { path, header, .. } = task;
         match written {
-            Ok(_) => self.archive.install_snapshot(&path, header)?,
+            Ok(_) => {
+                self.archive.install_snapshot(&path, header)?;
+                let oldest = self.archive.catalog().segments.first();
+                let discarded = oldest.map_or(header.position, |first| first - 1);
+                Arc::make_mut(&mut self.replica.refusals).forget(discarded);
+            }
             Err(error) => warn!(
                 "{}: cannot write `{}`, so the batches stay until the next attempt: {error}",
                 self.at,

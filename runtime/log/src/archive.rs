@@ -20,9 +20,9 @@ use crate::batch::Batch;
 use crate::catalog::{Catalog, snapshot_path};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
-use crate::files::{self, damaged, if_found, is_damage};
+use crate::files::{self, SYNC_BYTES, damaged, if_found, is_damage};
 use crate::segment;
-use crate::snapshot::{self, Header, SYNC_BYTES};
+use crate::snapshot::{self, Header};
 
 /// An open archive.
 pub(crate) struct Archive {
@@ -56,7 +56,7 @@ impl Archive {
         folder: &Path,
         synced: u64,
         threshold_bytes: u64,
-        mut replay: impl FnMut(&Batch) -> Result<(), Failure>,
+        mut replay: impl FnMut(u64, &Batch) -> Result<(), Failure>,
     ) -> Result<Self, Failure> {
         let path = snapshot_path(folder);
         let reader = Self::snapshot(folder)?;
@@ -105,7 +105,7 @@ impl Archive {
         }
         match last {
             Some((path, reader)) if reader.position > position => {
-                let file = File::resume(&path, reader.offset).map_err(Failure::of_file(&path))?;
+                let file = files::resume(&path, reader.offset).map_err(Failure::of_file(&path))?;
                 archive.open = Some((BufWriter::with_capacity(1 << 16, file), reader.offset));
             }
             // A crash has interrupted the installation of a fetched snapshot.
@@ -121,7 +121,7 @@ impl Archive {
         &mut self,
         first: u64,
         is_last: bool,
-        replay: &mut impl FnMut(&Batch) -> Result<(), Failure>,
+        replay: &mut impl FnMut(u64, &Batch) -> Result<(), Failure>,
     ) -> Result<segment::Reader, Failure> {
         let path = segment::path(&self.catalog.folder, first);
         let failed = |error| Failure::of_own_file(&path)(error);
@@ -130,7 +130,7 @@ impl Archive {
             match reader.next() {
                 Ok(Some((position, _))) if position <= self.catalog.position => {}
                 Ok(Some((position, batch))) => {
-                    replay(&batch)?;
+                    replay(position, &batch)?;
                     self.chain.push(&batch);
                     self.catalog.position = position;
                     self.tail_bytes += batch.bytes().len() as u64;

@@ -9,8 +9,6 @@ use std::io;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use evc_net::Directory;
-use evc_net::bulk::Dialer;
 use evc_runtime::Loc;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
@@ -21,8 +19,8 @@ use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
 use crate::machine::StateMachine;
 use crate::status::Status;
-use crate::transfer::fetch::Client;
-use crate::transfer::{Shutdown, Whereabouts};
+use crate::transfer::Whereabouts;
+use crate::transfer::fetch::Peers;
 
 /// The pause between two comparisons.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -39,9 +37,7 @@ pub(crate) struct Audit<M: StateMachine> {
     pub chain: Chain,
     pub jobs: Jobs<M>,
     pub status: watch::Receiver<Status>,
-    pub directory: Directory,
-    pub dialer: Dialer,
-    pub shutdown: Shutdown,
+    pub peers: Peers,
     /// How long the member waits for a majority to confirm its chain.
     pub patience: Duration,
 }
@@ -141,9 +137,7 @@ impl<M: StateMachine> Audit<M> {
     }
 
     async fn ask_peer(&self, peer: Loc, position: u64) -> io::Result<Option<Checkpoint>> {
-        let Some(address) = self.directory.address(peer) else { return Ok(None) };
-        let dialer = self.dialer.clone();
-        let client = Client { dialer, peer, address, shutdown: self.shutdown.clone() };
+        let Some(client) = self.peers.client(peer) else { return Ok(None) };
         timeout(ANSWER_TIME_MAX, client.checkpoint(position, self.whereabouts())).await?
     }
 

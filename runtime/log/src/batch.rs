@@ -4,10 +4,10 @@
 //! offset  bytes  what
 //!      0      8  the hash of the proposer's name
 //!      8      8  the number of the batch among those of the proposer
-//!     16         the commands, each with its length in 4 bytes, as MessagePack
+//!     16         the items, each with its length in 4 bytes
 //! ```
 //!
-//! Numbers are big-endian, as in all formats of this crate.
+//! Most [items](crate::item) are commands. Numbers are big-endian, as in all formats of this crate.
 
 use std::io;
 use std::sync::Arc;
@@ -17,6 +17,7 @@ use evc_runtime::{Datum, Value};
 use sha2::{Digest, Sha256};
 
 use crate::files::damaged;
+use crate::item::Item;
 
 /// The length of the header, which precedes the commands.
 const HEADER_BYTES: usize = 16;
@@ -43,16 +44,16 @@ pub(crate) fn hash64(bytes: &[u8]) -> u64 {
 }
 
 impl Batch {
-    /// The batch of some encoded commands.
-    pub fn new<'c>(id: BatchId, commands: impl Iterator<Item = &'c [u8]> + Clone) -> Self {
-        let length: usize = commands.clone().map(|command| 4 + command.len()).sum();
+    /// The batch of some encoded items.
+    pub fn new<'c>(id: BatchId, items: impl Iterator<Item = &'c [u8]> + Clone) -> Self {
+        let length: usize = items.clone().map(|item| 4 + item.len()).sum();
         let mut bytes = Vec::with_capacity(HEADER_BYTES + length);
         bytes.extend(id.proposer.to_be_bytes());
         bytes.extend(id.number.to_be_bytes());
-        for command in commands {
-            let length = u32::try_from(command.len()).expect("the length of commands is limited");
+        for item in items {
+            let length = u32::try_from(item.len()).expect("the length of items is limited");
             bytes.extend(length.to_be_bytes());
-            bytes.extend_from_slice(command);
+            bytes.extend_from_slice(item);
         }
         Self(bytes.into())
     }
@@ -81,18 +82,17 @@ impl Batch {
         BatchId { proposer: number(0), number: number(8) }
     }
 
-    /// Its encoded commands.
-    pub fn commands(&self) -> impl Iterator<Item = &[u8]> {
+    pub fn items(&self) -> impl Iterator<Item = Item<'_>> {
         let mut rest = self.0.get(HEADER_BYTES..).expect("a batch has a header");
         std::iter::from_fn(move || {
-            let (command, behind) = split(rest)?;
+            let (item, behind) = split(rest)?;
             rest = behind;
-            Some(command)
+            Some(Item::read(item))
         })
     }
 }
 
-/// The first command in some bytes, and the bytes after it.
+/// The first item in some bytes, and the bytes after it.
 fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     rest.split_at_checked(u32::from_be_bytes(*length) as usize)

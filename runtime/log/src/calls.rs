@@ -1,9 +1,10 @@
 //! Open calls, and their limits.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use evc_net::host;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::Instant;
 
@@ -16,6 +17,7 @@ pub(crate) struct Limits {
     bytes: Arc<Semaphore>,
     bytes_max: usize,
     pub timeout: Duration,
+    pub requests_max: u32,
 }
 
 /// The permit of an open call, with its deadline. Dropping it makes room for another call.
@@ -31,6 +33,7 @@ impl Limits {
             bytes: Arc::new(Semaphore::new(settings.call_bytes_max)),
             bytes_max: settings.call_bytes_max,
             timeout: settings.call_timeout,
+            requests_max: settings.requests_max,
         }
     }
 
@@ -90,8 +93,7 @@ impl<M> ReadyReads<M> {
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<PendingRead<M>>> {
-        // No code under the lock can panic and leave an inconsistent state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.0)
     }
 
     pub fn is_empty(&self) -> bool {
@@ -127,8 +129,7 @@ impl<R> InFlight<R> {
     }
 
     fn lock(&self) -> MutexGuard<'_, Waiters<R>> {
-        // No code under the lock can panic and leave an inconsistent state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.0)
     }
 
     pub fn insert(&self, number: u64, waiters: impl Iterator<Item = Waiter<R>>) {

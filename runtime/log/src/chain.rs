@@ -9,8 +9,9 @@
 mod tests;
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
+use evc_net::host;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::{Batch, hash64};
@@ -79,8 +80,7 @@ impl Chain {
     }
 
     fn lock(&self) -> MutexGuard<'_, Tail> {
-        // No code under the lock can panic and leave an inconsistent state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.0)
     }
 
     /// Goes on from the checkpoint of a fetched snapshot.

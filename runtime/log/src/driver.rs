@@ -6,9 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use evc_net::bulk::Dialer;
 use evc_net::companion::Turn;
-use evc_net::{Companion, Counters, Directory, Unready};
+use evc_net::{Companion, Counters, Unready};
 use evc_runtime::Loc;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -25,8 +24,7 @@ use crate::protocol::{FetchRequest, Messages, Msg, integer, natural};
 use crate::raft::{Change, Report};
 use crate::reads::Reads;
 use crate::status::Status;
-use crate::transfer::Shutdown;
-use crate::transfer::fetch::Client;
+use crate::transfer::fetch::Peers;
 
 /// How often the driver checks deadlines. A node without a leader is asked for a report as often.
 const TICK: Duration = Duration::from_millis(50);
@@ -55,15 +53,13 @@ pub(crate) struct Driver<M: StateMachine> {
     pub at: Loc,
     pub node: Companion<Messages>,
     pub counters: Arc<Counters>,
-    pub directory: Directory,
+    pub peers: Peers,
     /// The addresses of the roster that the driver has given to the directory.
     pub addresses: BTreeMap<Loc, String>,
-    pub dialer: Dialer,
     pub jobs: Jobs<M>,
     pub proposals: Proposals<M::Reply>,
     pub reads: Reads<M>,
     pub status: watch::Sender<Status>,
-    pub shutdown: Shutdown,
     /// The running transfer, if any. It returns its request, and the position that it has reached.
     pub transfer: JoinSet<(FetchRequest, io::Result<u64>)>,
     /// The latest request that has arrived during the running transfer.
@@ -147,6 +143,7 @@ impl<M: StateMachine> Driver<M> {
     /// Sends the queued calls to the node. Without a leader they stay in the queue, so that a call
     /// that times out is known to have no effect. They also stay during an audit's dispute.
     fn send_calls(&mut self) {
+        self.proposals.allow(self.jobs.progress.command_version.load(Ordering::Relaxed));
         let is_in_doubt = self.jobs.progress.is_in_doubt.load(Ordering::Relaxed);
         if is_in_doubt || self.status.borrow().leader.is_none() {
             return;
@@ -236,8 +233,9 @@ impl<M: StateMachine> Driver<M> {
         self.update_directory(report);
         let status = Status {
             applied: *self.jobs.progress.index.borrow(),
+            command_version: self.jobs.progress.command_version.load(Ordering::Relaxed),
             is_removed: self.status.borrow().is_removed,
-            ..Status::of(self.at, report, &self.directory)
+            ..Status::of(self.at, report, &self.peers.directory)
         };
         self.counters.readiness().set(Unready::NoLeader, status.leader.is_none());
         self.counters.publish(status.metrics());
@@ -253,17 +251,17 @@ impl<M: StateMachine> Driver<M> {
     fn update_directory(&mut self, report: &Report) {
         for (loc, ()) in &report.members.retired {
             if *loc != self.at {
-                self.directory.retire(loc.name());
+                self.peers.directory.retire(loc.name());
             } else if self.counters.readiness().set(Unready::Retired, true) {
                 info!("{}: is removed from its cluster", self.at);
             }
         }
         // Founders have their addresses in the configuration.
         let named = report.addresses.iter().filter(|(_, address)| !address.is_empty());
-        for (loc, address) in named.filter(|(loc, _)| !self.directory.is_retired(**loc)) {
+        for (loc, address) in named.filter(|(loc, _)| !self.peers.directory.is_retired(**loc)) {
             // An unchanged roster does not undo a move by `reload`.
             let is_new = self.addresses.insert(*loc, address.clone()).as_ref() != Some(address);
-            if is_new && let Err(error) = self.directory.add(loc.name(), address) {
+            if is_new && let Err(error) = self.peers.directory.add(loc.name(), address) {
                 warn!("{}: cannot reach the member {loc}: {error}", self.at);
             }
         }
@@ -276,10 +274,7 @@ impl<M: StateMachine> Driver<M> {
             self.next_fetch = Some(request);
             return;
         }
-        let Some(address) = self.directory.address(request.leader) else { return };
-        let dialer = self.dialer.clone();
-        let client =
-            Client { dialer, peer: request.leader, address, shutdown: self.shutdown.clone() };
+        let Some(client) = self.peers.client(request.leader) else { return };
         let jobs = self.jobs.clone();
         let at = self.at;
         self.transfer.spawn(async move {

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use evc_net::{ConfigError, DataError, DirectoryError, RunError, host};
+use evc_net::{ConfigError, DataError, DirectoryError, RunError};
 use evc_store::StoreError;
 
 use crate::files::{damaged, is_damage};
@@ -38,6 +38,30 @@ pub enum CallError {
     /// The state machine of this member has not applied the commands before a read in time.
     #[error("the state machine of this member is too far behind; try another member")]
     Behind,
+    /// An earlier attempt of the request was applied, and this member has not kept its reply.
+    #[error("the request was already applied, as command {index}")]
+    AlreadyApplied {
+        /// The index of its command.
+        index: u64,
+    },
+    /// The identifier is older than the requests that the members remember. An earlier attempt may
+    /// have been applied.
+    #[error(
+        "the request identifier is too old, or from another cluster, so the outcome of earlier \
+         attempts is unknown"
+    )]
+    Expired,
+    /// The cluster has not agreed in time on the version that the command needs.
+    #[error(
+        "the command needs version {required}, but the cluster has agreed only on {agreed}; \
+         upgrade and start all members"
+    )]
+    Unsupported {
+        /// The version of the command.
+        required: u32,
+        /// The version of the cluster.
+        agreed: u32,
+    },
 }
 
 /// The error of a membership change or of a leadership transfer.
@@ -83,6 +107,16 @@ pub enum ChangeError {
     /// This member cannot handle the call.
     #[error(transparent)]
     Call(#[from] CallError),
+    /// The new server does not know the agreed version of commands.
+    #[error("`{name}` knows commands of version {own}, but the cluster uses {agreed}; upgrade it")]
+    Outdated {
+        /// Its name.
+        name: String,
+        /// Its version.
+        own: u32,
+        /// The version of the cluster.
+        agreed: u32,
+    },
 }
 
 /// The error of a stream of [commands](crate::Log::commands).
@@ -199,13 +233,17 @@ pub enum Failure {
         /// The other member.
         peer: String,
     },
-}
-
-/// Does work that blocks on a thread of its own.
-pub(crate) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
-) -> Result<T, Failure> {
-    host::blocking(work).await.ok_or(Failure::Panicked)?
+    /// The cluster has agreed on a version of commands that this program does not know.
+    #[error(
+        "this program knows commands of version {own}, but the cluster uses {agreed}; start the \
+         newer program"
+    )]
+    Outdated {
+        /// The version of the program.
+        own: u32,
+        /// The version of the cluster.
+        agreed: u32,
+    },
 }
 
 impl Failure {

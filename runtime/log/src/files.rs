@@ -1,13 +1,33 @@
 //! File operations that are durable across a crash.
 
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use evc_store::fs;
+use evc_store::fs::{self, File};
+
+/// How many bytes are written between two syncs. One long sync would delay those of the node.
+pub(crate) const SYNC_BYTES: u64 = 8 << 20;
 
 /// The temporary path at which a file is written before it is renamed to `path`.
 pub(crate) fn temporary(path: &Path) -> PathBuf {
     path.with_added_extension("new")
+}
+
+/// Truncates a file that an earlier start has written, and opens it for writing at its new end.
+///
+/// After a failed sync, Linux keeps the bytes in its cache, but no later sync writes them. So this
+/// writes all bytes again that may not be synced: [`SYNC_BYTES`], and one record that is shorter.
+pub(crate) fn resume(path: &Path, length: u64) -> io::Result<File> {
+    let start = length.saturating_sub(2 * SYNC_BYTES);
+    let mut tail = vec![0; (length - start) as usize];
+    let mut reader = File::open(path)?;
+    reader.seek(SeekFrom::Start(start))?;
+    reader.read_exact(&mut tail)?;
+    let mut file = File::edit(path)?;
+    file.set_len(length)?;
+    file.seek(SeekFrom::Start(start))?;
+    file.write_all(&tail)?;
+    Ok(file)
 }
 
 /// Renames a synced file, and makes the new name durable.

@@ -56,13 +56,15 @@
 //!
 //! # Reading order
 //!
-//! 1. `log`, `members` and `streams` are the interface.
-//! 2. `open` starts a member. It uses `folder`, `recovery`, `repair` and the `released` protocols.
+//! 1. `log`, `request`, `members` and `streams` are the interface.
+//! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
+//!    `tasks` starts and ends its parts.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
 //!    outputs.
-//! 4. The `applier` is the thread that owns the state machine and the `archive`.
-//! 5. `snapshot`, `segment`, `batch` and `command` are the formats of the archive's files, and
-//!    `transfer` copies the files of a `catalog` between members.
+//! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
+//!    the `ledger` of requests and `versions`.
+//! 5. `snapshot`, `segment`, `batch`, `item` and `command` are the formats of the archive's files,
+//!    and `transfer` copies the files of a `catalog` between members.
 //! 6. Two tasks look for silent faults: `scrub` reads the files, and `audit` compares the hash
 //!    `chain` of the batches with those of the peers.
 
@@ -70,6 +72,7 @@ mod applier;
 mod archive;
 mod audit;
 mod batch;
+mod blocking;
 mod calls;
 mod catalog;
 mod chain;
@@ -79,6 +82,8 @@ mod error;
 mod files;
 mod folder;
 mod identity;
+mod item;
+mod ledger;
 mod log;
 mod machine;
 mod members;
@@ -89,20 +94,26 @@ mod protocol;
 mod raft;
 mod reads;
 mod recovery;
+mod refusals;
 mod released;
 mod repair;
+mod replica;
+mod request;
 mod scrub;
 mod segment;
 mod settings;
 mod snapshot;
 mod status;
 mod streams;
+mod tasks;
 mod transfer;
+mod versions;
 
 pub use error::{CallError, ChangeError, Failure, StreamError};
 pub use evc_net::{Config, ConfigError};
 pub use log::Log;
 pub use machine::{StateMachine, WriteTo};
+pub use request::{ParseRequestIdError, Replies, RequestId};
 pub use settings::{COMMAND_BYTES_MAX, Settings, Start};
 pub use snapshot::write_backup;
 pub use status::{Member, Status};

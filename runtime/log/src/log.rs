@@ -1,27 +1,29 @@
 //! The handle of a running member.
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
-use evc_net::bulk::Dialer;
 use evc_net::config::Place;
 use evc_net::directory::INCARNATION;
-use evc_net::{Certificates, Config, ConfigError, Directory, Stopper};
+use evc_net::{Certificates, Config, ConfigError, Stopper, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tracing::warn;
 
 use crate::applier::Job;
+use crate::blocking::blocking;
 use crate::calls::{Limits, PendingRead, Waiter};
 use crate::command::encode;
 use crate::driver::Call;
-use crate::error::{CallError, Failure, blocking};
+use crate::error::{CallError, Failure};
+use crate::item::Item;
 use crate::machine::StateMachine;
 use crate::proposals::Proposal;
 use crate::protocol::application;
+use crate::request::RequestId;
 use crate::snapshot;
 use crate::status::Status;
-use crate::transfer::Shutdown;
+use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
 
 /// A member of a cluster that replicates the state machine `M`. Clones share the member, which
@@ -39,11 +41,9 @@ pub(crate) struct Shared<M: StateMachine> {
     pub calls: mpsc::UnboundedSender<Call<M>>,
     pub status: watch::Receiver<Status>,
     pub server: Arc<Server<M>>,
-    pub directory: Directory,
+    pub peers: Peers,
     pub certificates: Certificates,
-    pub dialer: Dialer,
     pub stopper: Stopper,
-    pub shutdown: Shutdown,
     pub end: Arc<SetOnce<Result<(), Failure>>>,
 }
 
@@ -84,10 +84,47 @@ impl<M: StateMachine> Log<M> {
         &self,
         command: M::Command,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
+        self.submit(encode(&command), M::required_version(&command))
+    }
+
+    /// A new identifier for [`propose_once`](Self::propose_once). It needs no other member.
+    pub fn request_id(&self) -> RequestId {
+        RequestId::random(*self.0.server.jobs.progress.index.borrow())
+    }
+
+    /// Does the same as [`propose`](Self::propose), unless a command with this identifier is
+    /// already applied. So after any error, you can repeat the call at any member. A retry gets the
+    /// first reply if the state machine [keeps replies](StateMachine::replies).
+    ///
+    /// # Errors
+    /// If there is no reply. [`AlreadyApplied`](CallError::AlreadyApplied) is a success whose reply
+    /// is gone. After [`Expired`](CallError::Expired), further retries are in vain.
+    pub fn propose_once(
+        &self,
+        id: RequestId,
+        command: M::Command,
+    ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
+        let requests_max = self.0.limits.requests_max;
+        let item = |command: Vec<u8>| Item::Request { id, requests_max, command: &command }.bytes();
+        self.submit(encode(&command).map(item), M::required_version(&command))
+    }
+
+    /// Proposes an item that needs a version of commands, unless its encoding has failed.
+    pub(crate) fn submit(
+        &self,
+        item: Result<Vec<u8>, String>,
+        version: u32,
+    ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
         let (reply, result) = oneshot::channel();
-        let sent = encode(&command).map_err(CallError::Invalid).and_then(|command| {
-            let waiter = Waiter { permit: self.0.limits.admit(command.len())?, reply };
-            self.call(Call::Propose(Proposal { command, waiter }))
+        let sent = item.map_err(CallError::Invalid).and_then(|item| {
+            let own = self.0.server.command_version;
+            if version > own {
+                return Err(CallError::Invalid(format!(
+                    "its `required_version` is {version}, but `command_version` is only {own}"
+                )));
+            }
+            let waiter = Waiter { permit: self.0.limits.admit(item.len())?, reply };
+            self.call(Call::Propose(Proposal { item, version, waiter }))
         });
         async move {
             sent?;
@@ -146,9 +183,9 @@ impl<M: StateMachine> Log<M> {
             receiver
         };
         let stopped = |_| failed(CallError::Stopped.to_string());
-        let (mut header, mut state) = current_state().await.map_err(stopped)?;
+        let mut image = current_state().await.map_err(stopped)?;
         let inherited = self.0.server.identity().inherited;
-        if header.position == inherited {
+        if image.header.position == inherited {
             let unconfirmed = |error| {
                 failed(format!(
                     "this member has applied no command of its cluster, and cannot confirm that \
@@ -156,9 +193,10 @@ impl<M: StateMachine> Log<M> {
                 ))
             };
             self.read(|_| ()).await.map_err(unconfirmed)?;
-            (header, state) = current_state().await.map_err(stopped)?;
+            image = current_state().await.map_err(stopped)?;
         }
-        let write = move || snapshot::replace(&path, header, state).map(|()| header.index);
+        let header = image.header;
+        let write = move || snapshot::replace(&path, header, image).map(|()| header.index);
         blocking(write).await
     }
 
@@ -171,8 +209,8 @@ impl<M: StateMachine> Log<M> {
     /// stay in use then.
     pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
         let new = for_node(config, &self.0.host, self.0.at)?;
-        self.0.directory.change(&new);
-        let mut old = self.0.config.lock().unwrap_or_else(PoisonError::into_inner);
+        self.0.peers.directory.change(&new);
+        let mut old = host::lock(&self.0.config);
         self.move_with_hosts(&old, &new);
         *old = new;
         self.0.certificates.reload().into_iter().next().map_or(Ok(()), Err)
@@ -185,7 +223,7 @@ impl<M: StateMachine> Log<M> {
             let Some((host, _)) = member.name.split_once(INCARNATION) else { continue };
             let [before, now] = [old, new].map(|it| it.place(Loc::new(host)).map(|it| &it.address));
             if let Some(address) = now.filter(|_| now != before)
-                && let Err(error) = self.0.directory.add(&member.name, address)
+                && let Err(error) = self.0.peers.directory.add(&member.name, address)
             {
                 warn!("{}: cannot move the member {}: {error}", self.0.at, member.name);
             }

@@ -5,14 +5,16 @@ use std::io::{self, Read, Write};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::request::Replies;
+
 /// A deterministic state machine. Each member has one, on a thread of its own, which may block.
 ///
 /// An error of any method stops the member: it never skips a command.
 pub trait StateMachine: Send + 'static {
     /// A change of the state. Its encoding has the names of fields and variants, so a later version
     /// may add variants, and fields with `#[serde(default)]`. A member stops at a variant or a
-    /// field that it does not know. So upgrade all members before one proposes it; until then,
-    /// `#[serde(skip_serializing_if = "…")]` leaves a new field out while it has its default.
+    /// field that it does not know. So give such commands a [version](Self::required_version), and
+    /// leave a new field out while it has its default, with `#[serde(skip_serializing_if = "…")]`.
     /// Stored commands keep their fields, so never remove one.
     type Command: Serialize + DeserializeOwned;
 
@@ -28,6 +30,27 @@ pub trait StateMachine: Send + 'static {
     /// open if the machine has commands that the member's folder lacks, so empty both together.
     fn applied(&self) -> u64 {
         0
+    }
+
+    /// The newest version of commands that this program knows. Raise it when you add a variant or a
+    /// field. The cluster agrees on a version when all its members know it, and never goes back.
+    fn command_version(&self) -> u32 {
+        0
+    }
+
+    /// The oldest version that has this command. A proposal waits until the cluster has agreed on
+    /// that version, so that no member meets a command that it does not know.
+    fn required_version(_command: &Self::Command) -> u32
+    where
+        Self: Sized,
+    {
+        0
+    }
+
+    /// Whether a [retry](crate::Log::propose_once) gets the reply of the first attempt. If serde
+    /// can encode your replies, return [`Replies::KEPT`].
+    fn replies(&self) -> Replies<Self::Reply> {
+        Replies::DROPPED
     }
 
     /// Applies the command with the next index. The new state must depend on nothing but the old

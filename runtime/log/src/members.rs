@@ -1,6 +1,8 @@
 //! Membership changes and leadership transfers. A member repeats each request until its status
 //! shows the result.
 
+use std::io;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use evc_net::directory::INCARNATION;
@@ -14,7 +16,6 @@ use crate::log::Log;
 use crate::machine::StateMachine;
 use crate::raft::Change;
 use crate::status::{Member, Status};
-use crate::transfer::fetch::Client;
 
 /// How often a member repeats a change.
 const REPEAT_AFTER: Duration = Duration::from_millis(50);
@@ -50,15 +51,20 @@ impl<M: StateMachine> Log<M> {
         // The read confirms that this server is a member, and only members know the cluster ID.
         self.read(|_| ()).await?;
         let cluster = self.cluster_id(deadline).await?;
-        let dialer = self.0.dialer.clone();
-        let client =
-            Client { dialer, peer, address: address.to_owned(), shutdown: self.0.shutdown.clone() };
-        let assigned = client.assign_cluster(cluster).await;
-        let name = assigned.map_err(|error| ChangeError::Unreachable {
+        let client = self.0.peers.client_at(peer, address.to_owned());
+        let unreachable = |error: io::Error| ChangeError::Unreachable {
             name: name.to_owned(),
             address: address.to_owned(),
             reason: error.to_string(),
-        })?;
+        };
+        let agreed = self.0.server.jobs.progress.command_version.load(Ordering::Relaxed);
+        if agreed > 0 {
+            let own = client.command_version().await.map_err(unreachable)?;
+            if own < agreed {
+                return Err(ChangeError::Outdated { name: name.to_owned(), own, agreed });
+            }
+        }
+        let name = client.assign_cluster(cluster).await.map_err(unreachable)?;
         let loc = Directory::check(&name, address)?;
         if self.status().retired.contains(&name) {
             return Err(DirectoryError::Retired(loc).into());

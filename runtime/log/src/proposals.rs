@@ -22,9 +22,11 @@ use crate::error::CallError;
 /// this number, because a member relies on it after a restart.
 const WINDOW: u64 = 2;
 
-/// An encoded command with its caller.
+/// An encoded item with its caller.
 pub(crate) struct Proposal<R> {
-    pub command: Vec<u8>,
+    pub item: Vec<u8>,
+    /// The version of commands that it needs.
+    pub version: u32,
     pub waiter: Waiter<R>,
 }
 
@@ -40,6 +42,9 @@ pub(crate) struct Proposals<R> {
     /// The hash of the member's name.
     pub proposer: u64,
     queue: VecDeque<Proposal<R>>,
+    /// The agreed version of commands, and the proposals that wait for a newer one.
+    version: u32,
+    premature: VecDeque<Proposal<R>>,
     pending: VecDeque<Pending>,
     pub in_flight: InFlight<R>,
     /// The numbers of its last proposed batch, and of its last committed one.
@@ -56,6 +61,8 @@ impl<R> Proposals<R> {
         Self {
             proposer,
             queue: VecDeque::new(),
+            version: 0,
+            premature: VecDeque::new(),
             pending: VecDeque::new(),
             in_flight,
             proposed: 0,
@@ -65,7 +72,16 @@ impl<R> Proposals<R> {
     }
 
     pub fn push(&mut self, proposal: Proposal<R>) {
-        self.queue.push_back(proposal);
+        let is_premature = proposal.version > self.version;
+        if is_premature { &mut self.premature } else { &mut self.queue }.push_back(proposal);
+    }
+
+    /// Records the agreed version of commands, and queues the proposals that have waited for it.
+    pub fn allow(&mut self, version: u32) {
+        if std::mem::replace(&mut self.version, version) < version {
+            std::mem::take(&mut self.premature).into_iter().for_each(|it| self.push(it));
+            self.queue.make_contiguous().sort_by_key(|it| it.waiter.permit.deadline);
+        }
     }
 
     /// Records that the batches up to `number` are committed. Returns whether that is new.
@@ -93,14 +109,14 @@ impl<R> Proposals<R> {
         let mut bytes = 0;
         let has_room = |proposal: &&Proposal<R>| {
             let before = bytes;
-            bytes += proposal.command.len();
+            bytes += proposal.item.len();
             before < BATCH_BYTES
         };
         let count = self.queue.iter().take_while(has_room).count();
         let deadline = self.queue.iter().take(count).map(|it| it.waiter.permit.deadline).max()?;
         self.proposed += 1;
         let id = BatchId { proposer: self.proposer, number: self.proposed };
-        let batch = Batch::new(id, self.queue.iter().take(count).map(|it| &it.command[..]));
+        let batch = Batch::new(id, self.queue.iter().take(count).map(|it| &it.item[..]));
         self.in_flight.insert(id.number, self.queue.drain(..count).map(|it| it.waiter));
         self.pending.push_back(Pending { number: id.number, deadline });
         Some(batch)
@@ -109,9 +125,17 @@ impl<R> Proposals<R> {
     /// Fails the calls whose deadline satisfies `is_over`. Unsent calls get `error`, and sent ones
     /// get `Unknown`. Returns the empty batches that withdraw those without a caller.
     pub fn fail(&mut self, is_over: impl Fn(Instant) -> bool, error: &CallError) -> Vec<Batch> {
-        while let Some(proposal) = self.queue.pop_front_if(|it| is_over(it.waiter.permit.deadline))
-        {
+        let is_late = |proposal: &mut Proposal<R>| is_over(proposal.waiter.permit.deadline);
+        while let Some(proposal) = self.queue.pop_front_if(is_late) {
             proposal.waiter.answer(Err(error.clone()));
+        }
+        while let Some(Proposal { version, waiter, .. }) = self.premature.pop_front_if(is_late) {
+            waiter.answer(Err(match error {
+                CallError::NotSent => {
+                    CallError::Unsupported { required: version, agreed: self.version }
+                }
+                other => other.clone(),
+            }));
         }
         self.in_flight.abandon(|_, deadline| is_over(deadline));
         let mut withdrawals = Vec::new();

@@ -18,8 +18,9 @@ use tracing::{info, warn};
 
 use crate::archive::Archive;
 use crate::batch::Batch;
+use crate::blocking::blocking;
 use crate::catalog::{Catalog, incoming_path, snapshot_path};
-use crate::error::{Failure, blocking};
+use crate::error::Failure;
 use crate::files::{self, if_found, is_damage};
 use crate::segment;
 use crate::snapshot::Header;
@@ -87,7 +88,7 @@ impl Repair {
         let subfolder = subfolder(&self.folder);
         let archive = blocking(move || {
             files::create_folder(&subfolder).map_err(Failure::of_file(&subfolder))?;
-            Archive::open(&subfolder, 0, u64::MAX, |_| Ok(()))
+            Archive::open(&subfolder, 0, u64::MAX, |_, _| Ok(()))
         });
         let replacement = Replacement(Arc::new(Mutex::new(archive.await?)));
         let peer = self.fetch(&replacement).await;
@@ -132,7 +133,7 @@ fn remove_subfolder(folder: &Path) -> io::Result<()> {
 /// Reads the files from which a member restores its state machine.
 fn check(folder: &Path, synced: u64) -> Result<(), Failure> {
     remove_subfolder(folder).map_err(Failure::of_file(subfolder(folder)))?;
-    let archive = Archive::open(folder, synced, u64::MAX, |_| Ok(()))?;
+    let archive = Archive::open(folder, synced, u64::MAX, |_, _| Ok(()))?;
     let checked = archive.catalog().check_snapshot(&AtomicBool::new(false));
     checked.map_err(Failure::of_own_file(snapshot_path(folder)))
 }

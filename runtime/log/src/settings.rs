@@ -39,6 +39,9 @@ pub struct Settings {
     pub calls_max: usize,
     /// The maximum total length of the commands of open calls: 32 MiB.
     pub call_bytes_max: usize,
+    /// How many [requests](crate::Log::propose_once) the members remember: 250,000. Each takes
+    /// about 100 bytes and its reply. All members follow the one that has proposed the last request.
+    pub requests_max: u32,
     /// How many bytes of commands the member keeps in memory for lagging members: 4 MiB.
     pub memory_bytes: usize,
     /// The threshold for snapshots: 64 MiB. The member writes a snapshot when the commands since
@@ -61,6 +64,7 @@ impl Default for Settings {
             call_timeout: Duration::from_secs(10),
             calls_max: 4096,
             call_bytes_max: 32 << 20,
+            requests_max: 250_000,
             memory_bytes: 4 << 20,
             snapshot_bytes: 64 << 20,
             scrub_interval: Duration::from_secs(3600),
@@ -87,6 +91,7 @@ impl Settings {
             (Duration::from_millis(1)..=1000 * HOUR).contains(&self.scrub_interval),
             "`scrub_interval` must be from 1 ms to 1,000 hours",
         )?;
+        require(self.requests_max > 0, "`requests_max` must be at least 1")?;
         require(is_limit(self.calls_max), "`calls_max` must be from 1 to `u32::MAX`")?;
         require(is_limit(self.call_bytes_max), "`call_bytes_max` must be from 1 to `u32::MAX`")?;
         require(is_limit(self.memory_bytes), "`memory_bytes` must be from 1 to `u32::MAX`")

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! offset  bytes  what
-//!      0      8  the characters `evcsnap`, and the format: 1
+//!      0      8  the characters `evcsnap`, and the format: 1 or 2
 //!      8      8  the position of the last batch that it contains
 //!     16      8  the index of the last command
 //!     24      8  a random number, which tells it from other snapshots of the same state
@@ -13,6 +13,10 @@
 //! A chunk is a [record](crate::segment) whose key is the sum of the random number and its offset
 //! in the file. So each chunk can be checked on its own, and a transfer resumes after the last
 //! valid one.
+//!
+//! In format 2, the [ledger](crate::ledger) precedes the state machine's bytes, and the bits of each
+//! key are inverted, so that version 0.1.0 accepts no such chunk in a transfer. A cluster writes
+//! format 1 until it uses request identifiers or versions of commands.
 //!
 //! The *trailer* after the last chunk is one more such record. It has the origin and the hash of
 //! the [chain](crate::chain) at the snapshot's position. Backups lack it, and version 0.1.0 ignores
@@ -31,11 +35,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::chain::Checkpoint;
 use crate::error::Failure;
-use crate::files::{self, damaged, is_damage};
+use crate::files::{self, SYNC_BYTES, damaged, is_damage};
 use crate::machine::WriteTo;
 use crate::segment::{read_record, write_record};
 
 const MAGIC: [u8; 8] = *b"evcsnap\x01";
+const MAGIC_WITH_LEDGER: [u8; 8] = *b"evcsnap\x02";
 
 /// The length of the header, which is the offset of the first chunk.
 pub(crate) const HEADER_BYTES: u64 = 36;
@@ -45,26 +50,26 @@ const TRAILER_BYTES: u64 = 24;
 
 const CHUNK_BYTES: usize = 1 << 20;
 
-/// How many bytes are written between two syncs. One long sync would delay those of the node.
-pub(crate) const SYNC_BYTES: u64 = 8 << 20;
-
 /// The header of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Header {
     pub position: u64,
     pub index: u64,
     pub nonce: u64,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_ledger: bool,
 }
 
 impl Header {
     /// The header of a new snapshot.
     pub fn new(position: u64, index: u64) -> Self {
-        Self { position, index, nonce: MessageId::begin().run }
+        Self { position, index, nonce: MessageId::begin().run, has_ledger: false }
     }
 
     pub fn bytes(self) -> Vec<u8> {
         let numbers = [self.position, self.index, self.nonce].map(u64::to_be_bytes);
-        let mut bytes = [&MAGIC, numbers.as_flattened()].concat();
+        let magic = if self.has_ledger { MAGIC_WITH_LEDGER } else { MAGIC };
+        let mut bytes = [&magic, numbers.as_flattened()].concat();
         bytes.extend(crc32fast::hash(&bytes).to_be_bytes());
         bytes
     }
@@ -72,11 +77,12 @@ impl Header {
     fn read(input: &mut impl Read) -> io::Result<Self> {
         let mut bytes = Vec::new();
         input.take(HEADER_BYTES).read_to_end(&mut bytes)?;
-        let [MAGIC, position, index, nonce] = *bytes.as_chunks().0 else {
+        let [magic @ (MAGIC | MAGIC_WITH_LEDGER), position, index, nonce] = *bytes.as_chunks().0
+        else {
             return Err(damaged("it does not begin like a snapshot of evc-log"));
         };
         let [position, index, nonce] = [position, index, nonce].map(u64::from_be_bytes);
-        let header = Self { position, index, nonce };
+        let header = Self { position, index, nonce, has_ledger: magic == MAGIC_WITH_LEDGER };
         let is_valid = header.bytes() == bytes && i64::try_from(position).is_ok();
         if is_valid { Ok(header) } else { Err(damaged("its header is damaged")) }
     }
@@ -97,7 +103,8 @@ impl Cursor {
     }
 
     fn key(self) -> u64 {
-        self.header.nonce.wrapping_add(self.offset)
+        let key = self.header.nonce.wrapping_add(self.offset);
+        if self.header.has_ledger { !key } else { key }
     }
 
     /// Reads the chunk at the cursor, and advances the cursor.

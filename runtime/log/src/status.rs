@@ -20,6 +20,9 @@ pub struct Status {
     pub leader: Option<String>,
     /// The index of the last command that its state machine has applied.
     pub applied: u64,
+    /// The [version of commands](crate::StateMachine::command_version) on which the cluster has
+    /// agreed.
+    pub command_version: u32,
     /// The members, sorted by name. The list is empty until this member is added to a cluster.
     pub members: Vec<Member>,
     /// The names of the former members.
@@ -98,6 +101,11 @@ impl Status {
             own("log_term", "The term of the member.", self.term),
             own("log_is_leader", "1 while the member leads.", self.is_leader().into()),
             own("log_applied_commands", "Commands that the member has applied.", self.applied),
+            own(
+                "log_command_version",
+                "The agreed version of commands.",
+                self.command_version.into(),
+            ),
             own("log_voters", "Members that count for a majority.", voters),
         ];
         let help = "Entries of the leader's log that a member lacks.";

@@ -9,10 +9,10 @@ use std::sync::Arc;
 
 use tokio::sync::{SetOnce, oneshot, watch};
 
-use crate::applier::{Job, Jobs};
-use crate::catalog::Catalog;
+use crate::applier::{History, Job, Jobs};
+use crate::blocking::blocking;
 use crate::command::decode;
-use crate::error::{Failure, StreamError, blocking};
+use crate::error::{Failure, StreamError};
 use crate::files::damaged;
 use crate::log::Log;
 use crate::machine::StateMachine;
@@ -113,13 +113,16 @@ impl<M: StateMachine> Commands<M> {
         }
         let (sender, receiver) = oneshot::channel();
         self.jobs.send(Job::Follow(sender));
-        let (catalog, applied) = receiver.await.map_err(|_| StreamError::Stopped)?;
+        let history = receiver.await.map_err(|_| StreamError::Stopped)?;
         let place = self.place.take();
         let read = move || {
-            let place = place.map_or_else(|| find(&catalog, applied, wanted), Ok);
-            match place.and_then(|place| read_chunk(&catalog, place, wanted)) {
-                Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-                chunk => chunk.map(Some).map_err(Failure::of_file(&catalog.folder)),
+            let read = |place| read_chunk(&history, place, wanted);
+            let is_gone = |error: &io::Error| error.kind() == ErrorKind::NotFound;
+            // The batches that are gone may have had no commands, so a search can still succeed.
+            let continued = place.map(read).filter(|chunk| !chunk.as_ref().is_err_and(is_gone));
+            match continued.unwrap_or_else(|| find(&history, wanted).and_then(read)) {
+                Err(error) if is_gone(&error) => Ok(None),
+                chunk => chunk.map(Some).map_err(Failure::of_file(&history.catalog.folder)),
             }
         };
         let chunk = blocking(read).await?.ok_or(StreamError::Discarded { index: wanted })?;
@@ -129,30 +132,38 @@ impl<M: StateMachine> Commands<M> {
     }
 }
 
-/// The beginning of the segment with the wanted command. Segments have no indices, so this counts
-/// back from `applied`, the index of the catalog's last command.
-fn find(catalog: &Catalog, applied: u64, wanted: u64) -> io::Result<Place> {
-    let mut index = applied;
+/// The place before the batch with the wanted command. Segments have no indices, so this counts
+/// back from the last command.
+fn find(history: &History, wanted: u64) -> io::Result<Place> {
+    let History { catalog, refusals, .. } = history;
+    let mut index = history.index;
     for (number, first) in catalog.segments.iter().enumerate().rev() {
-        catalog.read_segment(number, |_, batch| {
-            index -= batch.commands().count() as u64;
+        let mut counts = Vec::new();
+        catalog.read_segment(number, |position, batch| {
+            counts.push(refusals.commands(position, batch).map(|commands| commands.len() as u64));
             Ok(())
         })?;
-        if index < wanted {
-            return Ok(Place { reader: segment::Reader::open(&catalog.folder, *first)?, index });
+        while let Some(count) = counts.pop() {
+            index -= count.ok_or(ErrorKind::NotFound)?;
+            if index < wanted {
+                let mut reader = segment::Reader::open(&catalog.folder, *first)?;
+                counts.iter().try_for_each(|_| reader.next().map(drop))?;
+                return Ok(Place { reader, index });
+            }
         }
     }
     Err(ErrorKind::NotFound.into())
 }
 
-/// Reads commands from the wanted one on, which comes after the place and is in the catalog.
-fn read_chunk(catalog: &Catalog, mut place: Place, wanted: u64) -> io::Result<Chunk> {
+/// Reads commands from the wanted one on, which comes after the place and is in the history.
+fn read_chunk(history: &History, mut place: Place, wanted: u64) -> io::Result<Chunk> {
+    let History { catalog, refusals, .. } = history;
     let mut commands = VecDeque::new();
     let mut bytes = 0;
     while bytes < CHUNK_BYTES && place.reader.position <= catalog.position {
         match place.reader.next()? {
-            Some((_, batch)) => {
-                for command in batch.commands() {
+            Some((position, batch)) => {
+                for command in refusals.commands(position, &batch).ok_or(ErrorKind::NotFound)? {
                     place.index += 1;
                     if place.index >= wanted {
                         bytes += command.len();

@@ -42,6 +42,8 @@ pub(crate) enum Request {
     /// Asks for the checkpoint of the hash chain at a position, or at its end if that comes first.
     /// The response is `None` if the position is too old.
     Checkpoint { position: u64, sender: Option<Whereabouts> },
+    /// Asks for the newest version of commands that the server knows.
+    CommandVersion,
 }
 
 /// The address of a member in its roster at a commit index. A peer that has missed the member's

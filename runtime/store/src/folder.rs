@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::files::Files;
 use crate::format::{self, CONTENT_BYTES_MAX, Start};
+use crate::fs;
 use crate::problems::{Notice, StoreError, is_full, system};
 
 /// The file that is given up when the disk is full.
@@ -122,11 +123,13 @@ impl<F: Files> Folder<F> {
 
     /// Provides the reserve, if there is space.
     pub fn reserve(&mut self) -> Result<(), StoreError> {
+        // A simulated disk counts no bytes, and the noise would take a fifth of a run's time.
+        let length = if fs::is_simulated() { 0 } else { F::RESERVE_BYTES };
         if self.names()?.iter().any(|name| name == RESERVE) {
             return Ok(());
         }
         let path = self.files.path(RESERVE);
-        match self.write(RESERVE, &noise(F::RESERVE_BYTES)) {
+        match self.write(RESERVE, &noise(length)) {
             Ok(()) => Ok(()),
             Err(error) if is_full(&error) => {
                 // There may have been no space even for an empty file.

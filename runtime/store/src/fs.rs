@@ -83,14 +83,6 @@ impl File {
         Self::with(path, OpenOptions::new().write(true).create(true).truncate(true), true)
     }
 
-    /// Truncates a file, and opens it for writing at its new end.
-    pub fn resume(path: &Path, length: u64) -> io::Result<Self> {
-        let mut file = Self::edit(path)?;
-        file.set_len(length)?;
-        file.seek(SeekFrom::Start(length))?;
-        Ok(file)
-    }
-
     /// Shortens or extends it.
     pub fn set_len(&mut self, length: u64) -> io::Result<()> {
         match &mut self.0 {

@@ -81,6 +81,8 @@ pub(crate) struct Reading {
     pub kept: Kept,
     /// The last log, and the length of its intact part.
     pub last: Option<(u64, usize)>,
+    /// The end of that part which the watermark does not cover.
+    pub unsynced: Vec<u8>,
     pub next: u64,
     /// The watermark; folders of the versions 1 to 4 have none.
     pub watermark: Option<Watermark>,
@@ -90,8 +92,14 @@ pub(crate) struct Reading {
 
 impl Reading {
     pub fn of<F: Files>(files: &F) -> Result<Self, StoreError> {
-        let mut found =
-            Self { kept: Kept::default(), last: None, next: 0, watermark: None, version: 0 };
+        let mut found = Self {
+            kept: Kept::default(),
+            last: None,
+            unsynced: Vec::new(),
+            next: 0,
+            watermark: None,
+            version: 0,
+        };
         // The watermark comes first, because another program may make the log longer.
         found.watermark = found.watermark(files)?;
         let names = files.names().map_err(system("read", files.path("")))?;
@@ -184,12 +192,17 @@ impl Reading {
         let name = log(number);
         let (start, bytes) = self.open(files, &name)?;
         let mut rest = &bytes[..];
+        let mut unsynced = rest;
         let mut contents = Vec::new();
         while let Some(frame) = start.take(self.next, rest) {
             contents.push(frame.content.into_owned());
             rest = frame.rest;
             self.next += 1;
+            if self.watermark.is_some_and(|watermark| self.next <= watermark.synced) {
+                unsynced = rest;
+            }
         }
+        self.unsynced = unsynced.split_at(unsynced.len() - rest.len()).0.to_vec();
         let path = files.path(&name);
         let place = START_BYTES + bytes.len() - rest.len();
         let rest = format::without_space(rest);

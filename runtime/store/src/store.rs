@@ -52,6 +52,8 @@ pub struct Untouched<F> {
     run: Option<u64>,
     /// The last log, and the length of its intact part.
     last: Option<(u64, usize)>,
+    /// The end of that part which may not be synced.
+    unsynced: Vec<u8>,
     /// The number of the next frame.
     next: u64,
     has_watermark: bool,
@@ -63,10 +65,10 @@ impl<F: Files> Untouched<F> {
     /// # Errors
     /// If something is damaged or missing, or the system refuses something.
     pub fn read(files: F) -> Result<(Self, Kept), StoreError> {
-        let Reading { kept, last, next, watermark, .. } = Reading::of(&files)?;
+        let Reading { kept, last, unsynced, next, watermark, .. } = Reading::of(&files)?;
         // A new folder gets a new run, so a watermark that a crash has left there is void.
         let has_watermark = watermark.is_some() && kept.run.is_some();
-        Ok((Self { files, run: kept.run, last, next, has_watermark }, kept))
+        Ok((Self { files, run: kept.run, last, unsynced, next, has_watermark }, kept))
     }
 
     /// Opens the folder for writing. A new folder gets the run `run`. Incomplete writes at the end
@@ -75,7 +77,7 @@ impl<F: Files> Untouched<F> {
     /// # Errors
     /// If the system refuses something.
     pub fn open(self, run: u64) -> Result<Store<F>, StoreError> {
-        let Self { mut files, run: stored_run, last, next, has_watermark } = self;
+        let Self { mut files, run: stored_run, last, unsynced, next, has_watermark } = self;
         // A program that was killed may have created or written more than it had synced.
         files.sync_folder().map_err(system("sync", files.path("")))?;
         let mut folder = Folder::new(files, stored_run.unwrap_or(run));
@@ -83,6 +85,10 @@ impl<F: Files> Untouched<F> {
             folder.remove(name)?;
         }
         let (name, length) = last.map_or((String::new(), 0), |(number, end)| (log(number), end));
+        if !unsynced.is_empty() {
+            // After a failed sync, Linux keeps the bytes in its cache, but no later sync writes them.
+            folder.overwrite(&name, (length - unsynced.len()) as u64, &unsynced)?;
+        }
         let length = length as u64;
         let mut store = Store {
             folder,

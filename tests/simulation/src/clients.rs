@@ -3,17 +3,20 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
-use evc_log::{CallError, Log, StateMachine};
+use evc_log::{CallError, Log, RequestId, StateMachine};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::judge::List;
+use crate::judge::{Command, List};
 use crate::servers::{Cluster, POLL};
+use crate::world::World;
 
 /// The calls of all clients.
 pub struct Clients {
     cluster: Arc<Cluster>,
     /// The lengths from which a command gets its own.
     lengths: &'static [usize],
+    /// Whether some commands have request identifiers.
+    retries: bool,
     commands: AtomicU32,
     /// The total length of the commands.
     pub bytes: AtomicU64,
@@ -21,7 +24,8 @@ pub struct Clients {
 
 impl Clients {
     pub fn new(cluster: Arc<Cluster>, lengths: &'static [usize]) -> Self {
-        Self { cluster, lengths, commands: AtomicU32::new(0), bytes: AtomicU64::new(0) }
+        let retries = cluster.world.dice.one_in(2);
+        Self { cluster, lengths, retries, commands: AtomicU32::new(0), bytes: AtomicU64::new(0) }
     }
 
     /// Runs one client.
@@ -29,15 +33,22 @@ impl Clients {
         let dice = &self.cluster.world.dice;
         loop {
             sleep(dice.millis(dice.pick(&[0, 20, 400]))).await;
-            let Some(log) = dice.pick(&self.cluster.servers).log() else {
+            let server = dice.pick(&self.cluster.servers);
+            let Some(log) = server.log() else {
                 sleep(POLL).await;
                 continue;
             };
+            if self.retries && dice.one_in(4) {
+                self.retry(log.request_id()).await;
+                continue;
+            }
+            let newest = server.state().version;
+            let version = if dice.one_in(20) { newest } else { log.status().command_version };
             let begun = Instant::now();
             let has_succeeded = match dice.below(10) {
                 0 => self.follow(&log).await,
                 1..4 => self.read(&log).await,
-                _ => self.write(&log).await,
+                _ => self.write(&log, version).await,
             };
             // A member that stops first finishes the batch that it is applying.
             let is_timely = begun.elapsed() <= 2 * self.cluster.settings.call_timeout;
@@ -49,18 +60,51 @@ impl Clients {
         }
     }
 
-    /// Proposes a new command, and returns whether it has a reply.
-    pub async fn write(&self, log: &Log<List>) -> bool {
-        let Cluster { judge, world, .. } = &*self.cluster;
-        let id = self.commands.fetch_add(1, Ordering::Relaxed);
-        let length = world.dice.pick(self.lengths);
+    fn command(&self, version: u32) -> Command {
+        let length = self.cluster.world.dice.pick(self.lengths);
         self.bytes.fetch_add(length as u64, Ordering::Relaxed);
+        let id = self.commands.fetch_add(1, Ordering::Relaxed);
+        Command { id, version, padding: "x".repeat(length) }
+    }
+
+    /// Makes some attempts of one request at any members, also after a success, and without waiting
+    /// for all results.
+    async fn retry(&self, request: RequestId) {
+        let Cluster { judge, world: World { dice, .. }, servers, .. } = &*self.cluster;
+        let command = self.command(0);
         let before = judge.seen();
-        match log.propose((id, "x".repeat(length))).await {
+        for _ in 0..3 {
+            sleep(dice.millis(dice.pick(&[0, 0, 1000]))).await;
+            let Some(log) = dice.pick(servers).log() else { continue };
+            self.bytes.fetch_add(command.padding.len() as u64, Ordering::Relaxed);
+            let attempt = log.propose_once(request, command.clone());
+            match timeout(dice.millis(dice.pick(&[10, 3000])), attempt).await {
+                Ok(Ok((_, index)) | Err(CallError::AlreadyApplied { index })) => {
+                    judge.placed(command.id, index);
+                    judge.saw("a request", index, before + 1);
+                    judge.count("attempts of requests answered");
+                }
+                Ok(Err(CallError::Expired)) => judge.count("attempts of requests expired"),
+                Ok(Err(_)) | Err(_) => judge.count("attempts of requests failed"),
+            }
+        }
+    }
+
+    /// Proposes a new command of a version, and returns whether it has a reply.
+    pub async fn write(&self, log: &Log<List>, version: u32) -> bool {
+        let judge = &self.cluster.judge;
+        let command = self.command(version);
+        let id = command.id;
+        let before = judge.seen();
+        match log.propose(command).await {
             Ok((answered, index)) => {
                 judge.require(answered == id, format_args!("{id} gets the reply of {answered}"));
                 judge.saw("a write", index, before + 1);
-                judge.count("writes answered");
+                judge.count(if version == 0 {
+                    "writes answered"
+                } else {
+                    "writes answered after upgrades"
+                });
                 return true;
             }
             Err(CallError::Unknown) => judge.count("writes with an unknown outcome"),
@@ -88,7 +132,9 @@ impl Clients {
         let from = judge.seen().saturating_sub(world.dice.below(20) as u64).max(1);
         let mut stream = log.commands(from);
         for expected in from..from + 10 {
-            let Ok(Ok((index, (id, _)))) = timeout(POLL, stream.next()).await else { return false };
+            let Ok(Ok((index, Command { id, .. }))) = timeout(POLL, stream.next()).await else {
+                return false;
+            };
             judge.require(index == expected, format_args!("a stream skips command {expected}"));
             judge.placed(id, index);
             judge.count("commands followed");

@@ -14,40 +14,9 @@ use evc_net::host::{block_on, lock};
 use evc_store::fs::{FileSystem, SimulatedFile};
 use tokio::time::sleep;
 
+use crate::content::Content;
 use crate::dice::Dice;
 use crate::threads::can_wait;
-
-/// The unit in which bytes reach a disk, or do not.
-const SECTOR_BYTES: usize = 512;
-
-/// The bytes of a file.
-#[derive(Default)]
-struct Content {
-    now: Vec<u8>,
-    /// Those that survive a power loss.
-    synced: Vec<u8>,
-    /// The numbers of the last sync that has begun, and of the one that has made `synced`.
-    syncs_begun: u64,
-    last_sync: u64,
-}
-
-impl Content {
-    fn lose_power(&mut self, dice: &Dice) {
-        if self.now == self.synced {
-            return;
-        }
-        let length = dice.pick(&[self.now.len(), self.synced.len()]);
-        let loses_all = dice.one_in(3);
-        self.now.resize(length, 0);
-        self.synced.resize(length, 0);
-        for (new, old) in self.now.chunks_mut(SECTOR_BYTES).zip(self.synced.chunks(SECTOR_BYTES)) {
-            if new != old && (loses_all || dice.one_in(2)) {
-                new.copy_from_slice(old);
-            }
-        }
-        self.synced.clone_from(&self.now);
-    }
-}
 
 /// A file, or `None` for a folder.
 type Inode = Option<Arc<Mutex<Content>>>;
@@ -57,6 +26,8 @@ type Inode = Option<Arc<Mutex<Content>>>;
 pub struct Disk {
     names: BTreeMap<PathBuf, Inode>,
     synced_names: BTreeMap<PathBuf, Inode>,
+    /// Earlier contents of files.
+    copies: BTreeMap<PathBuf, Vec<u8>>,
     /// The longest time of a sync, in milliseconds.
     pub sync_millis: u64,
     /// The number of syncs so far.
@@ -97,11 +68,13 @@ impl Disk {
     pub fn erase(&mut self) {
         self.names.clear();
         self.synced_names.clear();
+        self.copies.clear();
     }
 
     /// The paths of the files that are not empty.
     pub fn files(&self) -> Vec<PathBuf> {
-        let has_bytes = |inode: &Inode| inode.as_ref().is_some_and(|it| !lock(it).now.is_empty());
+        let has_bytes =
+            |inode: &Inode| inode.as_ref().is_some_and(|it| !lock(it).bytes().is_empty());
         self.names
             .iter()
             .filter(|(_, inode)| has_bytes(inode))
@@ -109,22 +82,35 @@ impl Disk {
             .collect()
     }
 
-    /// Flips a bit of one of these files, cuts it, or removes it. Returns a word for the damage.
+    /// Keeps copies of some files, to which they may go back later.
+    pub fn copy_files(&mut self, dice: &Dice) {
+        for (path, inode) in self.names.iter().filter(|_| dice.one_in(2)) {
+            self.copies.extend(inode.iter().map(|it| (path.clone(), lock(it).bytes().to_vec())));
+        }
+    }
+
+    /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns a
+    /// word for the damage.
     pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {
         let inode = self.names.get(path).cloned().flatten().expect("the file exists");
-        let Content { now, synced, .. } = &mut *lock(&inode);
+        let mut content = lock(&inode);
+        if let Some(copy) = self.copies.get(path)
+            && copy != content.bytes()
+            && dice.one_in(2)
+        {
+            content.damage(|bytes| bytes.clone_from(copy));
+            return "older";
+        }
         // Most of a node's log consists of zeros that are not in use yet.
-        let place = dice.below(now.iter().rposition(|byte| *byte != 0).map_or(1, |last| last + 1));
+        let last = content.bytes().iter().rposition(|byte| *byte != 0);
+        let place = dice.below(last.map_or(1, |last| last + 1));
         match dice.below(3) {
             0 => {
-                [now, synced]
-                    .into_iter()
-                    .filter_map(|it| it.get_mut(place))
-                    .for_each(|it| *it ^= 1);
+                content.damage(|bytes| bytes.get_mut(place).into_iter().for_each(|it| *it ^= 1));
                 "flipped"
             }
             1 => {
-                [now, synced].into_iter().for_each(|bytes| bytes.truncate(place));
+                content.damage(|bytes| bytes.truncate(place));
                 "cut"
             }
             _ => {
@@ -184,10 +170,17 @@ impl FileSystem for Disks {
         let mut disk = self.running(path)?;
         if creates && parent(path).is_some_and(|parent| disk.names.contains_key(parent)) {
             let inode = disk.names.entry(path.to_owned()).or_insert_with(|| Some(Arc::default()));
-            inode.iter().for_each(|content| lock(content).now.clear());
+            inode.iter().for_each(|content| lock(content).set_len(0));
         }
         let content = disk.names.get(path).cloned().flatten().ok_or(ErrorKind::NotFound)?;
-        Ok(Box::new(OpenFile { disks: self.clone(), path: path.to_owned(), content, offset: 0 }))
+        let failures = lock(&content).failures;
+        Ok(Box::new(OpenFile {
+            disks: self.clone(),
+            path: path.to_owned(),
+            content,
+            offset: 0,
+            failures,
+        }))
     }
 
     fn exists(&self, path: &Path) -> bool {
@@ -245,6 +238,8 @@ struct OpenFile {
     path: PathBuf,
     content: Arc<Mutex<Content>>,
     offset: usize,
+    /// The number of failed syncs that this handle need not report.
+    failures: u64,
 }
 
 impl fmt::Debug for OpenFile {
@@ -256,7 +251,8 @@ impl fmt::Debug for OpenFile {
 impl Read for OpenFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let _disk = self.disks.running(&self.path)?;
-        let length = lock(&self.content).now.get(self.offset..).unwrap_or_default().read(buffer)?;
+        let length =
+            lock(&self.content).bytes().get(self.offset..).unwrap_or_default().read(buffer)?;
         self.offset += length;
         Ok(length)
     }
@@ -265,19 +261,12 @@ impl Read for OpenFile {
 impl Write for OpenFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let mut disk = self.disks.running(&self.path)?;
-        // The content of a node's reserve means nothing, and is long.
-        if self.path.ends_with("reserve.new") {
-            return Ok(bytes.len());
-        }
-        let now = &mut lock(&self.content).now;
+        let mut content = lock(&self.content);
         let end = self.offset + bytes.len();
-        if end > now.len() {
-            if disk.is_full {
-                return Err(disk.refuse(ErrorKind::StorageFull));
-            }
-            now.extend(vec![0; end - now.len()]);
+        if end > content.bytes().len() && disk.is_full {
+            return Err(disk.refuse(ErrorKind::StorageFull));
         }
-        now.get_mut(self.offset..end).expect("the file is long enough").copy_from_slice(bytes);
+        content.write(self.offset, bytes);
         self.disks.dice.record((&self.path, self.offset, end));
         self.offset = end;
         Ok(bytes.len())
@@ -293,7 +282,9 @@ impl Seek for OpenFile {
         let offset = match to {
             SeekFrom::Start(offset) => Some(offset as usize),
             SeekFrom::Current(step) => self.offset.checked_add_signed(step as isize),
-            SeekFrom::End(step) => lock(&self.content).now.len().checked_add_signed(step as isize),
+            SeekFrom::End(step) => {
+                lock(&self.content).bytes().len().checked_add_signed(step as isize)
+            }
         };
         self.offset = offset.ok_or(ErrorKind::InvalidInput)?;
         Ok(self.offset as u64)
@@ -303,26 +294,21 @@ impl Seek for OpenFile {
 impl SimulatedFile for OpenFile {
     fn set_len(&mut self, length: u64) -> io::Result<()> {
         let _disk = self.disks.running(&self.path)?;
-        lock(&self.content).now.resize(length as usize, 0);
+        lock(&self.content).set_len(length as usize);
         Ok(())
     }
 
     /// Syncs only the bytes that the file has at the beginning of the call.
     fn sync(&mut self) -> io::Result<()> {
-        let mut content = lock(&self.content);
-        content.syncs_begun += 1;
-        let number = content.syncs_begun;
-        let bytes = content.now.clone();
-        drop(content);
+        let flush = lock(&self.content).begin_sync();
         self.disks.wait_for_sync(&self.path)?;
         let mut disk = self.disks.running(&self.path)?;
-        if disk.is_failing {
-            return Err(disk.refuse(ErrorKind::Other));
-        }
         let mut content = lock(&self.content);
-        if number > content.last_sync {
-            content.last_sync = number;
-            content.synced = bytes;
+        content.end_sync(flush, disk.is_failing);
+        content.failures += u64::from(disk.is_failing);
+        // Linux reports a failure once to each handle that was open at that time.
+        if std::mem::replace(&mut self.failures, content.failures) < content.failures {
+            return Err(disk.refuse(ErrorKind::Other));
         }
         Ok(())
     }

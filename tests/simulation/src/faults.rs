@@ -31,10 +31,12 @@ pub enum Fault {
     Rot,
     Mishap(Mishap),
     Transfer,
+    /// Some servers with the oldest program restart with the next version.
+    Upgrade,
 }
 
 /// All kinds.
-pub const FAULTS: [Fault; 17] = [
+pub const FAULTS: [Fault; 18] = [
     Fault::End(End::Stop),
     Fault::End(End::Kill),
     Fault::End(End::PowerLoss),
@@ -52,6 +54,7 @@ pub const FAULTS: [Fault; 17] = [
     Fault::Mishap(Mishap::LostDisk),
     Fault::Mishap(Mishap::Move),
     Fault::Transfer,
+    Fault::Upgrade,
 ];
 
 /// The disks and links of a run while no fault changes them.
@@ -90,6 +93,7 @@ pub async fn cause(cluster: Arc<Cluster>, kinds: Vec<Fault>, weather: Weather) {
         if dice.one_in(3) {
             info!("== disks and links work");
             weather.restore(&cluster);
+            cluster.servers.iter().for_each(|it| cluster.world.disks.of(it.name).copy_files(dice));
             continue;
         }
         let leads = |server: &&Arc<Server>| server.log().is_some_and(|it| it.status().is_leader());
@@ -133,6 +137,14 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
             cluster.end(victim, world.dice.pick(&[End::Stop, End::Kill]));
         }
         Fault::Rot | Fault::Mishap(_) => {}
+        Fault::Upgrade => {
+            let oldest = cluster.common_version();
+            let outdated = cluster.servers.iter().filter(|it| it.state().version == oldest);
+            for server in outdated.take(1 + world.dice.below(3)) {
+                server.state().version += 1;
+                cluster.end(server, world.dice.pick(&[End::Stop, End::Kill]));
+            }
+        }
         Fault::Transfer => {
             if let Some(log) = victim.log() {
                 // A transfer may fail.

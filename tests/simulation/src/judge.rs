@@ -9,13 +9,20 @@ use std::io::{self, Read};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use evc_log::StateMachine;
+use evc_log::{Replies, StateMachine};
 use evc_net::host::{block_on, lock};
+use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tracing::error;
 
-/// The identifier of a command, and text that makes it long.
-pub type Command = (u32, String);
+/// A command of the state machine.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Command {
+    pub id: u32,
+    /// The oldest version of the program that knows it.
+    pub version: u32,
+    pub padding: String,
+}
 
 /// How often each kind of event has happened, so that a reader sees what the runs cover.
 #[derive(Clone, Default)]
@@ -110,12 +117,19 @@ pub struct List {
     ids: Arc<Mutex<Vec<u32>>>,
     /// The time that each command takes.
     effort: Arc<Mutex<Duration>>,
+    /// The version of its program.
+    version: u32,
     judge: Judge,
 }
 
 impl List {
     pub fn new(judge: &Judge, effort: &Arc<Mutex<Duration>>) -> Self {
-        Self { ids: Arc::default(), effort: Arc::clone(effort), judge: judge.clone() }
+        Self { ids: Arc::default(), effort: Arc::clone(effort), version: 0, judge: judge.clone() }
+    }
+
+    /// The same list in a version of the program.
+    pub fn with_version(&self, version: u32) -> Self {
+        Self { version, ..self.clone() }
     }
 }
 
@@ -129,7 +143,21 @@ impl StateMachine for List {
         lock(&self.ids).len() as u64
     }
 
-    fn apply(&mut self, index: u64, (id, _): Command) -> io::Result<(u32, u64)> {
+    fn command_version(&self) -> u32 {
+        self.version
+    }
+
+    fn required_version(command: &Command) -> u32 {
+        command.version
+    }
+
+    fn replies(&self) -> Replies<(u32, u64)> {
+        Replies::KEPT
+    }
+
+    fn apply(&mut self, index: u64, command: Command) -> io::Result<(u32, u64)> {
+        let Command { id, version, .. } = command;
+        self.judge.require(version <= self.version, format_args!("{id} is too new for a member"));
         let effort = *lock(&self.effort);
         if !effort.is_zero() {
             block_on(sleep(effort));

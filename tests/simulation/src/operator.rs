@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use evc_log::{Config, Log, Start, StateMachine};
+use evc_log::{ChangeError, Config, Log, Start, StateMachine};
 use evc_store::fs;
 use tokio::time::sleep;
 
 use crate::judge::List;
-use crate::servers::{Cluster, POLL, Server};
+use crate::servers::{Cluster, End, Mishap, POLL, Server};
 use crate::world::{OFFICE, machine_of};
 
 /// Adds each server that has a new disk or a new address.
@@ -16,13 +16,16 @@ pub async fn keep_members(cluster: Arc<Cluster>) {
     loop {
         sleep(POLL).await;
         for server in &cluster.servers {
-            if let Some(log) = server.log() {
-                let is_excluded = log.status().is_removed;
-                cluster.judge.require(!is_excluded, format_args!("{} is excluded", server.name));
+            if server.log().is_some_and(|log| log.status().is_removed) {
+                // Peers exclude a member whose node has an older file.
+                let is_expected = server.state().is_irreparable;
+                cluster.judge.require(is_expected, format_args!("{} is excluded", server.name));
+                server.state().mishap = Some(Mishap::LostDisk);
+                cluster.end(server, End::Stop);
             }
             let helper = cluster.world.dice.pick(&cluster.servers);
             if server.state().awaits_operator && helper.name != server.name {
-                let is_added = add(server, &helper).await.is_some();
+                let is_added = add(&cluster, server, &helper).await.is_some();
                 server.state().awaits_operator = !is_added;
             }
         }
@@ -30,7 +33,7 @@ pub async fn keep_members(cluster: Arc<Cluster>) {
 }
 
 /// Removes the earlier members of a server, and adds its current one; `None` if a call fails.
-async fn add(server: &Server, helper: &Server) -> Option<String> {
+async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<String> {
     let name = server.log()?.status().name;
     let log = helper.log()?;
     log.read(|_| ()).await.ok()?;
@@ -41,7 +44,12 @@ async fn add(server: &Server, helper: &Server) -> Option<String> {
             log.remove(&member.name).await.ok()?;
         }
     }
-    log.add(server.name, &server.address()).await.ok()
+    let added = log.add(server.name, &server.address()).await;
+    if let Err(ChangeError::Outdated { agreed, .. }) = added {
+        server.state().upgrade(agreed);
+        cluster.end(server, End::Stop);
+    }
+    added.ok()
 }
 
 /// Makes backups, and restores each one.
@@ -59,7 +67,7 @@ pub async fn keep_backups(cluster: Arc<Cluster>) {
         if log.read(|_| ()).await.is_err() || log.backup(&file).await.is_err() {
             continue;
         }
-        let list = List::new(judge, &Arc::default());
+        let list = List::new(judge, &Arc::default()).with_version(u32::MAX);
         match Log::open(&config, OFFICE, OFFICE, Start::Restore(file.clone()), list.clone()).await {
             Ok(restored) => judge.require(restored.stop().await.is_ok(), "a restored member fails"),
             Err(failure) => judge.require(false, format_args!("a backup is refused: {failure}")),

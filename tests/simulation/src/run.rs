@@ -15,11 +15,8 @@ use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
 use crate::operator;
 use crate::servers::{Cluster, End, POLL, Server};
-use crate::threads::{begin_run, elapsed};
+use crate::threads::{begin_run, elapsed, stay_on_this_core};
 use crate::world::{MACHINES, World};
-
-/// How long clients call the cluster while it has faults.
-const FAULT_TIME: Duration = Duration::from_secs(20);
 
 /// The time in which a cluster without faults has to answer at all its running members. It covers
 /// a connection that times out, an election after failed ones, and the replacement of a member.
@@ -46,17 +43,19 @@ fn runtime(seed: u64) -> Runtime {
     builder.enable_all().start_paused(true).build().expect("the system provides a runtime")
 }
 
-/// Simulates and judges the run of a seed.
-pub fn simulate(seed: u64) -> Outcome {
+/// Simulates and judges the run of a seed, in which clients call a cluster with faults for some
+/// time.
+pub fn simulate(seed: u64, fault_time: Duration) -> Outcome {
     let judge = Judge::default();
     let run = {
         let judge = judge.clone();
         move || {
+            stay_on_this_core();
             let world = World::new(seed);
             world.enter();
             runtime(seed).block_on(async {
                 begin_run();
-                live(world.clone(), judge).await;
+                live(world.clone(), judge, fault_time).await;
                 world.dice.trace()
             })
         }
@@ -66,7 +65,7 @@ pub fn simulate(seed: u64) -> Outcome {
     Outcome { violation, trace: trace.unwrap_or(0), coverage: judge.coverage() }
 }
 
-async fn live(world: World, judge: Judge) {
+async fn live(world: World, judge: Judge, fault_time: Duration) {
     let dice = world.dice.clone();
     // A calm run has no faults, but slow disks or narrow links. It counts bytes and syncs.
     let is_calm = dice.one_in(8);
@@ -74,6 +73,7 @@ async fn live(world: World, judge: Judge) {
     settings.call_timeout = Duration::from_secs(3);
     if !is_calm {
         settings.scrub_interval = Duration::from_secs(dice.pick(&[2, 3600]));
+        settings.requests_max = dice.pick(&[2, 1000]);
         settings.memory_bytes = dice.pick(&[1000, 30_000, 4 << 20]);
         settings.snapshot_bytes = dice.pick(&[500, 30_000, 64 << 20]);
     }
@@ -106,7 +106,7 @@ async fn live(world: World, judge: Judge) {
     if !kinds.is_empty() {
         load.spawn(faults::cause(Arc::clone(&cluster), kinds, weather));
     }
-    sleep(FAULT_TIME).await;
+    sleep(fault_time).await;
     load.shutdown().await;
     if is_calm {
         count_bytes(&cluster, &clients);
@@ -135,6 +135,9 @@ async fn live(world: World, judge: Judge) {
 
 /// Requires that each server that is meant to run is a member, and answers a write and a read.
 async fn await_progress(cluster: &Cluster, clients: &Clients, when: &str) {
+    // A member that is down keeps the cluster from agreeing on a version.
+    let is_complete = cluster.servers.iter().all(|server| !server.state().stays_down);
+    let version = if is_complete { cluster.common_version() } else { 0 };
     let mut waiting = "";
     let progress = async {
         for server in cluster.servers.iter().filter(|server| !server.state().stays_down) {
@@ -142,7 +145,7 @@ async fn await_progress(cluster: &Cluster, clients: &Clients, when: &str) {
             loop {
                 let is_settled = !server.state().awaits_operator;
                 if let Some(log) = server.log().filter(|_| is_settled)
-                    && clients.write(&log).await
+                    && clients.write(&log, version).await
                     && clients.read(&log).await
                 {
                     break;

@@ -43,18 +43,27 @@ pub struct State {
     /// Its member, while that is open.
     pub log: Option<Log<List>>,
     pub port: u16,
+    /// The version of the program with which it starts.
+    pub version: u32,
     pub has_joined: bool,
     /// The end of its current life, once that is decided.
     end: Option<End>,
     pub mishap: Option<Mishap>,
     /// Whether a file of it has been damaged, and whether that is one that peers cannot repair.
     pub has_rot: bool,
-    is_irreparable: bool,
+    pub is_irreparable: bool,
     /// Whether the operator has to add it to the cluster.
     pub awaits_operator: bool,
     /// Whether it must not start again.
     pub stays_down: bool,
     is_down: bool,
+}
+
+impl State {
+    /// Installs a program that knows a version, for the next start.
+    pub fn upgrade(&mut self, version: u32) {
+        self.version = version.max(self.version);
+    }
 }
 
 /// A machine of the cluster.
@@ -71,6 +80,7 @@ impl Server {
         let state = State {
             log: None,
             port: FIRST_PORT,
+            version: 0,
             has_joined: false,
             end: None,
             mishap: None,
@@ -132,6 +142,11 @@ impl Cluster {
         }
     }
 
+    /// The newest version of commands that all servers know.
+    pub fn common_version(&self) -> u32 {
+        self.servers.iter().map(|server| server.state().version).min().expect("there are servers")
+    }
+
     /// Damages a file of a server. While its member runs, that is a file of the archive, because a
     /// member cannot tell later damage at the end of its node's log from a power loss.
     pub fn rot(&self, server: &Server) {
@@ -173,7 +188,8 @@ impl Cluster {
             mishap.into_iter().for_each(|mishap| self.suffer(&server, mishap));
             server.state().is_down = false;
             let is_intact = !server.is_impaired();
-            let lived = self.live(&server, list.clone(), if is_intact { kept } else { 0 }).await;
+            let program = list.with_version(server.state().version);
+            let lived = self.live(&server, program, if is_intact { kept } else { 0 }).await;
             let has_lost_power = server.state().end == Some(End::PowerLoss);
             kept = if has_lost_power { 0 } else { list.applied() };
             self.bury(&server, lived);
@@ -249,6 +265,8 @@ impl Cluster {
                     state.mishap = Some(Mishap::LostDisk);
                 }
             }
+            // The others have agreed on a version while it was no member.
+            Err(Failure::Outdated { agreed, .. }) if state.has_joined => state.upgrade(agreed),
             Err(failure) => self.judge.require(false, format_args!("{}: {failure}", server.name)),
         }
     }

@@ -31,6 +31,20 @@ thread_local! {
     static BEGINNING: Cell<Option<Instant>> = const { Cell::new(None) };
 }
 
+/// Keeps this thread and those that it starts on one core, where they take turns much faster.
+pub fn stay_on_this_core() {
+    #[cfg(target_os = "linux")]
+    {
+        use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
+
+        let mut cores = CpuSet::new();
+        sched_getcpu()
+            .and_then(|core| cores.set(core))
+            .and_then(|()| sched_setaffinity(nix::unistd::Pid::from_raw(0), &cores))
+            .expect("a thread may stay where it runs");
+    }
+}
+
 /// Lets the time of a run begin.
 pub fn begin_run() {
     BEGINNING.set(Some(Instant::now()));

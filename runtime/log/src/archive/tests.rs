@@ -29,7 +29,7 @@ fn open(folder: &Path) -> Result<(Archive, Vec<u64>), Failure> {
 /// The same for an archive that has to reach a position.
 fn open_synced(folder: &Path, synced: u64) -> Result<(Archive, Vec<u64>), Failure> {
     let mut numbers = Vec::new();
-    let archive = Archive::open(folder, synced, THRESHOLD_BYTES, |batch| {
+    let archive = Archive::open(folder, synced, THRESHOLD_BYTES, |_, batch| {
         numbers.push(batch.id().number);
         Ok(())
     })?;

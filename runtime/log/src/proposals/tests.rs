@@ -11,13 +11,13 @@ use crate::settings::Settings;
 fn propose(proposals: &mut Proposals<()>) -> oneshot::Receiver<Result<(), CallError>> {
     let (reply, result) = oneshot::channel();
     let permit = Limits::new(&Settings::default()).admit(1).unwrap();
-    proposals.push(Proposal { command: vec![0], waiter: Waiter { permit, reply } });
+    proposals.push(Proposal { item: vec![0], version: 0, waiter: Waiter { permit, reply } });
     result
 }
 
 /// The number of each batch, and how many commands it has.
 fn outline(batches: impl IntoIterator<Item = Batch>) -> Vec<(u64, usize)> {
-    batches.into_iter().map(|batch| (batch.id().number, batch.commands().count())).collect()
+    batches.into_iter().map(|batch| (batch.id().number, batch.items().count())).collect()
 }
 
 fn due(proposals: &mut Proposals<()>) -> Vec<(u64, usize)> {

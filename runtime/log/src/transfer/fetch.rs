@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use evc_net::bulk::Dialer;
-use evc_net::host;
+use evc_net::{Directory, host};
 use evc_runtime::Loc;
 use evc_store::fs::File;
 use tracing::info;
@@ -14,10 +14,10 @@ use crate::applier::{Job, Jobs};
 use crate::batch::Batch;
 use crate::catalog::{Catalog, incoming_path};
 use crate::chain::Checkpoint;
-use crate::files::{damaged, is_damage};
+use crate::files::{self, SYNC_BYTES, damaged, is_damage};
 use crate::machine::StateMachine;
 use crate::segment::read_record;
-use crate::snapshot::{self, Cursor, Header, SYNC_BYTES};
+use crate::snapshot::{self, Cursor, Header};
 
 /// An archive that takes fetched data. All methods may block.
 pub(crate) trait Sink: Clone + Send + 'static {
@@ -47,12 +47,31 @@ impl<M: StateMachine> Sink for Jobs<M> {
     }
 }
 
+/// The means of a member to reach the transfer servers of its peers.
+#[derive(Clone)]
+pub(crate) struct Peers {
+    pub directory: Directory,
+    pub dialer: Dialer,
+    pub shutdown: Shutdown,
+}
+
+impl Peers {
+    /// The client for a peer, if its address is known.
+    pub fn client(&self, peer: Loc) -> Option<Client> {
+        Some(self.client_at(peer, self.directory.address(peer)?))
+    }
+
+    pub fn client_at(&self, peer: Loc, address: String) -> Client {
+        Client { dialer: self.dialer.clone(), peer, address, shutdown: self.shutdown.clone() }
+    }
+}
+
 /// A client for the transfer server of a peer.
 pub(crate) struct Client {
-    pub dialer: Dialer,
+    dialer: Dialer,
     pub peer: Loc,
-    pub address: String,
-    pub shutdown: Shutdown,
+    address: String,
+    shutdown: Shutdown,
 }
 
 impl Client {
@@ -68,6 +87,14 @@ impl Client {
     pub async fn assign_cluster(&self, cluster: u64) -> io::Result<String> {
         self.with_connection(move |connection| {
             connection.send(&Request::AssignCluster { cluster }).and_then(|()| connection.receive())
+        })
+        .await
+    }
+
+    /// The newest version of commands that the peer knows.
+    pub async fn command_version(&self) -> io::Result<u32> {
+        self.with_connection(|connection| {
+            connection.send(&Request::CommandVersion).and_then(|()| connection.receive())
         })
         .await
     }
@@ -183,7 +210,7 @@ fn receive_snapshot(
     resume: Option<Cursor>,
 ) -> io::Result<()> {
     let mut file = if resume == Some(cursor) {
-        File::resume(path, cursor.offset)?
+        files::resume(path, cursor.offset)?
     } else if cursor == Cursor::first(cursor.header) {
         let mut file = File::create(path)?;
         file.write_all(&cursor.header.bytes())?;

@@ -2,7 +2,7 @@
 
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use evc_net::bulk::Incoming;
 use evc_net::{Directory, host};
@@ -35,6 +35,8 @@ pub(crate) struct Server<M: StateMachine> {
     pub directory: Directory,
     pub jobs: Jobs<M>,
     pub chain: Chain,
+    /// The newest version of commands that the member knows.
+    pub command_version: u32,
     pub status: watch::Receiver<Status>,
     /// The signal for the scrubber that a file may be damaged.
     pub suspicion: Arc<Notify>,
@@ -64,7 +66,7 @@ impl<M: StateMachine> Server<M> {
 
     /// The identity of the member.
     pub fn identity(&self) -> MutexGuard<'_, Identity> {
-        self.identity.lock().unwrap_or_else(PoisonError::into_inner)
+        host::lock(&self.identity)
     }
 
     /// Stores the cluster ID, unless the member already has one. Blocks.
@@ -100,6 +102,7 @@ impl<M: StateMachine> Server<M> {
                 }
                 sent
             }
+            Request::CommandVersion => connection.send(&self.command_version),
             Request::Checkpoint { position, sender } => {
                 sender.map_or(Ok(()), |sender| self.follow_move(peer, &sender))?;
                 connection.send(&self.chain.at(position.min(self.chain.last().position)))

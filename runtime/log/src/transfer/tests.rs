@@ -13,7 +13,7 @@ fn sent(message: &impl Serialize) -> Value {
 
 #[test]
 fn fields_and_variants_have_their_released_names() {
-    let cursor = Cursor::first(Header { position: 1, index: 2, nonce: 3 });
+    let cursor = Cursor::first(Header { position: 1, index: 2, nonce: 3, has_ledger: false });
     let named = json!({"head": {"position": 1, "index": 2, "nonce": 3}, "offset": 36});
     assert_eq!(sent(&Request::AssignCluster { cluster: 4 }), json!({"Enlist": {"cluster": 4}}));
     assert_eq!(

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use evc_cluster::Addresses;
-use evc_log::{Config, Failure, Log, Settings, Start, StateMachine};
+use evc_log::{Config, Failure, Log, Replies, Settings, Start, StateMachine};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tempfile::TempDir;
@@ -46,6 +46,49 @@ impl<C: Serialize + DeserializeOwned + Send + 'static> StateMachine for List<C> 
     fn restore(&mut self, _: u64, from: &mut dyn Read) -> io::Result<()> {
         *self.0.lock().unwrap() = serde_json::from_reader(from)?;
         Ok(())
+    }
+}
+
+/// A list with a version, which keeps its replies. A command is the version that it needs.
+pub struct Program {
+    version: u32,
+    list: List<u32>,
+}
+
+impl Program {
+    pub fn new(version: u32) -> Self {
+        Self { version, list: List::default() }
+    }
+}
+
+impl StateMachine for Program {
+    type Command = u32;
+    type Reply = u64;
+    type Snapshot = Vec<u8>;
+
+    fn command_version(&self) -> u32 {
+        self.version
+    }
+
+    fn required_version(command: &u32) -> u32 {
+        *command
+    }
+
+    fn replies(&self) -> Replies<u64> {
+        Replies::KEPT
+    }
+
+    fn apply(&mut self, index: u64, command: u32) -> io::Result<u64> {
+        assert!(command <= self.version);
+        self.list.apply(index, command)
+    }
+
+    fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+        self.list.snapshot()
+    }
+
+    fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()> {
+        self.list.restore(index, from)
     }
 }
 

@@ -10,5 +10,7 @@ mod divergence;
 mod files;
 mod moves;
 mod repairs;
+mod retries;
 mod starts;
 mod streams;
+mod versions;

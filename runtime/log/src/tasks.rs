@@ -1,0 +1,197 @@
+//! The tasks of a running member. If one of them fails, all end.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex};
+
+use evc_net::bulk::Incoming;
+use evc_net::{Cluster, Companion, Config, Unready, host};
+use evc_runtime::Loc;
+use tokio::sync::{SetOnce, mpsc, watch};
+use tokio::task::JoinSet;
+use tracing::error;
+
+use crate::applier::{Applier, Job, Jobs};
+use crate::audit::Audit;
+use crate::calls::Limits;
+use crate::driver::Driver;
+use crate::error::Failure;
+use crate::identity::Identity;
+use crate::log::{Log, Shared};
+use crate::machine::StateMachine;
+use crate::proposals::Proposals;
+use crate::protocol::{Messages, Node};
+use crate::reads::Reads;
+use crate::scrub;
+use crate::settings::Settings;
+use crate::status::Status;
+use crate::transfer::fetch::Peers;
+use crate::transfer::serve::Server;
+use crate::versions::Negotiation;
+
+/// A member that has recovered, and does not run yet.
+pub(crate) struct Parts<M: StateMachine> {
+    pub host: String,
+    /// The configuration of its node.
+    pub config: Config,
+    pub folder: PathBuf,
+    pub identity: Identity,
+    pub cluster: Cluster<Node, Messages>,
+    pub companion: Companion<Messages>,
+    pub incoming: Incoming,
+    pub peers: Peers,
+    /// The sender that ends all transfers when it is dropped.
+    pub shutdown: watch::Sender<()>,
+    pub applier: Applier<M>,
+    pub jobs: Jobs<M>,
+    pub proposals: Proposals<M::Reply>,
+}
+
+impl<M: StateMachine> Parts<M> {
+    /// Starts the applier, the node, the driver and the background tasks.
+    pub fn start(self, settings: &Settings) -> Result<Log<M>, Failure> {
+        let Self { identity, cluster, peers, shutdown, applier, jobs, .. } = self;
+        let at = identity.loc();
+        let counters = cluster.tallies().remove(&at).expect("the node runs here");
+        counters.readiness().set(Unready::NoLeader, true);
+        let status = watch::Sender::new(Status {
+            name: identity.name.clone(),
+            applied: *jobs.progress.index.borrow(),
+            command_version: jobs.progress.command_version.load(Ordering::Relaxed),
+            ..Status::default()
+        });
+        let server = Server {
+            folder: self.folder,
+            identity: Mutex::new(identity),
+            renewal: Mutex::default(),
+            directory: peers.directory.clone(),
+            jobs: jobs.clone(),
+            chain: applier.chain(),
+            command_version: applier.command_version(),
+            status: status.subscribe(),
+            suspicion: Arc::default(),
+        };
+        let (calls, called) = mpsc::unbounded_channel();
+        let member = Arc::new(Shared {
+            host: self.host,
+            at,
+            config: Mutex::new(self.config),
+            limits: Limits::new(settings),
+            calls,
+            status: status.subscribe(),
+            server: Arc::new(server),
+            peers: peers.clone(),
+            certificates: cluster.certificates(),
+            stopper: cluster.stopper(),
+            end: Arc::new(SetOnce::new()),
+        });
+        let driver = Driver {
+            at,
+            node: self.companion,
+            counters,
+            peers,
+            addresses: BTreeMap::new(),
+            jobs: jobs.clone(),
+            proposals: self.proposals,
+            reads: Reads::new(),
+            status,
+            transfer: JoinSet::new(),
+            next_fetch: None,
+            is_report_pending: false,
+        };
+        let applier = host::spawn("state machine", move || applier.run());
+        let applier = applier.map_err(Failure::of_machine)?;
+        let background = Background::start(&member, &cluster, self.incoming, settings);
+        let stopper = cluster.stopper();
+        let end = Arc::clone(&member.end);
+        tokio::spawn(async move {
+            let node = async {
+                let (ended, driven) =
+                    tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
+                let background = background.stop().await;
+                drop(shutdown);
+                jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
+                jobs.send(Job::Stop);
+                driven.and(background).and(ended.map_err(Failure::from))
+            };
+            let applier = async {
+                let ended = applier.await.unwrap_or(Err(Failure::Panicked));
+                stopper.stop();
+                ended
+            };
+            let (node, applier) = tokio::join!(node, applier);
+            let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
+            end.set(ended).expect("a member ends once");
+        });
+        Ok(Log(member))
+    }
+}
+
+/// The tasks beside the node and the driver.
+struct Background {
+    services: JoinSet<()>,
+    /// The tasks whose failure stops the member.
+    checks: JoinSet<Result<(), Failure>>,
+}
+
+impl Background {
+    fn start<M: StateMachine>(
+        member: &Arc<Shared<M>>,
+        cluster: &Cluster<Node, Messages>,
+        incoming: Incoming,
+        settings: &Settings,
+    ) -> Self {
+        let Shared { at, server, status, peers, .. } = &**member;
+        let mut services = JoinSet::new();
+        services.spawn(Arc::clone(server).run(incoming, peers.shutdown.clone()));
+        let suspicion = Arc::clone(&server.suspicion);
+        services.spawn(scrub::run(*at, server.jobs.clone(), settings.scrub_interval, suspicion));
+        let negotiation = Negotiation {
+            own: server.command_version,
+            status: status.clone(),
+            peers: peers.clone(),
+            member: Arc::downgrade(member),
+        };
+        services.spawn(negotiation.run());
+
+        let mut checks = JoinSet::new();
+        let audit = Audit {
+            at: *at,
+            chain: server.chain.clone(),
+            jobs: server.jobs.clone(),
+            status: status.clone(),
+            peers: peers.clone(),
+            patience: settings.call_timeout,
+        };
+        let stopper = cluster.stopper();
+        checks.spawn(async move { audit.run().await.inspect_err(|_| stopper.stop()) });
+        let identity = server.identity().clone();
+        if identity.is_founder() && identity.cluster == 0 {
+            // An operator may have removed a founder that never started from the configuration.
+            let is_peer =
+                |loc: &Loc| loc != at && identity.founders.iter().any(|name| name == loc.name());
+            let runs =
+                cluster.runs(host::lock(&member.config).internal().filter(is_peer).collect());
+            let server = Arc::clone(server);
+            let stopper = cluster.stopper();
+            checks.spawn(async move {
+                let cluster = Identity::cluster_id(&runs.await);
+                server.store_cluster_id(cluster).inspect_err(|_| stopper.stop())
+            });
+        }
+        Self { services, checks }
+    }
+
+    /// Ends the tasks, and waits for them, because they hold the lock on the folder.
+    async fn stop(mut self) -> Result<(), Failure> {
+        self.checks.abort_all();
+        self.services.shutdown().await;
+        let mut outcome = Ok(());
+        while let Some(ended) = self.checks.join_next().await {
+            // An abort is not a failure.
+            outcome = outcome.and(ended.unwrap_or(Ok(())));
+        }
+        outcome
+    }
+}

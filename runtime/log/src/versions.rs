@@ -1,0 +1,65 @@
+//! The agreement on a version of commands. A leader that knows a newer version than the agreed one
+//! asks all members for theirs, and writes the lowest into the log.
+//!
+//! An answer can be outdated when that item is applied, because the operator has gone back to an
+//! older program in between. That member then stops at the item, before any command that needs it.
+
+use std::io;
+use std::sync::Weak;
+use std::time::Duration;
+
+use evc_runtime::Loc;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+use tracing::debug;
+
+use crate::item::Item;
+use crate::log::{Log, Shared};
+use crate::machine::StateMachine;
+use crate::status::Status;
+use crate::transfer::fetch::Peers;
+
+/// The pause between two attempts, and the time that each member has for its answer.
+const INTERVAL: Duration = Duration::from_secs(1);
+const ANSWER_TIME_MAX: Duration = Duration::from_secs(5);
+
+/// The state of the task.
+pub(crate) struct Negotiation<M: StateMachine> {
+    /// The newest version that this member knows.
+    pub own: u32,
+    pub status: watch::Receiver<Status>,
+    pub peers: Peers,
+    pub member: Weak<Shared<M>>,
+}
+
+impl<M: StateMachine> Negotiation<M> {
+    /// Raises the agreed version whenever this member leads and can, until it has stopped.
+    pub async fn run(mut self) {
+        let own = self.own;
+        let is_due = |status: &Status| status.is_leader() && status.command_version < own;
+        while let Ok(status) = self.status.wait_for(is_due).await.map(|status| status.clone()) {
+            match self.lowest(&status).await {
+                Ok(lowest) if lowest > status.command_version => {
+                    let Some(member) = self.member.upgrade() else { return };
+                    // The item has no reply. If it is lost, the next attempt repeats it.
+                    drop(Log(member).submit(Ok(Item::Version(lowest).bytes()), 0));
+                }
+                Ok(_) => {}
+                // A member is down, or runs version 0.1.0.
+                Err(error) => debug!("{}: lacks the version of a member: {error}", status.name),
+            }
+            sleep(INTERVAL).await;
+        }
+    }
+
+    /// The newest version that all members know.
+    async fn lowest(&self, status: &Status) -> io::Result<u32> {
+        let mut lowest = self.own;
+        for member in status.members.iter().filter(|member| member.name != status.name) {
+            let client = self.peers.client(Loc::new(&member.name));
+            let client = client.ok_or(io::ErrorKind::AddrNotAvailable)?;
+            lowest = lowest.min(timeout(ANSWER_TIME_MAX, client.command_version()).await??);
+        }
+        Ok(lowest)
+    }
+}

@@ -1,0 +1,104 @@
+//! The bytes of a simulated file, in the system's cache and on the disk.
+
+use std::collections::BTreeMap;
+
+use crate::dice::Dice;
+
+/// The unit in which bytes reach a disk, or do not.
+const SECTOR_BYTES: usize = 512;
+
+/// The bytes of a file.
+#[derive(Default)]
+pub struct Content {
+    cached: Vec<u8>,
+    /// Those that survive a power loss.
+    synced: Vec<u8>,
+    /// The sectors that a sync has to write, each with the number of its last change.
+    dirty: BTreeMap<usize, u64>,
+    changes: u64,
+    /// The number of the last change that a finished sync has covered.
+    last_synced: u64,
+    /// The number of syncs that have failed.
+    pub failures: u64,
+}
+
+/// The work of a sync: the changes before its beginning.
+pub struct Flush {
+    last_change: u64,
+    length: usize,
+    sectors: Vec<(usize, Vec<u8>)>,
+}
+
+/// Does what `Vec::resize` does, but fast also without optimisation.
+fn resize(bytes: &mut Vec<u8>, length: usize) {
+    bytes.truncate(length);
+    bytes.append(&mut vec![0; length - bytes.len()]);
+}
+
+fn overwrite(file: &mut [u8], offset: usize, bytes: &[u8]) {
+    let part = file.get_mut(offset..offset + bytes.len());
+    part.expect("the file is long enough").copy_from_slice(bytes);
+}
+
+impl Content {
+    pub fn bytes(&self) -> &[u8] {
+        &self.cached
+    }
+
+    fn mark(&mut self, start: usize, end: usize) {
+        self.changes += 1;
+        let sectors = start / SECTOR_BYTES..end.div_ceil(SECTOR_BYTES);
+        self.dirty.extend(sectors.map(|sector| (sector, self.changes)));
+    }
+
+    pub fn set_len(&mut self, length: usize) {
+        self.mark(self.cached.len().min(length), length);
+        resize(&mut self.cached, length);
+    }
+
+    pub fn write(&mut self, offset: usize, bytes: &[u8]) {
+        let end = offset + bytes.len();
+        self.mark(offset.min(self.cached.len()), end);
+        let length = end.max(self.cached.len());
+        resize(&mut self.cached, length);
+        overwrite(&mut self.cached, offset, bytes);
+    }
+
+    /// Changes both copies, as a faulty disk does.
+    pub fn damage(&mut self, change: impl Fn(&mut Vec<u8>)) {
+        change(&mut self.cached);
+        change(&mut self.synced);
+    }
+
+    pub fn begin_sync(&self) -> Flush {
+        let copy = |sector: &usize| {
+            Some((*sector, self.cached.chunks(SECTOR_BYTES).nth(*sector)?.to_vec()))
+        };
+        let sectors = self.dirty.keys().filter_map(copy).collect();
+        Flush { last_change: self.changes, length: self.cached.len(), sectors }
+    }
+
+    /// Ends a sync. As in Linux, its sectors count as written also if it fails.
+    pub fn end_sync(&mut self, flush: Flush, has_failed: bool) {
+        self.dirty.retain(|_, change| *change > flush.last_change);
+        if !has_failed && flush.last_change >= self.last_synced {
+            self.last_synced = flush.last_change;
+            resize(&mut self.synced, flush.length);
+            for (sector, bytes) in flush.sectors {
+                overwrite(&mut self.synced, sector * SECTOR_BYTES, &bytes);
+            }
+        }
+    }
+
+    /// Keeps the synced bytes, and any of the changed sectors.
+    pub fn lose_power(&mut self, dice: &Dice) {
+        let mut flush = self.begin_sync();
+        let length = dice.pick(&[self.cached.len(), self.synced.len()]);
+        let loses_all = dice.one_in(3);
+        flush.sectors.retain(|_| !loses_all && dice.one_in(2));
+        flush.length = flush.length.max(length);
+        self.end_sync(flush, false);
+        self.synced.truncate(length);
+        self.cached.clone_from(&self.synced);
+    }
+}
