@@ -65,6 +65,8 @@ pub(crate) struct Progress {
     pub index: watch::Sender<u64>,
     /// The version of commands on which the cluster has agreed.
     pub command_version: AtomicU32,
+    /// Whether the cluster has used request identifiers or versions of commands.
+    pub has_ledger: AtomicBool,
     /// The total length of the batches in its queue.
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
@@ -244,6 +246,7 @@ impl<M: StateMachine> Applier<M> {
 
     fn publish_progress(&self) {
         self.progress.command_version.store(self.replica.ledger.version(), Ordering::Relaxed);
+        self.progress.has_ledger.store(!self.replica.ledger.is_plain(), Ordering::Relaxed);
         let now = self.replica.ledger.index();
         self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }

@@ -15,6 +15,7 @@ use crate::settings::Settings;
 pub(crate) struct Limits {
     calls: Arc<Semaphore>,
     bytes: Arc<Semaphore>,
+    calls_max: usize,
     bytes_max: usize,
     pub timeout: Duration,
     pub requests_max: u32,
@@ -23,7 +24,7 @@ pub(crate) struct Limits {
 /// The permit of an open call, with its deadline. Dropping it makes room for another call.
 pub(crate) struct Permit {
     pub deadline: Instant,
-    _held: [OwnedSemaphorePermit; 2],
+    _held: Option<[OwnedSemaphorePermit; 2]>,
 }
 
 impl Limits {
@@ -31,6 +32,7 @@ impl Limits {
         Self {
             calls: Arc::new(Semaphore::new(settings.calls_max)),
             bytes: Arc::new(Semaphore::new(settings.call_bytes_max)),
+            calls_max: settings.calls_max,
             bytes_max: settings.call_bytes_max,
             timeout: settings.call_timeout,
             requests_max: settings.requests_max,
@@ -44,7 +46,18 @@ impl Limits {
         let call = Arc::clone(&self.calls).try_acquire_owned().map_err(|_| CallError::Busy)?;
         let bytes = Arc::clone(&self.bytes).try_acquire_many_owned(bytes);
         let bytes = bytes.map_err(|_| CallError::Busy)?;
-        Ok(Permit { deadline: Instant::now() + self.timeout, _held: [call, bytes] })
+        Ok(Permit { deadline: Instant::now() + self.timeout, _held: Some([call, bytes]) })
+    }
+
+    /// Admits the member's own call, whatever the load.
+    pub fn exempt(&self) -> Permit {
+        Permit { deadline: Instant::now() + self.timeout, _held: None }
+    }
+
+    /// Whether more than half of the calls or of the bytes are in use.
+    pub fn are_half_used(&self) -> bool {
+        self.calls.available_permits() < self.calls_max / 2
+            || self.bytes.available_permits() < self.bytes_max / 2
     }
 }
 

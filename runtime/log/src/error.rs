@@ -107,15 +107,16 @@ pub enum ChangeError {
     /// This member cannot handle the call.
     #[error(transparent)]
     Call(#[from] CallError),
-    /// The new server does not know the agreed version of commands.
-    #[error("`{name}` knows commands of version {own}, but the cluster uses {agreed}; upgrade it")]
+    /// The new server has an older program than the member that should add it.
+    #[error(
+        "`{name}` needs a program with evc-log 0.1.1 or later and commands of version {required}; \
+         upgrade it"
+    )]
     Outdated {
         /// Its name.
         name: String,
-        /// Its version.
-        own: u32,
-        /// The version of the cluster.
-        agreed: u32,
+        /// The version of commands that this member knows.
+        required: u32,
     },
 }
 
@@ -135,6 +136,9 @@ pub enum StreamError {
     /// The member has stopped.
     #[error("this member has stopped")]
     Stopped,
+    /// The cluster has removed this member, so it gets no further commands.
+    #[error("this server is no longer a member of its cluster; use another one")]
+    Removed,
     /// The next command cannot be read.
     #[error(transparent)]
     Unreadable(#[from] Failure),

@@ -61,6 +61,10 @@ impl Ledger {
         Self { index, ..Self::default() }
     }
 
+    pub fn is_plain(&self) -> bool {
+        self.stored.version == 0 && self.stored.keys.is_empty()
+    }
+
     /// Reads the ledger of a snapshot, and no byte after it.
     pub fn read(index: u64, from: &mut impl Read) -> io::Result<Self> {
         let stored: Stored = rmp_serde::from_read(from).map_err(|it| damaged(it.to_string()))?;
@@ -71,7 +75,7 @@ impl Ledger {
 
     /// Its bytes in a snapshot; none if it is [plain](Self::plain).
     pub fn bytes(&self) -> Vec<u8> {
-        if self.stored == Stored::default() {
+        if self.is_plain() {
             return Vec::new();
         }
         rmp_serde::to_vec_named(&self.stored).expect("MessagePack has numbers, maps and bytes")

@@ -1,6 +1,7 @@
 //! The handle of a running member.
 
 use std::path::Path;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 use evc_net::config::Place;
@@ -87,9 +88,14 @@ impl<M: StateMachine> Log<M> {
         self.submit(encode(&command), M::required_version(&command))
     }
 
-    /// A new identifier for [`propose_once`](Self::propose_once). It needs no other member.
-    pub fn request_id(&self) -> RequestId {
-        RequestId::random(*self.0.server.jobs.progress.index.borrow())
+    /// A new identifier for [`propose_once`](Self::propose_once). It takes a read, because the
+    /// identifier of a member that lags could have expired already.
+    ///
+    /// # Errors
+    /// As for [`read`](Self::read).
+    pub async fn request_id(&self) -> Result<RequestId, CallError> {
+        self.read(|_| ()).await?;
+        Ok(RequestId::random(*self.0.server.jobs.progress.index.borrow()))
     }
 
     /// Does the same as [`propose`](Self::propose), unless a command with this identifier is
@@ -98,7 +104,7 @@ impl<M: StateMachine> Log<M> {
     ///
     /// # Errors
     /// If there is no reply. [`AlreadyApplied`](CallError::AlreadyApplied) is a success whose reply
-    /// is gone. After [`Expired`](CallError::Expired), further retries are in vain.
+    /// is gone. After [`Expired`](CallError::Expired), give up the request.
     pub fn propose_once(
         &self,
         id: RequestId,
@@ -110,7 +116,7 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// Proposes an item that needs a version of commands, unless its encoding has failed.
-    pub(crate) fn submit(
+    fn submit(
         &self,
         item: Result<Vec<u8>, String>,
         version: u32,
@@ -122,6 +128,11 @@ impl<M: StateMachine> Log<M> {
                 return Err(CallError::Invalid(format!(
                     "its `required_version` is {version}, but `command_version` is only {own}"
                 )));
+            }
+            // Commands that wait for a version must leave room for the others.
+            let agreed = self.0.server.jobs.progress.command_version.load(Ordering::Relaxed);
+            if version > agreed && self.0.limits.are_half_used() {
+                return Err(CallError::Unsupported { required: version, agreed });
             }
             let waiter = Waiter { permit: self.0.limits.admit(item.len())?, reply };
             self.call(Call::Propose(Proposal { item, version, waiter }))
@@ -185,7 +196,7 @@ impl<M: StateMachine> Log<M> {
         let stopped = |_| failed(CallError::Stopped.to_string());
         let mut image = current_state().await.map_err(stopped)?;
         let inherited = self.0.server.identity().inherited;
-        if image.header.position == inherited {
+        if image.header.index == 0 || image.header.position == inherited {
             let unconfirmed = |error| {
                 failed(format!(
                     "this member has applied no command of its cluster, and cannot confirm that \

@@ -15,7 +15,8 @@ pub trait StateMachine: Send + 'static {
     /// may add variants, and fields with `#[serde(default)]`. A member stops at a variant or a
     /// field that it does not know. So give such commands a [version](Self::required_version), and
     /// leave a new field out while it has its default, with `#[serde(skip_serializing_if = "…")]`.
-    /// Stored commands keep their fields, so never remove one.
+    /// Stored commands keep their fields, so never remove one. As in JSON, `Some(None)` and
+    /// `Some(())` become `None`.
     type Command: Serialize + DeserializeOwned;
 
     /// The result of a command, which the proposing member returns to its caller. If the state

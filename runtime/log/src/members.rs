@@ -57,11 +57,16 @@ impl<M: StateMachine> Log<M> {
             address: address.to_owned(),
             reason: error.to_string(),
         };
-        let agreed = self.0.server.jobs.progress.command_version.load(Ordering::Relaxed);
-        if agreed > 0 {
-            let own = client.command_version().await.map_err(unreachable)?;
-            if own < agreed {
-                return Err(ChangeError::Outdated { name: name.to_owned(), own, agreed });
+        // The cluster may be about to agree on this member's version, so the agreed one is too low.
+        let required = self.0.server.command_version;
+        if required > 0 || self.0.server.jobs.progress.has_ledger.load(Ordering::Relaxed) {
+            let is_outdated = match client.command_version().await {
+                // Version 0.1.0 closes the connection at this request.
+                Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => true,
+                version => version.map_err(unreachable)? < required,
+            };
+            if is_outdated {
+                return Err(ChangeError::Outdated { name: name.to_owned(), required });
             }
         }
         let name = client.assign_cluster(cluster).await.map_err(unreachable)?;

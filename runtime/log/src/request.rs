@@ -91,10 +91,14 @@ impl<R> Replies<R> {
     pub const DROPPED: Self = Self { encode: |_| None, decode: |_| None };
 }
 
-impl<R: Serialize + DeserializeOwned> Replies<R> {
-    /// They keep the last 16 MiB of replies, also in snapshots.
+impl<R: Serialize + DeserializeOwned + PartialEq> Replies<R> {
+    /// They keep the last 16 MiB of replies, also in snapshots. They drop a reply that its
+    /// encoding would change, such as `Some(())`.
     pub const KEPT: Self = Self {
-        encode: |reply| rmp_serde::to_vec_named(reply).ok(),
+        encode: |reply| {
+            let bytes = rmp_serde::to_vec_named(reply).ok()?;
+            (rmp_serde::from_slice::<R>(&bytes).ok()? == *reply).then_some(bytes)
+        },
         decode: |bytes| rmp_serde::from_slice(bytes).ok(),
     };
 }

@@ -7,7 +7,8 @@ use std::collections::VecDeque;
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
 
-use tokio::sync::{SetOnce, oneshot, watch};
+use tokio::sync::{Notify, SetOnce, oneshot, watch};
+use tokio::task::JoinSet;
 
 use crate::applier::{History, Job, Jobs};
 use crate::blocking::blocking;
@@ -25,12 +26,17 @@ const CHUNK_BYTES: usize = 1 << 20;
 /// The commands that a member applies, from [`Log::commands`]. It does not keep the member running.
 pub struct Commands<M: StateMachine> {
     jobs: Jobs<M>,
+    status: watch::Receiver<Status>,
+    /// The signal for the scrubber that a file may be damaged.
+    suspicion: Arc<Notify>,
     end: Arc<SetOnce<Result<(), Failure>>>,
     /// The index of the next command, which is the first of `ready`.
     wanted: u64,
     ready: VecDeque<Vec<u8>>,
     /// The place after those commands. `None` if the stream has to search for it.
     place: Option<Place>,
+    /// The read of the next chunk, which goes on if a call is cancelled.
+    reading: JoinSet<Result<Chunk, StreamError>>,
 }
 
 /// A place between two batches of an archive.
@@ -59,10 +65,13 @@ impl<M: StateMachine> Log<M> {
     pub fn commands(&self, from: u64) -> Commands<M> {
         Commands {
             jobs: self.0.server.jobs.clone(),
+            status: self.0.status.clone(),
+            suspicion: Arc::clone(&self.0.server.suspicion),
             end: Arc::clone(&self.0.end),
             wanted: from.max(1),
             ready: VecDeque::new(),
             place: None,
+            reading: JoinSet::new(),
         }
     }
 
@@ -90,7 +99,7 @@ impl<M: StateMachine> Commands<M> {
     /// nothing.
     ///
     /// # Errors
-    /// If the member has stopped, no longer has that command, or cannot read it.
+    /// If the member has stopped or is removed, no longer has that command, or cannot read it.
     pub async fn next(&mut self) -> Result<(u64, M::Command), StreamError> {
         let index = self.wanted;
         if self.ready.is_empty() {
@@ -105,31 +114,49 @@ impl<M: StateMachine> Commands<M> {
 
     /// Waits until the member has applied the wanted command, and reads a chunk from there.
     async fn fill(&mut self) -> Result<(), StreamError> {
-        let wanted = self.wanted;
-        let mut progress = self.jobs.progress.index.subscribe();
-        tokio::select! {
-            _ = progress.wait_for(|applied| *applied >= wanted) => {}
-            _ = self.end.wait() => return Err(StreamError::Stopped),
-        }
-        let (sender, receiver) = oneshot::channel();
-        self.jobs.send(Job::Follow(sender));
-        let history = receiver.await.map_err(|_| StreamError::Stopped)?;
-        let place = self.place.take();
-        let read = move || {
-            let read = |place| read_chunk(&history, place, wanted);
-            let is_gone = |error: &io::Error| error.kind() == ErrorKind::NotFound;
-            // The batches that are gone may have had no commands, so a search can still succeed.
-            let continued = place.map(read).filter(|chunk| !chunk.as_ref().is_err_and(is_gone));
-            match continued.unwrap_or_else(|| find(&history, wanted).and_then(read)) {
-                Err(error) if is_gone(&error) => Ok(None),
-                chunk => chunk.map(Some).map_err(Failure::of_file(&history.catalog.folder)),
+        if self.reading.is_empty() {
+            let wanted = self.wanted;
+            let mut progress = self.jobs.progress.index.subscribe();
+            tokio::select! {
+                biased;
+                _ = self.end.wait() => return Err(StreamError::Stopped),
+                _ = progress.wait_for(|applied| *applied >= wanted) => {}
+                Ok(_) = self.status.wait_for(|it| it.is_removed) => return Err(StreamError::Removed),
             }
-        };
-        let chunk = blocking(read).await?.ok_or(StreamError::Discarded { index: wanted })?;
-        self.ready = chunk.commands;
-        self.place = Some(chunk.place);
+            self.reading.spawn(next_chunk(self.jobs.clone(), self.place.take(), wanted));
+        }
+        let ended = self.reading.join_next().await.expect("a read has begun");
+        let chunk = ended.map_err(|_| StreamError::Stopped)?;
+        if let Err(StreamError::Unreadable(_)) = chunk {
+            self.suspicion.notify_one();
+        }
+        let Chunk { commands, place } = chunk?;
+        self.ready = commands;
+        self.place = Some(place);
         Ok(())
     }
+}
+
+/// The chunk that begins with the wanted command, which the member has applied.
+async fn next_chunk<M: StateMachine>(
+    jobs: Jobs<M>,
+    place: Option<Place>,
+    wanted: u64,
+) -> Result<Chunk, StreamError> {
+    let (sender, receiver) = oneshot::channel();
+    jobs.send(Job::Follow(sender));
+    let history = receiver.await.map_err(|_| StreamError::Stopped)?;
+    let read = move || {
+        let read = |place| read_chunk(&history, place, wanted);
+        let is_gone = |error: &io::Error| error.kind() == ErrorKind::NotFound;
+        // The batches that are gone may have had no commands, so a search can still succeed.
+        let continued = place.map(read).filter(|chunk| !chunk.as_ref().is_err_and(is_gone));
+        match continued.unwrap_or_else(|| find(&history, wanted).and_then(read)) {
+            Err(error) if is_gone(&error) => Ok(None),
+            chunk => chunk.map(Some).map_err(Failure::of_file(&history.catalog.folder)),
+        }
+    };
+    blocking(read).await?.ok_or(StreamError::Discarded { index: wanted })
 }
 
 /// The place before the batch with the wanted command. Segments have no indices, so this counts

@@ -9,13 +9,16 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use evc_runtime::Loc;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
+use crate::calls::Waiter;
+use crate::driver::Call;
 use crate::item::Item;
 use crate::log::{Log, Shared};
 use crate::machine::StateMachine;
+use crate::proposals::Proposal;
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 
@@ -42,7 +45,10 @@ impl<M: StateMachine> Negotiation<M> {
                 Ok(lowest) if lowest > status.command_version => {
                     let Some(member) = self.member.upgrade() else { return };
                     // The item has no reply. If it is lost, the next attempt repeats it.
-                    drop(Log(member).submit(Ok(Item::Version(lowest).bytes()), 0));
+                    let waiter =
+                        Waiter { permit: member.limits.exempt(), reply: oneshot::channel().0 };
+                    let item = Item::Version(lowest).bytes();
+                    drop(Log(member).call(Call::Propose(Proposal { item, version: 0, waiter })));
                 }
                 Ok(_) => {}
                 // A member is down, or runs version 0.1.0.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
-use evc_log::{CallError, Log, RequestId, StateMachine};
+use evc_log::{CallError, Log, RequestId, StateMachine, StreamError};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::judge::{Command, List};
@@ -38,8 +38,12 @@ impl Clients {
                 sleep(POLL).await;
                 continue;
             };
-            if self.retries && dice.one_in(4) {
-                self.retry(log.request_id()).await;
+            let before = self.cluster.judge.seen();
+            if self.retries
+                && dice.one_in(4)
+                && let Ok(request) = log.request_id().await
+            {
+                self.retry(request, before).await;
                 continue;
             }
             let newest = server.state().version;
@@ -68,11 +72,10 @@ impl Clients {
     }
 
     /// Makes some attempts of one request at any members, also after a success, and without waiting
-    /// for all results.
-    async fn retry(&self, request: RequestId) {
-        let Cluster { judge, world: World { dice, .. }, servers, .. } = &*self.cluster;
+    /// for all results. Its identifier follows the command `before`.
+    async fn retry(&self, request: RequestId, before: u64) {
+        let Cluster { judge, world: World { dice, .. }, servers, settings } = &*self.cluster;
         let command = self.command(0);
-        let before = judge.seen();
         for _ in 0..3 {
             sleep(dice.millis(dice.pick(&[0, 0, 1000]))).await;
             let Some(log) = dice.pick(servers).log() else { continue };
@@ -84,14 +87,18 @@ impl Clients {
                     judge.saw("a request", index, before + 1);
                     judge.count("attempts of requests answered");
                 }
-                Ok(Err(CallError::Expired)) => judge.count("attempts of requests expired"),
+                Ok(Err(CallError::Expired)) => {
+                    let is_old = judge.length() > before + u64::from(settings.requests_max);
+                    judge.require(is_old, "a recent request has expired");
+                    judge.count("attempts of requests expired");
+                }
                 Ok(Err(_)) | Err(_) => judge.count("attempts of requests failed"),
             }
         }
     }
 
     /// Proposes a new command of a version, and returns whether it has a reply.
-    pub async fn write(&self, log: &Log<List>, version: u32) -> bool {
+    async fn write(&self, log: &Log<List>, version: u32) -> bool {
         let judge = &self.cluster.judge;
         let command = self.command(version);
         let id = command.id;
@@ -124,6 +131,17 @@ impl Clients {
         judge.saw("a read", index, before);
         judge.count("reads answered");
         true
+    }
+
+    /// Whether a member answers a write of a version and a read, and streams the last command,
+    /// unless a snapshot has replaced it.
+    pub async fn is_served(&self, log: &Log<List>, version: u32) -> bool {
+        self.write(log, version).await
+            && self.read(log).await
+            && matches!(
+                log.commands(self.cluster.judge.seen()).next().await,
+                Ok(_) | Err(StreamError::Discarded { .. })
+            )
     }
 
     /// Takes some recent commands from a stream, and returns whether it has them.

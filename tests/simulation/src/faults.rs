@@ -131,7 +131,13 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
         Fault::FailingDisk => world.disks.of(victim.name).is_failing = true,
         Fault::SlowStateMachine => *lock(&victim.effort) = world.dice.millis(2000),
         Fault::Rot if is_whole && !victim.is_down() => cluster.rot(victim),
-        Fault::Mishap(Mishap::Move) if !victim.state().has_joined => {}
+        // A founder moves by a change of all configurations, so a member that has joined does it.
+        Fault::Mishap(Mishap::Move) if !victim.state().has_joined => {
+            match cluster.servers.iter().find(|server| server.state().has_joined) {
+                Some(joined) => strike(cluster, fault, joined),
+                None => strike(cluster, Fault::Mishap(Mishap::LostDisk), victim),
+            }
+        }
         Fault::Mishap(mishap) if is_whole && !victim.is_down() => {
             victim.state().mishap = Some(mishap);
             cluster.end(victim, world.dice.pick(&[End::Stop, End::Kill]));

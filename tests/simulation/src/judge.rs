@@ -82,6 +82,11 @@ impl Judge {
         lock(&self.0).seen
     }
 
+    /// The number of commands that any member has applied.
+    pub fn length(&self) -> u64 {
+        lock(&self.0).order.len() as u64
+    }
+
     /// Judges a call that has seen the commands up to an index, and had to see those up to `least`.
     pub fn saw(&self, call: &str, index: u64, least: u64) {
         self.require(index >= least, format_args!("{call} sees {index} commands, not {least}"));
@@ -102,7 +107,7 @@ impl Judge {
     }
 
     fn applied(&self, id: u32, index: u64) {
-        if index == lock(&self.0).order.len() as u64 + 1 {
+        if index == self.length() + 1 {
             lock(&self.0).order.push(id);
             self.settle(id);
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use evc_log::{ChangeError, Config, Log, Start, StateMachine};
 use evc_store::fs;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use crate::judge::List;
 use crate::servers::{Cluster, End, Mishap, POLL, Server};
@@ -45,8 +45,8 @@ async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<Stri
         }
     }
     let added = log.add(server.name, &server.address()).await;
-    if let Err(ChangeError::Outdated { agreed, .. }) = added {
-        server.state().upgrade(agreed);
+    if let Err(ChangeError::Outdated { required, .. }) = added {
+        server.state().upgrade(required);
         cluster.end(server, End::Stop);
     }
     added.ok()
@@ -64,7 +64,12 @@ pub async fn keep_backups(cluster: Arc<Cluster>) {
         world.disks.of(OFFICE).erase();
         fs::create_dir_all(Path::new(OFFICE)).expect("the disk of the office works");
         let least = judge.seen();
-        if log.read(|_| ()).await.is_err() || log.backup(&file).await.is_err() {
+        if log.read(|_| ()).await.is_err() {
+            continue;
+        }
+        if let Err(failure) = log.backup(&file).await {
+            let has_stopped = timeout(600 * POLL, log.stopped()).await.is_ok();
+            judge.require(has_stopped, format_args!("a backup fails: {failure}"));
             continue;
         }
         let list = List::new(judge, &Arc::default()).with_version(u32::MAX);

@@ -133,7 +133,7 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     sleep(PROGRESS_TIME).await;
 }
 
-/// Requires that each server that is meant to run is a member, and answers a write and a read.
+/// Requires that each server that is meant to run is a member, and serves clients.
 async fn await_progress(cluster: &Cluster, clients: &Clients, when: &str) {
     // A member that is down keeps the cluster from agreeing on a version.
     let is_complete = cluster.servers.iter().all(|server| !server.state().stays_down);
@@ -145,8 +145,7 @@ async fn await_progress(cluster: &Cluster, clients: &Clients, when: &str) {
             loop {
                 let is_settled = !server.state().awaits_operator;
                 if let Some(log) = server.log().filter(|_| is_settled)
-                    && clients.write(&log, version).await
-                    && clients.read(&log).await
+                    && clients.is_served(&log, version).await
                 {
                     break;
                 }
@@ -175,7 +174,8 @@ async fn count_idle_syncs(cluster: &Cluster, clients: &Clients) {
     sleep(2 * cluster.settings.call_timeout).await;
     let before = syncs();
     for _ in 0..20 {
-        clients.read(&server.log().expect("a calm run stops no member")).await;
+        let is_read = clients.read(&server.log().expect("a calm run stops no member")).await;
+        cluster.judge.require(is_read, "a read fails without faults");
         sleep(POLL).await;
     }
     let count = syncs() - before;

@@ -221,11 +221,15 @@ impl Cluster {
     async fn live(&self, server: &Server, list: List, kept: u64) -> Result<(), Failure> {
         let start = if server.state().has_joined { Start::Join } else { Start::Found };
         let config = self.config(server);
+        let had_rot = server.state().has_rot;
         let data = PathBuf::from(server.name);
         let log = Log::open_with(&config, server.name, data, start, list, &self.settings).await?;
         let applied = log.status().applied;
         let loss = format!("{} opens with {applied} of its {kept} commands", server.name);
         self.judge.require(applied >= kept, loss);
+        // A start repairs what a later one needs.
+        let is_irreparable = server.state().is_irreparable;
+        server.state().has_rot &= is_irreparable || !had_rot;
         server.state().log = Some(log.clone());
         while server.state().end.is_none() {
             tokio::select! {
@@ -265,8 +269,6 @@ impl Cluster {
                     state.mishap = Some(Mishap::LostDisk);
                 }
             }
-            // The others have agreed on a version while it was no member.
-            Err(Failure::Outdated { agreed, .. }) if state.has_joined => state.upgrade(agreed),
             Err(failure) => self.judge.require(false, format_args!("{}: {failure}", server.name)),
         }
     }

@@ -71,3 +71,9 @@ fn the_version_never_falls() {
     }
     assert_eq!((ledger.version(), ledger.index()), (2, 0));
 }
+
+#[test]
+fn a_reply_that_would_change_is_not_kept() {
+    let is_kept = |reply| (crate::Replies::KEPT.encode)(&reply).is_some();
+    assert_eq!([None, Some(None), Some(Some(1))].map(is_kept), [true, false, true]);
+}

@@ -74,3 +74,21 @@ async fn a_stream_of_leaders_has_each_transfer_and_ends_with_its_member() {
     first.stop().await.unwrap();
     while leaders.next().await.is_some() {}
 }
+
+#[tokio::test]
+async fn a_stream_advances_although_each_call_is_cancelled_and_ends_at_a_removal() {
+    let cluster = Cluster::new(3);
+    let [first, second, _] = &cluster.trio().await;
+    second.propose(7).await.unwrap();
+    let mut stream = second.commands(1);
+    let command = loop {
+        tokio::select! {
+            biased;
+            next = stream.next() => break next.unwrap(),
+            () = ready(()) => tokio::task::yield_now().await,
+        }
+    };
+    assert_eq!(command, (1, 7));
+    first.remove("s2").await.unwrap();
+    assert!(matches!(stream.next().await, Err(StreamError::Removed)));
+}
