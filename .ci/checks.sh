@@ -32,6 +32,7 @@ ours=(--workspace --exclude raft-log --exclude omnipaxos-log)
 # simulation of evc-log seed tokio's choices, and so share this build.
 optimise_searches() {
   export CARGO_PROFILE_TEST_INHERITS=searches CARGO_PROFILE_SEARCHES_INHERITS=dev
+  export RUSTC_WORKSPACE_WRAPPER=$PWD/.ci/rustc
   seed_tokio
 }
 seed_tokio() {

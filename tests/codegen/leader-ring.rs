@@ -148,10 +148,7 @@ impl Process for Node {
     fn restore(&mut self, input: &mut Reader<'_>) -> Result<(), WireError> {
         input.take_bool()?;
         input.take_bool()?;
-        *self = Self {
-            ring: saved::load(input)?,
-            ..self.clone()
-        };
+        *self = Self { ring: saved::load(input)?, ..self.clone() };
         Ok(())
     }
 

@@ -124,8 +124,8 @@ impl Node {
         for (round, count) in yielded {
             fx.send(self.params.client, Msg::Complete(round, count));
         }
-        for round2 in yielded2 {
-            fx.send(self.params.client, Msg::Late(round2));
+        for round in yielded2 {
+            fx.send(self.params.client, Msg::Late(round));
         }
         self.outer.step(msg, fx)?;
         if !self.begun {

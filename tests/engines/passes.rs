@@ -6,6 +6,7 @@
 //! --nocapture` prints what each pass gains on the examples.
 
 mod gains;
+mod in_place;
 mod runs;
 mod spellings;
 mod stepwise;

@@ -3,16 +3,29 @@
 //! `tests/generated` compiles and runs the modules of all specifications in `tests/codegen`.
 
 use evc_base::SourceMap;
+use evc_driver::Analysis;
 use evc_ir::System;
 use expect_test::{expect, expect_file};
 
 /// A specification that must compile.
-fn system(name: &str, text: &str) -> (SourceMap, System) {
+fn lowered(name: &str, text: &str) -> (Analysis, System) {
     let mut memory = evc_driver::Memory::default();
     memory.insert(name, text.to_owned());
     let analysis = evc_driver::analyse(&memory, name).expect("the text is there");
     let system = evc_driver::lower(&analysis).unwrap_or_else(|found| panic!("{found:#?}"));
+    (analysis, system)
+}
+
+fn system(name: &str, text: &str) -> (SourceMap, System) {
+    let (analysis, system) = lowered(name, text);
     (analysis.sources, system)
+}
+
+/// The module that `evc build` writes for it.
+fn emitted(name: &str, text: &str) -> String {
+    let (analysis, system) = lowered(name, text);
+    let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
+    rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module()
 }
 
 /// The module of a system that `generate` accepts.
@@ -28,14 +41,13 @@ macro_rules! goldens {
         #[test]
         fn $name() {
             let text = include_str!(concat!("../codegen/", stringify!($name), ".evml"));
-            let (sources, system) = system(concat!(stringify!($name), ".evml"), text);
             expect_file![concat!("../codegen/", stringify!($name), ".rs")]
-                .assert_eq(&generated(&system, &sources));
+                .assert_eq(&emitted(concat!(stringify!($name), ".evml"), text));
         }
     )*};
 }
 
-goldens! { machines updates }
+goldens! { in_place machines updates }
 
 /// All refusals are reported at once, with their source locations.
 #[test]

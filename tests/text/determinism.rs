@@ -17,7 +17,9 @@ fn made_in(folder: &str) -> Vec<(&'static str, String)> {
     let mut scenario = ring::three(1);
     scenario.config = Config::read(&folder.join("three.toml")).expect("the example is right");
     let rust = evc_codegen::generate(&spec.system, &spec.analysis.sources);
-    let rust = rust.expect("the example becomes Rust");
+    let rust = rust
+        .expect("the example becomes Rust")
+        .in_place(|usual| evc_driver::in_place(&spec.analysis, usual));
     let made = vec![
         ("types", evc_driver::dump::types(&spec.analysis)),
         ("message automata", evc_driver::dump::ir(&spec.system)),

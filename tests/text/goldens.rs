@@ -17,7 +17,10 @@ fn leader_ring_as_message_automata() {
 fn leader_ring_as_rust() {
     let spec = Spec::leader_ring();
     let rust = evc_codegen::generate(&spec.system, &spec.analysis.sources);
-    let module = rust.expect("the example becomes Rust").module();
+    let module = rust
+        .expect("the example becomes Rust")
+        .in_place(|usual| evc_driver::in_place(&spec.analysis, usual))
+        .module();
     expect_file!["../codegen/leader-ring.rs"].assert_eq(&module);
 }
 

@@ -155,9 +155,11 @@ fn specifications_become_rust() {
             panic!("{name} is not lowered:\n{}", render(&analysis.sources, &found))
         });
         let rust = evc_codegen::generate(&system, &analysis.sources);
-        let module = rust.map(|rust| rust.module()).unwrap_or_else(|found| {
-            panic!("{name} is refused:\n{}", render(&analysis.sources, &found))
-        });
+        let module = rust
+            .map(|rust| rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module())
+            .unwrap_or_else(|found| {
+                panic!("{name} is refused:\n{}", render(&analysis.sources, &found))
+            });
         assert!(module.contains("pub fn at"), "{name} installs nothing");
     }
 }

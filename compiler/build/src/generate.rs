@@ -39,7 +39,7 @@ pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, B
     let rust = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?;
     Ok(Generated {
         stem: stem.to_owned(),
-        text: includable(&rust.module()),
+        text: includable(&rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module()),
         warnings: report(&analysis.diagnostics, Format::Short),
     })
 }

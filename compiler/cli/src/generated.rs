@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use evc_api::Diagnostics;
-use evc_base::SourceMap;
 use evc_codegen::Rust;
 use evc_deployment::Deployment;
+use evc_driver::Analysis;
 use evc_ir::System;
 use evc_runtime::remote::Remote;
 
@@ -26,7 +26,7 @@ pub fn with<T>(
 ) -> Outcome<T> {
     let sources = &deployment.analysis.sources;
     let file = &sources.source(deployment.analysis.file).name;
-    let rust = rust(system, sources)?;
+    let rust = rust(system, &deployment.analysis)?;
     let modules = Modules { system, rust: &rust, old: None, variant: Variant::Default };
     let package = package(&modules, file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
@@ -35,8 +35,12 @@ pub fn with<T>(
 }
 
 /// Generates Rust from a specification. Fails for constructs that have no translation.
-pub fn rust<'a>(system: &'a System, sources: &'a SourceMap) -> Outcome<Rust<'a>> {
-    evc_codegen::generate(system, sources).map_err(|found| Diagnostics::new(sources, found).into())
+pub fn rust<'a>(system: &'a System, analysis: &'a Analysis) -> Outcome<Rust<'a>> {
+    let sources = &analysis.sources;
+    let rust = evc_codegen::generate(system, sources);
+    Ok(rust
+        .map_err(|found| Diagnostics::new(sources, found))?
+        .in_place(|usual| evc_driver::in_place(analysis, usual)))
 }
 
 /// A package on disk.

@@ -66,7 +66,10 @@ fn module(input: Input, call: Call<'_>) -> syn::Result<TokenStream> {
         all.unwrap_or_else(|| shown.at_all("the specification cannot be compiled to Rust"))
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
-    let items = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?.tokens();
+    let items = evc_codegen::generate(&system, &analysis.sources)
+        .map_err(refused)?
+        .in_place(|usual| evc_driver::in_place(&analysis, usual))
+        .tokens();
     // The compiler only looks again at files that it has read itself.
     let read = analysis.files().skip(usize::from(text.is_some()));
     let read = read.map(|file| files.path(file).map_err(|error| shown.at_all(&error.to_string())));

@@ -146,7 +146,8 @@ impl<M: StateMachine> Applier<M> {
         let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
         let is_first_start = !identity.has_run && recovery.position == identity.inherited;
         if is_first_start {
-            // Any commands in the state machine come from another cluster. The backup replaces them.
+            // Any commands in the state machine come from another cluster. The backup replaces
+            // them.
             let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.index);
             if applied > stored {
                 return Err(ahead(stored));

@@ -550,6 +550,73 @@ pub struct Node<Cmd: Datum = Value, Value2: Datum = Value> {
     params: Fixed<Params<Cmd, Value2>>,
     server: Server<Cmd, Value2>,
     reads: Read,
+    undo: Vec<Undo<Cmd, Value2>>,
+}
+
+/// A part of the state before a change. Between events, a node has none.
+#[allow(clippy::all, reason = "the names and types are those of the specification")]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Undo<Cmd: Datum = Value, Value2: Datum = Value> {
+    Role(Role),
+    Unstored(i64),
+    InEntries(i64, Option<Entry<Cmd>>),
+    Rosters(Vec<(i64, Members)>),
+    BeforeRosters(usize),
+    Machine(Machine<Value2>),
+    Members(Members),
+    InNumbers(Loc, Option<i64>),
+    Value(Value2),
+    InPending(i64, Option<Cmd>),
+    Stored(Sum<Machine<Value2>, ()>),
+}
+
+impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
+    /// Handles an event, and takes its changes back if it faults.
+    fn atomically(
+        &mut self, handle: impl FnOnce(&mut Self) -> Result<(), Fault>,
+    ) -> Result<(), Fault> {
+        let before = (
+            self.server.term, self.server.has_voted, self.server.beat, self.server.log.bytes,
+            self.server.machine.index, self.server.machine.term, self.server.machine.count,
+            self.server.repeats,
+        );
+        let done = handle(self);
+        if done.is_err() {
+            self.undo();
+            (
+                self.server.term, self.server.has_voted, self.server.beat, self.server.log.bytes,
+                self.server.machine.index, self.server.machine.term, self.server.machine.count,
+                self.server.repeats,
+            ) = before;
+        }
+        self.undo.clear();
+        done
+    }
+
+    #[cold]
+    fn undo(&mut self) {
+        while let Some(change) = self.undo.pop() {
+            match change {
+                Undo::Role(old) => self.server.role = old,
+                Undo::Unstored(old) => {
+                    if let Role::Leader(payload) = &mut self.server.role {
+                        payload.unstored = old;
+                    }
+                }
+                Undo::InEntries(key, old) => map::restore(&mut self.server.log.entries, &key, old),
+                Undo::Rosters(old) => self.server.log.rosters = old,
+                Undo::BeforeRosters(length) => list::restore(&mut self.server.log.rosters, length),
+                Undo::Machine(old) => self.server.machine = old,
+                Undo::Members(old) => self.server.machine.members = old,
+                Undo::InNumbers(key, old) => {
+                    map::restore(&mut self.server.machine.numbers, &key, old)
+                }
+                Undo::Value(old) => self.server.machine.value = old,
+                Undo::InPending(key, old) => map::restore(&mut self.server.pending, &key, old),
+                Undo::Stored(old) => self.server.stored = old,
+            }
+        }
+    }
 }
 
 #[allow(dead_code, reason = "a program may read some of them")]
@@ -568,165 +635,19 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn restarted(&mut self, _: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let number = self.reads.number;
-        let machine2 = match &self.server.stored {
-            Sum::Inl(machine3) => machine3.clone(),
-            Sum::Inr(_) => self.server.machine.clone(),
-        };
-        let first = last_stored(&self.server)?;
-        let last = num::add(
-            self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-        )?;
-        let number2 = num::multiply(number / 1000000000 + 1, 1000000000, site(859, 16))?;
-        (
-            self.server.role,
-            self.server.beat,
-            self.server.log,
-            self.server.machine,
-            self.server.pending,
-            self.server.repeats,
-            self.server.stored,
-        ) = (
-            Role::Leaderless(Map::<Loc, ()>::new()),
-            false, {
-                let mut log2: Log<Cmd> = Log {
-                    discarded: self.server.log.discarded,
-                    discarded_term: self.server.log.discarded_term,
-                    entries: self.server.log.entries.clone(),
-                    bytes: self.server.log.bytes,
-                    rosters: {
-                        let mut joined: Vec<(i64, Members)> = Vec::new();
-                        for (index2, named) in self.server.log.rosters.iter().cloned() {
-                            if index2 <= first || index2 > last {
-                                joined.push((index2, named));
-                            }
-                        }
-                        joined
-                    },
-                };
-                for index in between(first, last)? {
-                    log2 = {
-                        let s = log2.entries.get(&index).cloned();
-                        let entry = match s {
-                            Some(x) => x,
-                            None => fault::raised("outl of an inr", site(231, 26))?,
-                        };
-                        Log {
-                            entries: map::remove(&index, log2.entries),
-                            bytes: num::subtract(
-                                log2.bytes,
-                                match entry.content {
-                                    Sum::Inl(proposal) => {
-                                        self.params.size.call_at(proposal.cmd, site(241, 24))?
-                                    }
-                                    Sum::Inr(_) => 1,
-                                },
-                                site(250, 24),
-                            )?,
-                            ..log2
-                        }
-                    };
-                }
-                log2
-            },
-            machine2,
-            Map::<i64, Cmd>::new(),
-            0,
-            Sum::Inr(()),
-        );
-        self.reads = Read {
-            number: number2,
-            is_open: false,
-            terms: Map::new(),
-            basis: Sum::Inr(()),
-        };
+        let number = num::multiply(self.reads.number / 1000000000 + 1, 1000000000, site(859, 16))?;
+        restart(&self.params, &mut self.server, &mut self.undo)?;
+        self.reads = Read { number, is_open: false, terms: Map::new(), basis: Sum::Inr(()) };
         Ok(())
     }
 
     fn request(
         &mut self, number: i64, cmd: Cmd, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
         if number == num::add(last_proposed(self.loc, &self.server)?, 1, site(723, 20))? {
-            if matches!(self.server.role, Role::Follower(_)) {
-                fx.send(
-                    match self.server.role {
-                        Role::Follower(node) => node,
-                        Role::Leaderless(_) | Role::Candidate(_) | Role::Leader(_) => {
-                            fault::raise(
-                                FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                site(545, 51),
-                            )?
-                        }
-                    },
-                    Msg::Forward(Proposal { origin: self.loc, number, cmd: cmd.clone() }),
-                );
-                self.server.pending.insert(number, cmd);
-            } else {
-                match &self.server.role {
-                    Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                        self.server.pending.insert(number, cmd);
-                    }
-                    Role::Leader(office) => {
-                        let office = office.clone();
-                        let found = office.numbers.get(&self.loc).copied();
-                        if number
-                            == num::add(
-                                match found {
-                                    Some(v) => v,
-                                    None => 0,
-                                },
-                                1,
-                                site(455, 22),
-                            )? && office.heir == Sum::Inr(())
-                            && self.params.may_fill.call_at(
-                                    num::add(
-                                        num::add(
-                                            self.server.log.discarded,
-                                            self.server.log.entries.len() as i64,
-                                            site(229, 22),
-                                        )?,
-                                        1,
-                                        site(448, 56),
-                                    )?,
-                                    site(448, 47),
-                                )? {
-                            let (server, instructions) = write(
-                                &self.params,
-                                self.loc,
-                                Sum::<
-                                    Proposal<Cmd>,
-                                    Members,
-                                >::Inl(Proposal { origin: self.loc, number, cmd: cmd.clone() }),
-                                Office {
-                                    numbers: map::put(self.loc, number, office.numbers),
-                                    ..office
-                                },
-                                Server {
-                                    term,
-                                    has_voted,
-                                    role: self.server.role.clone(),
-                                    beat,
-                                    log: self.server.log.clone(),
-                                    machine: self.server.machine.clone(),
-                                    pending: map::put(number, cmd, self.server.pending.clone()),
-                                    repeats,
-                                    stored: self.server.stored.clone(),
-                                },
-                            )?;
-                            for instruction in instructions {
-                                fx.perform(instruction, site(723, 8))?;
-                            }
-                            self.server = server;
-                        } else {
-                            self.server.pending.insert(number, cmd);
-                        }
-                    }
-                }
-            }
+            let replaced = self.server.pending.insert(number, cmd.clone());
+            self.undo.push(Undo::InPending(number, replaced));
+            submit(&self.params, self.loc, number, cmd, &mut self.server, &mut self.undo, fx)?;
         } else if self.server.pending.contains_key(&number) {
             self.server.pending.insert(number, cmd);
         }
@@ -734,89 +655,32 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     }
 
     fn read(&mut self, body: i64, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
         let number = self.reads.number;
         let is_open = self.reads.is_open;
-        let read = if body > number {
-            Read { number: body, is_open: true, terms: Map::new(), basis: Sum::Inr(()) }
-        } else {
-            self.reads.clone()
-        };
-        let voters = match self.server.log.rosters.split_first() {
-            None => self.server.machine.members.voters.clone(),
-            Some(((_, members), _)) => {
-                let members = members.clone();
-                members.voters
-            }
-        };
-        let knows_commits = matches!(self.server.role, Role::Leader(_))
-            && self.server.machine.term == term;
-        let basis: Sum<Basis, ()> = if knows_commits {
-            Sum::Inl(Basis { term, index: self.server.machine.index, voters: voters.clone() })
-        } else {
-            Sum::Inr(())
-        };
-        let is_later = match &basis {
-            Sum::Inl(new) => {
-                let new = new.clone();
-                match &read.basis {
-                    Sum::Inl(old) => {
-                        let old = old.clone();
-                        new.term > old.term
-                    }
-                    Sum::Inr(_) => true,
-                }
-            }
-            Sum::Inr(_) => false,
-        };
-        let basis2 = if is_later { basis } else { read.basis.clone() };
-        if body == read.number && read.is_open {
-            for (peer, _) in voters {
-                if peer != self.loc {
-                    fx.send(peer, Msg::Probe(Probe { reader: self.loc, number: body }));
+        if body > self.reads.number {
+            self.reads = Read {
+                number: body,
+                is_open: true,
+                terms: Map::new(),
+                basis: Sum::Inr(()),
+            };
+        }
+        let step = witness(self.loc, body, &self.server);
+        if body == self.reads.number && self.reads.is_open {
+            for (peer, _) in voters_of(&self.server) {
+                if *peer != self.loc {
+                    fx.send(*peer, Msg::Probe(Probe { reader: self.loc, number: body }));
                 }
             }
         }
-        for instruction in match self.server.role {
-            Role::Follower(leader) => {
-                if self.params.timeout > 0 && body == number && is_open {
-                    Bag::from([
-                        (
-                            0i64,
-                            leader,
-                            <Msg<
-                                Cmd,
-                                Value2,
-                            >>::RelayProbe(RelayProbe { reader: self.loc, number: body, leader }),
-                        ),
-                    ])
-                } else {
-                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                }
+        if let Role::Follower(leader) = self.server.role {
+            if self.params.timeout > 0 && body == number && is_open {
+                fx.send(
+                    leader, Msg::RelayProbe(RelayProbe { reader: self.loc, number: body, leader }),
+                );
             }
-            Role::Leaderless(_) | Role::Candidate(_) | Role::Leader(_) => {
-                Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-            }
-        } {
-            fx.perform(instruction, site(218, 14))?;
         }
-        if body == read.number && read.is_open {
-            let (state, more) = conclude(
-                &self.params,
-                Read {
-                    terms: map::put(self.loc, term, read.terms),
-                    basis: basis2,
-                    ..read
-                },
-                &self.server,
-            );
-            for instruction2 in more {
-                fx.perform(instruction2, site(218, 14))?;
-            }
-            self.reads = state;
-        } else {
-            self.reads = read;
-        }
+        on_witness(&self.params, step, &self.server, &mut self.reads, fx);
         Ok(())
     }
 
@@ -834,101 +698,66 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 Msg::Relay(body),
             );
         } else {
-            let (server, instructions) = on_change(
-                &self.params, self.loc, body, self.server.clone(),
-            )?;
-            for instruction in instructions {
-                fx.perform(instruction, site(730, 5))?;
-            }
-            self.server = server;
+            on_change(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
 
     fn inspect(&mut self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
-        let number = self.reads.number;
         let (leader, matched): (Sum<Loc, ()>, Map<Loc, i64>) = match &self.server.role {
-            Role::Follower(leader2) => {
-                let leader2 = *leader2;
-                (Sum::Inl(leader2), Map::<Loc, i64>::new())
+            Role::Follower(leader) => {
+                let leader = *leader;
+                (Sum::Inl(leader), Map::<Loc, i64>::new())
             }
             Role::Leaderless(_) | Role::Candidate(_) => (Sum::Inr(()), Map::<Loc, i64>::new()),
             Role::Leader(office) => {
-                let office = office.clone();
                 (
                     Sum::Inl(self.loc), {
                         let mut entries: Map<Loc, i64> = Map::new();
-                        for (peer, known) in office.peers {
-                            entries.insert(peer, known.matched);
+                        for (peer, known) in &office.peers {
+                            entries.insert(*peer, known.matched);
                         }
                         entries
                     },
                 )
             }
         };
-        let members2 = match self.server.log.rosters.split_first() {
-            None => self.server.machine.members.clone(),
-            Some(((_, members), _)) => members.clone(),
-        };
-        let last = num::add(
-            self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-        )?;
+        let members = members_of(&self.server).clone();
+        let last = last_index(&self.server.log)?;
         let proposed = last_proposed(self.loc, &self.server)?;
         let settled = last_applied(self.loc, &self.server);
         fx.broadcast(
             &self.params.clients,
             Msg::Report(Report {
-                term,
+                term: self.server.term,
                 leader,
                 commit: self.server.machine.index,
                 last,
                 members: self.server.machine.members.clone(),
-                addresses: members2.addresses.clone(),
+                addresses: members.addresses.clone(),
                 matched: matched.clone(),
                 proposed,
                 settled,
-                read: number,
+                read: self.reads.number,
             }),
         );
         Ok(())
     }
 
     fn request_vote(
-        &mut self, term: i64, candidate: Loc, last_index: i64, last_term: i64,
-        fx: &mut Effects<Msg<Cmd, Value2>>,
+        &mut self, body: Ballot, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term2 = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        if term >= term2 {
-            let (term3, has_voted2, role2) = if term == term2 {
-                (term2, has_voted, self.server.role.clone())
-            } else {
-                (term, false, Role::Leaderless(Map::<Loc, ()>::new()))
-            };
-            if !has_voted2
-                && ({
-                    let last = num::add(
-                        self.server.log.discarded,
-                        self.server.log.entries.len() as i64,
-                        site(229, 22),
-                    )?;
-                    let last_term2 = term_at(last, &self.server.log);
-                    last_term > last_term2
-                        || last_term == last_term2 && last_index >= last
-                }) {
-                let role3 = Map::<Loc, ()>::new();
-                fx.send(candidate, Msg::Vote(Vote { term: term3, voter: self.loc }));
-                self.server.term = term3;
-                self.server.has_voted = true;
-                self.server.role = Role::Leaderless(role3);
-                self.server.beat = self.params.timeout > 0 && !beat;
-            } else {
-                self.server.term = term3;
-                self.server.has_voted = has_voted2;
-                self.server.role = role2;
+        let Ballot { term, .. } = body;
+        if term >= self.server.term {
+            if term != self.server.term {
+                self.server.term = term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
+                );
+                self.undo.push(Undo::Role(replaced));
             }
+            on_request_vote(&self.params, self.loc, body, &mut self.server, fx)?;
         }
         Ok(())
     }
@@ -936,34 +765,16 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn vote(
         &mut self, term: i64, voter: Loc, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term2 = self.server.term;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        if term >= term2 {
-            let (server, instructions) = on_vote(
-                &self.params,
-                self.loc,
-                voter,
-                if term == term2 {
-                    self.server.clone()
-                } else {
-                    Server {
-                        term,
-                        has_voted: false,
-                        role: Role::Leaderless(Map::<Loc, ()>::new()),
-                        beat,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    }
-                },
-            )?;
-            for instruction in instructions {
-                fx.perform(instruction, site(659, 3))?;
+        if term >= self.server.term {
+            if term != self.server.term {
+                self.server.term = term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
+                );
+                self.undo.push(Undo::Role(replaced));
             }
-            self.server = server;
+            on_vote(&self.params, self.loc, voter, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
@@ -972,17 +783,8 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         &mut self, body: Ballot, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
         let Ballot { term, candidate, .. } = body;
-        let term2 = self.server.term;
-        if term <= term2 {
-            fx.send(
-                candidate,
-                Msg::Appended(Appended {
-                    term: term2,
-                    peer: self.loc,
-                    success: false,
-                    index: self.server.machine.index,
-                }),
-            );
+        if term <= self.server.term {
+            refusal(self.loc, candidate, &self.server, fx);
         } else if !(matches!(self.server.role, Role::Leader(_))
             || matches!(self.server.role, Role::Follower(_)))
             && is_up_to_date(body, &self.server)? {
@@ -994,69 +796,15 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn pre_vote(
         &mut self, term: i64, voter: Loc, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term2 = self.server.term;
-        if term == num::add(term2, 1, site(699, 37))? {
-            let (server, instructions) = on_pre_vote(
-                &self.params, self.loc, voter, self.server.clone(),
-            )?;
-            for instruction in instructions {
-                fx.perform(instruction, site(699, 25))?;
-            }
-            self.server = server;
+        if term == num::add(self.server.term, 1, site(699, 37))? {
+            on_pre_vote(&self.params, self.loc, voter, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
 
     fn take_over(&mut self, body: i64, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        if body == term && may_stand(&self.params, self.loc, &self.server)? {
-            let last = num::add(
-                self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-            )?;
-            let term2 = num::add(term, 1, site(620, 14))?;
-            let last_term = term_at(last, &self.server.log);
-            let role = Map::<Loc, ()>::new();
-            let (state, more) = on_vote(
-                &self.params,
-                self.loc,
-                self.loc,
-                Server {
-                    term: term2,
-                    has_voted: true,
-                    role: Role::Candidate(role),
-                    beat,
-                    log: self.server.log.clone(),
-                    machine: self.server.machine.clone(),
-                    pending: self.server.pending.clone(),
-                    repeats,
-                    stored: self.server.stored.clone(),
-                },
-            )?;
-            for (node, _) in match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members), _)) => {
-                    let members = members.clone();
-                    members.voters
-                }
-            } {
-                if node != self.loc {
-                    fx.send(
-                        node,
-                        Msg::RequestVote(Ballot {
-                            term: term2,
-                            candidate: self.loc,
-                            last_index: last,
-                            last_term,
-                        }),
-                    );
-                }
-            }
-            for instruction in more {
-                fx.perform(instruction, site(218, 14))?;
-            }
-            self.server = state;
+        if body == self.server.term && may_stand(&self.params, self.loc, &self.server)? {
+            campaign(&self.params, self.loc, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
@@ -1064,449 +812,44 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn append(
         &mut self, body: Append<Cmd>, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let Append { term, leader, prev_index, prev_term, entries, leader_commit } = body.clone();
-        let term2 = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        let (
-            server, instructions,
-        ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if append_contradicts(
-            &body, &self.server,
-        ) {
-            (
-                self.server.clone(),
-                self
-                    .params
-                    .clients
-                    .iter()
-                    .copied()
-                    .map(|to| (0, to, Msg::Contradicted(self.server.machine.index)))
-                    .collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>(),
-            )
-        } else if term < term2 {
-            (
-                self.server.clone(),
-                Bag::from([
-                    (
-                        0,
-                        leader,
-                        Msg::Appended(Appended {
-                            term: term2,
-                            peer: self.loc,
-                            success: false,
-                            index: self.server.machine.index,
-                        }),
-                    ),
-                ]),
-            )
-        } else if term < term2 {
-            (self.server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-        } else {
-            let (term3, has_voted2, role2) = if term == term2 {
-                (term2, has_voted, self.server.role.clone())
-            } else {
-                (term, false, Role::Leaderless(Map::<Loc, ()>::new()))
-            };
-            let (state, sent) = if matches!(role2, Role::Follower(_)) {
-                (
-                    Server {
-                        term: term3,
-                        has_voted: has_voted2,
-                        role: role2,
-                        beat: self.params.timeout > 0 && !beat,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    },
-                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                )
-            } else {
-                let beat2 = self.params.timeout > 0 && !beat;
-                let (
-                    mut state2, mut sent2,
-                ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
-                    Server {
-                        term: term3,
-                        has_voted: true,
-                        role: Role::Follower(leader),
-                        beat: beat2,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    },
-                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
+        if append_contradicts(&body, &self.server) {
+            objection(&self.params, &mut self.server, fx);
+        } else if body.term < self.server.term {
+            refusal(self.loc, body.leader, &self.server, fx);
+        } else if body.term >= self.server.term {
+            if body.term != self.server.term {
+                self.server.term = body.term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                for (number, cmd) in self.server.pending.clone() {
-                    (state2, sent2) = {
-                        let (
-                            state3, more,
-                        ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if matches!(
-                            state2.role, Role::Follower(_)
-                        ) {
-                            (
-                                state2.clone(),
-                                Bag::from([
-                                    (
-                                        0,
-                                        match state2.role {
-                                            Role::Follower(node) => node,
-                                            Role::Leaderless(_)
-                                            | Role::Candidate(_)
-                                            | Role::Leader(_) => {
-                                                fault::raise(
-                                                    FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                    site(545, 51),
-                                                )?
-                                            }
-                                        },
-                                        Msg::Forward(Proposal { origin: self.loc, number, cmd }),
-                                    ),
-                                ]),
-                            )
-                        } else {
-                            match &state2.role {
-                                Role::Follower(_)
-                                | Role::Leaderless(_)
-                                | Role::Candidate(_) => {
-                                    (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                }
-                                Role::Leader(office) => {
-                                    let office = office.clone();
-                                    let found = office.numbers.get(&self.loc).copied();
-                                    if number
-                                        == num::add(
-                                            match found {
-                                                Some(v) => v,
-                                                None => 0,
-                                            },
-                                            1,
-                                            site(455, 22),
-                                        )? && may_write(&self.params, &office, &state2)? {
-                                        write(
-                                            &self.params,
-                                            self.loc,
-                                            Sum::<
-                                                Proposal<Cmd>,
-                                                Members,
-                                            >::Inl(Proposal { origin: self.loc, number, cmd }),
-                                            Office {
-                                                numbers: map::put(self.loc, number, office.numbers),
-                                                ..office
-                                            },
-                                            state2.clone(),
-                                        )?
-                                    } else {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                }
-                            }
-                        };
-                        (state3, Bag::from(list::append(sent2.into_vec(), more.into_vec())))
-                    };
-                }
-                (state2, sent2)
-            };
-            let upto = num::add(prev_index, entries.len() as i64, site(574, 17))?;
-            let stored2: Sum<Machine<Value2>, ()> = if upto > prev_index {
-                Sum::Inr(())
-            } else {
-                state.stored.clone()
-            };
-            let (
-                state4, more2,
-            ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if prev_index
-                <= state.machine.index || term_at(prev_index, &state.log) == prev_term {
-                let log2 = {
-                    let mut log3: Log<Cmd> = state.log;
-                    for (index, entry) in entries {
-                        log3 = if index <= log3.discarded
-                            || term_at(index, &log3) == entry.term {
-                            log3
-                        } else {
-                            let log4 = if index
-                                > num::add(
-                                    log3.discarded, log3.entries.len() as i64, site(229, 22),
-                                )? {
-                                log3
-                            } else {
-                                let first = num::subtract(index, 1, site(256, 61))?;
-                                let last = num::add(
-                                    log3.discarded, log3.entries.len() as i64, site(229, 22),
-                                )?;
-                                let mut log5: Log<Cmd> = Log {
-                                    rosters: {
-                                        let mut joined: Vec<(i64, Members)> = Vec::new();
-                                        for (index3, named) in log3.rosters {
-                                            if index3 <= first || index3 > last {
-                                                joined.push((index3, named));
-                                            }
-                                        }
-                                        joined
-                                    },
-                                    ..log3
-                                };
-                                for index2 in between(first, last)? {
-                                    log5 = {
-                                        let s = log5.entries.get(&index2).cloned();
-                                        let entry2 = match s {
-                                            Some(x) => x,
-                                            None => fault::raised("outl of an inr", site(231, 26))?,
-                                        };
-                                        Log {
-                                            entries: map::remove(&index2, log5.entries),
-                                            bytes: num::subtract(
-                                                log5.bytes,
-                                                match entry2.content {
-                                                    Sum::Inl(proposal) => {
-                                                        self.params.size.call_at(proposal.cmd, site(241, 24))?
-                                                    }
-                                                    Sum::Inr(_) => 1,
-                                                },
-                                                site(250, 24),
-                                            )?,
-                                            ..log5
-                                        }
-                                    };
-                                }
-                                log5
-                            };
-                            let entries2 = map::put(index, entry.clone(), log4.entries);
-                            let bytes = num::add(
-                                log4.bytes,
-                                match &entry.content {
-                                    Sum::Inl(proposal2) => {
-                                        let proposal2 = proposal2.clone();
-                                        self.params.size.call_at(proposal2.cmd, site(241, 24))?
-                                    }
-                                    Sum::Inr(_) => 1,
-                                },
-                                site(258, 68),
-                            )?;
-                            match entry.content {
-                                Sum::Inl(_) => {
-                                    Log {
-                                        entries: entries2,
-                                        bytes,
-                                        ..log4
-                                    }
-                                }
-                                Sum::Inr(members) => {
-                                    Log {
-                                        entries: entries2,
-                                        bytes,
-                                        rosters: list::cons((index, members), log4.rosters),
-                                        ..log4
-                                    }
-                                }
-                            }
-                        };
-                    }
-                    log3
-                };
-                let step = if leader_commit < upto { leader_commit } else { upto };
-                let (state5, more3) = commit(
-                    &self.params,
-                    self.loc,
-                    step,
-                    Server {
-                        log: log2,
-                        stored: stored2,
-                        ..state
-                    },
-                )?;
-                (
-                    state5,
-                    Bag::from(
-                        list::append(
-                            Vec::from([
-                                (
-                                    0,
-                                    leader,
-                                    Msg::Appended(Appended {
-                                        term: state.term,
-                                        peer: self.loc,
-                                        success: true,
-                                        index: upto,
-                                    }),
-                                ),
-                            ]),
-                            more3.into_vec(),
-                        ),
-                    ),
-                )
-            } else {
-                (
-                    state.clone(),
-                    Bag::from([
-                        (
-                            0,
-                            leader,
-                            Msg::Appended(Appended {
-                                term: state.term,
-                                peer: self.loc,
-                                success: false,
-                                index: state.machine.index,
-                            }),
-                        ),
-                    ]),
-                )
-            };
-            (state4, Bag::from(list::append(sent.into_vec(), more2.into_vec())))
-        };
-        self.server = server;
-        let (read, instructions2) = conclude(&self.params, self.reads.clone(), &self.server);
-        for instruction in instructions {
-            fx.perform(instruction, site(706, 5))?;
+                self.undo.push(Undo::Role(replaced));
+            }
+            follow(&self.params, self.loc, body.leader, &mut self.server, &mut self.undo, fx)?;
+            on_append(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         }
-        for instruction2 in instructions2 {
-            fx.perform(instruction2, site(885, 28))?;
-        }
-        self.reads = read;
+        conclude(&self.params, &self.server, &mut self.reads, fx);
         Ok(())
     }
 
     fn install(
         &mut self, body: Snapshot<Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let Snapshot { term, leader, .. } = body.clone();
-        let term2 = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
         if snapshot_contradicts(&body, &self.server) {
-            fx.broadcast(&self.params.clients, Msg::Contradicted(self.server.machine.index));
-        } else if term < term2 {
-            fx.send(
-                leader,
-                Msg::Appended(Appended {
-                    term: term2,
-                    peer: self.loc,
-                    success: false,
-                    index: self.server.machine.index,
-                }),
-            );
-        } else if term >= term2 {
-            let (term3, has_voted2, role2) = if term == term2 {
-                (term2, has_voted, self.server.role.clone())
-            } else {
-                (term, false, Role::Leaderless(Map::<Loc, ()>::new()))
-            };
-            let (state, sent) = if matches!(role2, Role::Follower(_)) {
-                (
-                    Server {
-                        term: term3,
-                        has_voted: has_voted2,
-                        role: role2,
-                        beat: self.params.timeout > 0 && !beat,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    },
-                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                )
-            } else {
-                let beat2 = self.params.timeout > 0 && !beat;
-                let (
-                    mut state2, mut sent2,
-                ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
-                    Server {
-                        term: term3,
-                        has_voted: true,
-                        role: Role::Follower(leader),
-                        beat: beat2,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    },
-                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
+            objection(&self.params, &mut self.server, fx);
+        } else if body.term < self.server.term {
+            refusal(self.loc, body.leader, &self.server, fx);
+        } else if body.term >= self.server.term {
+            if body.term != self.server.term {
+                self.server.term = body.term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                for (number, cmd) in self.server.pending.clone() {
-                    (state2, sent2) = {
-                        let (
-                            state3, more,
-                        ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if matches!(
-                            state2.role, Role::Follower(_)
-                        ) {
-                            (
-                                state2.clone(),
-                                Bag::from([
-                                    (
-                                        0,
-                                        match state2.role {
-                                            Role::Follower(node) => node,
-                                            Role::Leaderless(_)
-                                            | Role::Candidate(_)
-                                            | Role::Leader(_) => {
-                                                fault::raise(
-                                                    FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                    site(545, 51),
-                                                )?
-                                            }
-                                        },
-                                        Msg::Forward(Proposal { origin: self.loc, number, cmd }),
-                                    ),
-                                ]),
-                            )
-                        } else {
-                            match &state2.role {
-                                Role::Follower(_)
-                                | Role::Leaderless(_)
-                                | Role::Candidate(_) => {
-                                    (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                }
-                                Role::Leader(office) => {
-                                    let office = office.clone();
-                                    let found = office.numbers.get(&self.loc).copied();
-                                    if number
-                                        == num::add(
-                                            match found {
-                                                Some(v) => v,
-                                                None => 0,
-                                            },
-                                            1,
-                                            site(455, 22),
-                                        )? && may_write(&self.params, &office, &state2)? {
-                                        write(
-                                            &self.params,
-                                            self.loc,
-                                            Sum::<
-                                                Proposal<Cmd>,
-                                                Members,
-                                            >::Inl(Proposal { origin: self.loc, number, cmd }),
-                                            Office {
-                                                numbers: map::put(self.loc, number, office.numbers),
-                                                ..office
-                                            },
-                                            state2.clone(),
-                                        )?
-                                    } else {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                }
-                            }
-                        };
-                        (state3, Bag::from(list::append(sent2.into_vec(), more.into_vec())))
-                    };
-                }
-                (state2, sent2)
-            };
-            let (state4, more2) = on_install(&self.params, self.loc, false, body, state)?;
-            for instruction in sent {
-                fx.perform(instruction, site(218, 14))?;
+                self.undo.push(Undo::Role(replaced));
             }
-            for instruction2 in more2 {
-                fx.perform(instruction2, site(218, 14))?;
-            }
-            self.server = state4;
+            follow(&self.params, self.loc, body.leader, &mut self.server, &mut self.undo, fx)?;
+            on_install(&self.params, self.loc, false, body, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
@@ -1514,296 +857,37 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn fetch(
         &mut self, body: Snapshot<Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let Snapshot { term, .. } = body.clone();
-        let term2 = self.server.term;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        let (server, instructions) = if snapshot_contradicts(&body, &self.server) {
-            (
-                self.server.clone(),
-                self
-                    .params
-                    .clients
-                    .iter()
-                    .copied()
-                    .map(|to| (0, to, Msg::Contradicted(self.server.machine.index)))
-                    .collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>(),
-            )
-        } else if term < term2 {
-            (self.server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-        } else {
-            on_install(
-                &self.params,
-                self.loc,
-                true,
-                body,
-                if term == term2 {
-                    self.server.clone()
-                } else {
-                    Server {
-                        term,
-                        has_voted: false,
-                        role: Role::Leaderless(Map::<Loc, ()>::new()),
-                        beat,
-                        log: self.server.log.clone(),
-                        machine: self.server.machine.clone(),
-                        pending: self.server.pending.clone(),
-                        repeats,
-                        stored: self.server.stored.clone(),
-                    }
-                },
-            )?
-        };
-        self.server = server;
-        let (read, instructions2) = conclude(&self.params, self.reads.clone(), &self.server);
-        for instruction in instructions {
-            fx.perform(instruction, site(714, 5))?;
+        if snapshot_contradicts(&body, &self.server) {
+            objection(&self.params, &mut self.server, fx);
+        } else if body.term >= self.server.term {
+            if body.term != self.server.term {
+                self.server.term = body.term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
+                );
+                self.undo.push(Undo::Role(replaced));
+            }
+            on_install(&self.params, self.loc, true, body, &mut self.server, &mut self.undo, fx)?;
         }
-        for instruction2 in instructions2 {
-            fx.perform(instruction2, site(885, 28))?;
-        }
-        self.reads = read;
+        conclude(&self.params, &self.server, &mut self.reads, fx);
         Ok(())
     }
 
     fn appended(
-        &mut self, term: i64, peer: Loc, success: bool, index: i64,
-        fx: &mut Effects<Msg<Cmd, Value2>>,
+        &mut self, body: Appended, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term2 = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        if term >= term2 {
-            let (term3, has_voted2, role2) = if term == term2 {
-                (term2, has_voted, self.server.role.clone())
-            } else {
-                (term, false, Role::Leaderless(Map::<Loc, ()>::new()))
-            };
-            match &role2 {
-                Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                    self.server.term = term3;
-                    self.server.has_voted = has_voted2;
-                    self.server.role = role2.clone();
-                }
-                Role::Leader(office) => {
-                    let office = office.clone();
-                    match office.peers.get(&peer).copied() {
-                        Some(known) => {
-                            let (
-                                matched, is_confirmed, ahead2, flights,
-                            ): (i64, bool, i64, i64) = if success {
-                                let is_news = index > known.matched || !known.is_confirmed;
-                                let matched2 = if is_news { index } else { known.matched };
-                                let b = num::subtract(
-                                    num::add(known.matched, known.ahead, site(376, 23))?,
-                                    matched2,
-                                    site(512, 25),
-                                )?;
-                                let ahead3 = if 0 > b { 0 } else { b };
-                                let flights2 = if is_news {
-                                    let b2 = num::subtract(known.flights, 1, site(513, 43))?;
-                                    if 1 > b2 { 1 } else { b2 }
-                                } else {
-                                    known.flights
-                                };
-                                (matched2, true, ahead3, if ahead3 == 0 { 0 } else { flights2 })
-                            } else if known.is_confirmed {
-                                if known.ahead > 0 {
-                                    (known.matched, known.is_confirmed, 0, self.params.window)
-                                } else {
-                                    (known.matched, known.is_confirmed, known.ahead, known.flights)
-                                }
-                            } else if index < known.matched {
-                                (index, known.is_confirmed, 0, 0)
-                            } else {
-                                (known.matched, known.is_confirmed, known.ahead, known.flights)
-                            };
-                            let peers = map::put(
-                                peer,
-                                fed(
-                                    &self.params,
-                                    Peer {
-                                        matched,
-                                        is_confirmed,
-                                        is_quiet: false,
-                                        ahead: ahead2,
-                                        flights,
-                                    },
-                                    &self.server.log,
-                                )?,
-                                office.peers,
-                            );
-                            let b3: Bag<(i64, Loc, Msg<Cmd, Value2>)> = if num::add(
-                                matched, ahead2, site(376, 23),
-                            )?
-                                < num::add(
-                                    self.server.log.discarded,
-                                    self.server.log.entries.len() as i64,
-                                    site(229, 22),
-                                )?
-                                && flights
-                                    < (if is_confirmed { self.params.window } else { 1 }) {
-                                let prev_index = num::add(matched, ahead2, site(376, 23))?;
-                                let upto = next_end(
-                                    &self.params,
-                                    Peer {
-                                        matched,
-                                        is_confirmed,
-                                        is_quiet: false,
-                                        ahead: ahead2,
-                                        flights,
-                                    },
-                                    &self.server.log,
-                                )?;
-                                if prev_index < self.server.log.discarded {
-                                    Bag::from([
-                                        (
-                                            0,
-                                            peer,
-                                            Msg::Install(Snapshot {
-                                                term: term3,
-                                                leader: self.loc,
-                                                snapshot: self.server.machine.clone(),
-                                            }),
-                                        ),
-                                    ])
-                                } else {
-                                    let indices = between(prev_index, upto)?;
-                                    Bag::from([
-                                        (
-                                            0,
-                                            peer,
-                                            Msg::Append(Append {
-                                                term: term3,
-                                                leader: self.loc,
-                                                prev_index,
-                                                prev_term: term_at(prev_index, &self.server.log),
-                                                entries: {
-                                                    let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                                    for index2 in indices {
-                                                        let s = self.server.log.entries.get(&index2).cloned();
-                                                        joined
-                                                            .push((
-                                                                index2,
-                                                                match s {
-                                                                    Some(x) => x,
-                                                                    None => fault::raised("outl of an inr", site(231, 26))?,
-                                                                },
-                                                            ));
-                                                    }
-                                                    joined
-                                                },
-                                                leader_commit: self.server.machine.index,
-                                            }),
-                                        ),
-                                    ])
-                                }
-                            } else {
-                                Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                            };
-                            let c: Bag<(i64, Loc, Msg<Cmd, Value2>)> = match office.heir {
-                                Sum::Inl(peer2) => match peers.get(&peer2).copied() {
-                                    Some(known2) => {
-                                        let index3 = num::add(
-                                            self.server.log.discarded,
-                                            self.server.log.entries.len() as i64,
-                                            site(229, 22),
-                                        )?;
-                                        if known2.is_confirmed && known2.matched >= index3 {
-                                            Bag::from([(0, peer2, Msg::TakeOver(term3))])
-                                        } else {
-                                            Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                                        }
-                                    }
-                                    None => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                                }
-                                Sum::Inr(_) => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                            };
-                            let (state, more) = advance(
-                                &self.params,
-                                self.loc,
-                                Office { peers, ..office },
-                                Server {
-                                    term: term3,
-                                    has_voted: has_voted2,
-                                    role: role2.clone(),
-                                    beat,
-                                    log: self.server.log.clone(),
-                                    machine: self.server.machine.clone(),
-                                    pending: self.server.pending.clone(),
-                                    repeats,
-                                    stored: self.server.stored.clone(),
-                                },
-                            )?;
-                            let step = Bag::from(
-                                list::append(
-                                    list::append(b3.into_vec(), c.into_vec()), more.into_vec(),
-                                ),
-                            );
-                            let s2 = match self.server.log.rosters.split_first() {
-                                None => self.server.machine.members.voters.clone(),
-                                Some(((_, members), _)) => {
-                                    let members = members.clone();
-                                    members.voters
-                                }
-                            };
-                            if s2.contains_key(&peer) {
-                                for instruction in step {
-                                    fx.perform(instruction, site(218, 14))?;
-                                }
-                                self.server = state;
-                            } else {
-                                for instruction2 in step {
-                                    fx.perform(instruction2, site(218, 14))?;
-                                }
-                                match &state.role {
-                                    Role::Follower(_)
-                                    | Role::Leaderless(_)
-                                    | Role::Candidate(_) => {
-                                        self.server = state.clone();
-                                    }
-                                    Role::Leader(office2) => {
-                                        let office2 = office2.clone();
-                                        if match office2.peers.get(&peer).copied() {
-                                            Some(known3) => {
-                                                known3.is_confirmed && known3.matched >= state.machine.index
-                                            }
-                                            None => false,
-                                        } {
-                                            let members2 = match state.log.rosters.split_first() {
-                                                None => state.machine.members.clone(),
-                                                Some(((_, members3), _)) => members3.clone(),
-                                            };
-                                            let (state2, more2) = change_members(
-                                                &self.params,
-                                                self.loc,
-                                                Members {
-                                                    voters: map::put(peer, (), members2.voters),
-                                                    ..members2
-                                                },
-                                                office2,
-                                                state.clone(),
-                                            )?;
-                                            for instruction3 in more2 {
-                                                fx.perform(instruction3, site(218, 14))?;
-                                            }
-                                            self.server = state2;
-                                        } else {
-                                            self.server = state.clone();
-                                        }
-                                    }
-                                }
-                            }
-                        }
-                        None => {
-                            self.server.term = term3;
-                            self.server.has_voted = has_voted2;
-                            self.server.role = role2.clone();
-                        }
-                    }
-                }
+        let Appended { term, .. } = body;
+        if term >= self.server.term {
+            if term != self.server.term {
+                self.server.term = term;
+                self.server.has_voted = false;
+                let replaced = std::mem::replace(
+                    &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
+                );
+                self.undo.push(Undo::Role(replaced));
             }
+            on_appended(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
@@ -1811,140 +895,40 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     fn committed(
         &mut self, index: i64, term: i64, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let (server, instructions) = if commit_contradicts(index, term, &self.server) {
-            (
-                self.server.clone(),
-                self
-                    .params
-                    .clients
-                    .iter()
-                    .copied()
-                    .map(|to| (0, to, Msg::Contradicted(self.server.machine.index)))
-                    .collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>(),
-            )
+        if commit_contradicts(index, term, &self.server) {
+            objection(&self.params, &mut self.server, fx);
         } else if term_at(index, &self.server.log) == term {
-            commit(&self.params, self.loc, index, self.server.clone())?
-        } else {
-            (self.server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-        };
-        self.server = server;
-        let (read, instructions2) = conclude(&self.params, self.reads.clone(), &self.server);
-        for instruction in instructions {
-            fx.perform(instruction, site(717, 5))?;
+            commit(&self.params, self.loc, index, &mut self.server, &mut self.undo, fx)?;
         }
-        for instruction2 in instructions2 {
-            fx.perform(instruction2, site(885, 28))?;
-        }
-        self.reads = read;
+        conclude(&self.params, &self.server, &mut self.reads, fx);
         Ok(())
     }
 
     fn forward(
         &mut self, body: Proposal<Cmd>, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let Proposal { origin, number, .. } = body.clone();
-        if let Role::Leader(office) = &self.server.role {
-            let office = office.clone();
-            let found = office.numbers.get(&origin).copied();
-            if number
-                == num::add(
-                    match found {
-                        Some(v) => v,
-                        None => 0,
-                    },
-                    1,
-                    site(455, 22),
-                )? && may_write(&self.params, &office, &self.server)? {
-                let (server, instructions) = write(
-                    &self.params,
-                    self.loc,
-                    Sum::<Proposal<Cmd>, Members>::Inl(body),
-                    Office {
-                        numbers: map::put(origin, number, office.numbers),
-                        ..office
-                    },
-                    self.server.clone(),
-                )?;
-                for instruction in instructions {
-                    fx.perform(instruction, site(452, 3))?;
-                }
-                self.server = server;
-            }
-        }
+        accept(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         Ok(())
     }
 
     fn relay(&mut self, body: Change, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let (server, instructions) = on_change(&self.params, self.loc, body, self.server.clone())?;
-        for instruction in instructions {
-            fx.perform(instruction, site(733, 27))?;
-        }
-        self.server = server;
+        on_change(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         Ok(())
     }
 
     fn probe(
         &mut self, reader: Loc, number: i64, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
-        let term = self.server.term;
-        let voters = match self.server.log.rosters.split_first() {
-            None => self.server.machine.members.voters.clone(),
-            Some(((_, members), _)) => {
-                let members = members.clone();
-                members.voters
-            }
-        };
-        let knows_commits = matches!(self.server.role, Role::Leader(_))
-            && self.server.machine.term == term;
-        let basis: Sum<Basis, ()> = if knows_commits {
-            Sum::Inl(Basis { term, index: self.server.machine.index, voters })
-        } else {
-            Sum::Inr(())
-        };
-        if let Sum::Inl(basis2) = &basis {
-            let basis2 = basis2.clone();
-            fx.send(reader, Msg::Committed(basis2.index, basis2.term));
+        let m = witness(self.loc, number, &self.server);
+        if let Sum::Inl(basis) = &m.basis {
+            fx.send(reader, Msg::Committed(basis.index, basis.term));
         }
-        fx.send(reader, Msg::Probed(Witness { peer: self.loc, number, term, basis }));
+        fx.send(reader, Msg::Probed(m));
         Ok(())
     }
 
-    fn probed(
-        &mut self, peer: Loc, number: i64, term: i64, basis: Sum<Basis, ()>,
-        fx: &mut Effects<Msg<Cmd, Value2>>,
-    ) -> Result<(), Fault> {
-        let number2 = self.reads.number;
-        let is_open = self.reads.is_open;
-        let is_later = match &basis {
-            Sum::Inl(new) => {
-                let new = new.clone();
-                match &self.reads.basis {
-                    Sum::Inl(old) => {
-                        let old = old.clone();
-                        new.term > old.term
-                    }
-                    Sum::Inr(_) => true,
-                }
-            }
-            Sum::Inr(_) => false,
-        };
-        let basis3 = if is_later { basis } else { self.reads.basis.clone() };
-        if number == number2 && is_open {
-            let (read, instructions) = conclude(
-                &self.params,
-                Read {
-                    number: number2,
-                    is_open,
-                    terms: map::put(peer, term, self.reads.terms.clone()),
-                    basis: basis3,
-                },
-                &self.server,
-            );
-            for instruction in instructions {
-                fx.perform(instruction, site(841, 6))?;
-            }
-            self.reads = read;
-        }
+    fn probed(&mut self, body: Witness, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
+        on_witness(&self.params, body, &self.server, &mut self.reads, fx);
         Ok(())
     }
 
@@ -1952,45 +936,14 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         &mut self, body: RelayProbe, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
         let RelayProbe { reader, number, leader } = body;
-        let term = self.server.term;
         if self.loc == leader {
-            for (node, _) in match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members), _)) => {
-                    let members = members.clone();
-                    members.voters
-                }
-            } {
-                if node != self.loc {
-                    fx.send(node, Msg::RelayProbe(body));
+            for (node, _) in voters_of(&self.server) {
+                if *node != self.loc {
+                    fx.send(*node, Msg::RelayProbe(body));
                 }
             }
         } else {
-            let voters = match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members2), _)) => {
-                    let members2 = members2.clone();
-                    members2.voters
-                }
-            };
-            let knows_commits = matches!(self.server.role, Role::Leader(_))
-                && self.server.machine.term == term;
-            fx.send(
-                leader,
-                Msg::RelayProbed(
-                    reader,
-                    Witness {
-                        peer: self.loc,
-                        number,
-                        term,
-                        basis: if knows_commits {
-                            Sum::Inl(Basis { term, index: self.server.machine.index, voters })
-                        } else {
-                            Sum::Inr(())
-                        },
-                    },
-                ),
-            );
+            fx.send(leader, Msg::RelayProbed(reader, witness(self.loc, number, &self.server)));
         }
         Ok(())
     }
@@ -2003,45 +956,21 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     }
 
     fn time_out(&mut self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
         if self.params.polls {
-            let last = num::add(
-                self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-            )?;
-            let term2 = num::add(term, 1, site(620, 14))?;
+            let last = last_index(&self.server.log)?;
+            let term = num::add(self.server.term, 1, site(620, 14))?;
             let last_term = term_at(last, &self.server.log);
-            let role = Map::<Loc, ()>::new();
-            let (state, more) = on_pre_vote(
-                &self.params,
-                self.loc,
-                self.loc,
-                Server {
-                    term,
-                    has_voted,
-                    role: Role::Leaderless(role),
-                    beat,
-                    log: self.server.log.clone(),
-                    machine: self.server.machine.clone(),
-                    pending: self.server.pending.clone(),
-                    repeats,
-                    stored: self.server.stored.clone(),
-                },
-            )?;
-            for (node, _) in match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members), _)) => {
-                    let members = members.clone();
-                    members.voters
-                }
-            } {
-                if node != self.loc {
+            let xs = voters_of(&self.server).iter().map(|(node, _)| *node).collect::<Vec<Loc>>();
+            let replaced = std::mem::replace(
+                &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
+            );
+            self.undo.push(Undo::Role(replaced));
+            for peer in xs {
+                if peer != self.loc {
                     fx.send(
-                        node,
+                        peer,
                         Msg::RequestPreVote(Ballot {
-                            term: term2,
+                            term,
                             candidate: self.loc,
                             last_index: last,
                             last_term,
@@ -2049,121 +978,18 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                     );
                 }
             }
-            for instruction in more {
-                fx.perform(instruction, site(218, 14))?;
-            }
-            self.server = state;
+            on_pre_vote(&self.params, self.loc, self.loc, &mut self.server, &mut self.undo, fx)?;
         } else {
-            let last2 = num::add(
-                self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-            )?;
-            let term3 = num::add(term, 1, site(620, 14))?;
-            let last_term2 = term_at(last2, &self.server.log);
-            let role2 = Map::<Loc, ()>::new();
-            let (state2, more2) = on_vote(
-                &self.params,
-                self.loc,
-                self.loc,
-                Server {
-                    term: term3,
-                    has_voted: true,
-                    role: Role::Candidate(role2),
-                    beat,
-                    log: self.server.log.clone(),
-                    machine: self.server.machine.clone(),
-                    pending: self.server.pending.clone(),
-                    repeats,
-                    stored: self.server.stored.clone(),
-                },
-            )?;
-            for (node2, _) in match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members2), _)) => {
-                    let members2 = members2.clone();
-                    members2.voters
-                }
-            } {
-                if node2 != self.loc {
-                    fx.send(
-                        node2,
-                        Msg::RequestVote(Ballot {
-                            term: term3,
-                            candidate: self.loc,
-                            last_index: last2,
-                            last_term: last_term2,
-                        }),
-                    );
-                }
-            }
-            for instruction2 in more2 {
-                fx.perform(instruction2, site(218, 14))?;
-            }
-            self.server = state2;
+            campaign(&self.params, self.loc, &mut self.server, &mut self.undo, fx)?;
         }
         Ok(())
     }
 
     fn tick(&mut self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
         if let Role::Leader(office) = &self.server.role {
-            let office = office.clone();
-            for (peer, known) in office.peers {
-                let index = if known.is_confirmed {
-                    num::add(known.matched, known.ahead, site(376, 23))?
-                } else {
-                    known.matched
-                };
-                for sent in if index < self.server.log.discarded {
-                    Vec::from([
-                        (
-                            0i64,
-                            peer,
-                            <Msg<
-                                Cmd,
-                                Value2,
-                            >>::Install(Snapshot {
-                                term,
-                                leader: self.loc,
-                                snapshot: self.server.machine.clone(),
-                            }),
-                        ),
-                    ])
-                } else {
-                    let indices = between(index, index)?;
-                    Vec::from([
-                        (
-                            0i64,
-                            peer,
-                            <Msg<
-                                Cmd,
-                                Value2,
-                            >>::Append(Append {
-                                term,
-                                leader: self.loc,
-                                prev_index: index,
-                                prev_term: term_at(index, &self.server.log),
-                                entries: {
-                                    let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                    for index2 in indices {
-                                        let s = self.server.log.entries.get(&index2).cloned();
-                                        joined
-                                            .push((
-                                                index2,
-                                                match s {
-                                                    Some(x) => x,
-                                                    None => fault::raised("outl of an inr", site(231, 26))?,
-                                                },
-                                            ));
-                                    }
-                                    joined
-                                },
-                                leader_commit: self.server.machine.index,
-                            }),
-                        ),
-                    ])
-                } {
-                    fx.perform(sent, site(749, 31))?;
-                }
+            for (peer, known) in &office.peers {
+                let index = if known.is_confirmed { last_sent(*known)? } else { known.matched };
+                replicate(self.loc, *peer, index, index, &self.server, fx)?;
             }
         }
         Ok(())
@@ -2171,38 +997,32 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
 
     fn check(&mut self, _: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
         if let Role::Leader(office) = &self.server.role {
-            let office = office.clone();
-            let voters = match self.server.log.rosters.split_first() {
-                None => self.server.machine.members.voters.clone(),
-                Some(((_, members), _)) => {
-                    let members = members.clone();
-                    members.voters
-                }
-            };
+            let voters = voters_of(&self.server).clone();
             if 2
-                * voters.clone().into_iter().fold(
-                        0i64,
-                        |count, (voter, _)| {
-                            let found = office.peers.get(&voter).copied();
-                            if match found {
-                                Some(known) => !known.is_quiet,
-                                None => voter == self.loc,
-                            } {
-                                count + 1
-                            } else {
-                                count
-                            }
-                        },
-                    ) > (voters.len() as i64) {
+                * (voters.iter().filter(|&(voter, _)| match office.peers.get(voter).copied() {
+                        Some(known) => answers(known),
+                        None => *voter == self.loc,
+                    })
+                    .count() as i64) > (voters.len() as i64) {
                 let mut peers: Map<Loc, Peer> = Map::new();
-                for (peer, known2) in office.peers {
-                    peers.insert(peer, Peer { is_quiet: true, ..known2 });
+                for (peer, known) in &office.peers {
+                    peers.insert(
+                        *peer,
+                        Peer {
+                            matched: known.matched,
+                            is_confirmed: known.is_confirmed,
+                            is_quiet: true,
+                            ahead: known.ahead,
+                            flights: known.flights,
+                        },
+                    );
                 }
-                self.server.role = Role::Leader(Office {
-                    peers,
-                    heir: Sum::Inr(()),
-                    ..office
-                });
+                if let Role::Leader(payload) = &mut self.server.role {
+                    payload.peers = peers;
+                }
+                if let Role::Leader(payload) = &mut self.server.role {
+                    payload.heir = Sum::Inr(());
+                }
             } else {
                 self.server.role = Role::Leaderless(Map::<Loc, ()>::new());
             }
@@ -2211,164 +1031,25 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     }
 
     fn repeat(&mut self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let term = self.server.term;
-        let has_voted = self.server.has_voted;
-        let beat = self.server.beat;
-        let repeats = self.server.repeats;
-        let b = num::add(repeats, 1, site(727, 62))?;
-        let repeats2 = if 2 < b { 2 } else { b };
-        let (
-            mut server, mut instructions,
-        ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
-            Server {
-                term,
-                has_voted,
-                role: self.server.role.clone(),
-                beat,
-                log: self.server.log.clone(),
-                machine: self.server.machine.clone(),
-                pending: self.server.pending.clone(),
-                repeats: repeats2,
-                stored: self.server.stored.clone(),
-            },
-            Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-        );
-        for (number, cmd) in self.server.pending.clone() {
-            (server, instructions) = {
-                let (
-                    state2, more,
-                ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if matches!(
-                    server.role, Role::Follower(_)
-                ) {
-                    (
-                        server.clone(),
-                        Bag::from([
-                            (
-                                0,
-                                match server.role {
-                                    Role::Follower(node) => node,
-                                    Role::Leaderless(_)
-                                    | Role::Candidate(_)
-                                    | Role::Leader(_) => {
-                                        fault::raise(
-                                            FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                            site(545, 51),
-                                        )?
-                                    }
-                                },
-                                Msg::Forward(Proposal { origin: self.loc, number, cmd }),
-                            ),
-                        ]),
-                    )
-                } else {
-                    match &server.role {
-                        Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                            (server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        }
-                        Role::Leader(office) => {
-                            let office = office.clone();
-                            let found = office.numbers.get(&self.loc).copied();
-                            if number
-                                == num::add(
-                                    match found {
-                                        Some(v) => v,
-                                        None => 0,
-                                    },
-                                    1,
-                                    site(455, 22),
-                                )? && may_write(&self.params, &office, &server)? {
-                                write(
-                                    &self.params,
-                                    self.loc,
-                                    Sum::<
-                                        Proposal<Cmd>,
-                                        Members,
-                                    >::Inl(Proposal { origin: self.loc, number, cmd }),
-                                    Office {
-                                        numbers: map::put(self.loc, number, office.numbers),
-                                        ..office
-                                    },
-                                    server.clone(),
-                                )?
-                            } else {
-                                (server.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                            }
-                        }
-                    }
-                };
-                (state2, Bag::from(list::append(instructions.into_vec(), more.into_vec())))
-            };
-        }
-        for instruction in instructions {
-            fx.perform(instruction, site(550, 3))?;
-        }
-        self.server = server;
+        let b = num::add(self.server.repeats, 1, site(727, 62))?;
+        self.server.repeats = i64::min(2, b);
+        resubmit(&self.params, self.loc, &mut self.server, &mut self.undo, fx)?;
         Ok(())
     }
 
     fn store(&mut self, _: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let role2 = match &self.server.role {
-            Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                self.server.role.clone()
-            }
-            Role::Leader(office) => {
-                let office = office.clone();
-                Role::Leader(Office { unstored: 0, ..office })
-            }
-        };
-        self.server.role = role2;
+        store_log(&mut self.server, &mut self.undo);
         self.server.stored = Sum::Inr(());
         Ok(())
     }
 
     fn compact(&mut self, body: i64, _: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
         let discarded_term = term_at(body, &self.server.log);
-        let log3 = {
-            let mut log2: Log<Cmd> = Log {
-                discarded: self.server.log.discarded,
-                discarded_term: self.server.log.discarded_term,
-                entries: self.server.log.entries.clone(),
-                bytes: self.server.log.bytes,
-                rosters: {
-                    let mut joined: Vec<(i64, Members)> = Vec::new();
-                    for (index2, named) in self.server.log.rosters.iter().cloned() {
-                        if index2 <= self.server.log.discarded || index2 > body {
-                            joined.push((index2, named));
-                        }
-                    }
-                    joined
-                },
-            };
-            for index in between(self.server.log.discarded, body)? {
-                log2 = {
-                    let s = log2.entries.get(&index).cloned();
-                    let entry = match s {
-                        Some(x) => x,
-                        None => fault::raised("outl of an inr", site(231, 26))?,
-                    };
-                    Log {
-                        entries: map::remove(&index, log2.entries),
-                        bytes: num::subtract(
-                            log2.bytes,
-                            match entry.content {
-                                Sum::Inl(proposal) => {
-                                    self.params.size.call_at(proposal.cmd, site(241, 24))?
-                                }
-                                Sum::Inr(_) => 1,
-                            },
-                            site(250, 24),
-                        )?,
-                        ..log2
-                    }
-                };
-            }
-            log2
-        };
-        self.server.log = Log {
-            discarded: body,
-            discarded_term,
-            ..log3
-        };
+        without(
+            &self.params, self.server.log.discarded, body, &mut self.server.log, &mut self.undo,
+        )?;
+        self.server.log.discarded = body;
+        self.server.log.discarded_term = discarded_term;
         self.server.stored = Sum::Inr(());
         Ok(())
     }
@@ -2382,97 +1063,76 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
         &mut self, msg: Msg<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
     ) -> Result<(), Fault> {
         match msg {
-            Msg::Restarted => self.restarted(fx),
-            Msg::Request(a, b) => self.request(a, b, fx),
+            Msg::Restarted => self.atomically(|this| this.restarted(fx)),
+            Msg::Request(a, b) => self.atomically(|this| this.request(a, b, fx)),
             Msg::Read(a) => self.read(a, fx),
-            Msg::Change(a) => self.change(a, fx),
+            Msg::Change(a) => self.atomically(|this| this.change(a, fx)),
             Msg::Inspect => self.inspect(fx),
-            Msg::RequestVote(a) => {
-                self.request_vote(a.term, a.candidate, a.last_index, a.last_term, fx)
-            }
-            Msg::Vote(a) => self.vote(a.term, a.voter, fx),
+            Msg::RequestVote(a) => self.atomically(|this| this.request_vote(a, fx)),
+            Msg::Vote(a) => self.atomically(|this| this.vote(a.term, a.voter, fx)),
             Msg::RequestPreVote(a) => self.request_pre_vote(a, fx),
-            Msg::PreVote(a) => self.pre_vote(a.term, a.voter, fx),
-            Msg::TakeOver(a) => self.take_over(a, fx),
-            Msg::Append(a) => {
-                let before = self.server.clone();
-                let done = self.append(a, fx);
-                if done.is_err() {
-                    self.server = before;
-                }
-                done
-            }
-            Msg::Install(a) => self.install(a, fx),
-            Msg::Fetch(a) => {
-                let before = self.server.clone();
-                let done = self.fetch(a, fx);
-                if done.is_err() {
-                    self.server = before;
-                }
-                done
-            }
-            Msg::Appended(a) => self.appended(a.term, a.peer, a.success, a.index, fx),
-            Msg::Committed(a, b) => {
-                let before = self.server.clone();
-                let done = self.committed(a, b, fx);
-                if done.is_err() {
-                    self.server = before;
-                }
-                done
-            }
-            Msg::Forward(a) => self.forward(a, fx),
-            Msg::Relay(a) => self.relay(a, fx),
+            Msg::PreVote(a) => self.atomically(|this| this.pre_vote(a.term, a.voter, fx)),
+            Msg::TakeOver(a) => self.atomically(|this| this.take_over(a, fx)),
+            Msg::Append(a) => self.atomically(|this| this.append(a, fx)),
+            Msg::Install(a) => self.atomically(|this| this.install(a, fx)),
+            Msg::Fetch(a) => self.atomically(|this| this.fetch(a, fx)),
+            Msg::Appended(a) => self.atomically(|this| this.appended(a, fx)),
+            Msg::Committed(a, b) => self.atomically(|this| this.committed(a, b, fx)),
+            Msg::Forward(a) => self.atomically(|this| this.forward(a, fx)),
+            Msg::Relay(a) => self.atomically(|this| this.relay(a, fx)),
             Msg::Probe(a) => self.probe(a.reader, a.number, fx),
-            Msg::Probed(a) => self.probed(a.peer, a.number, a.term, a.basis, fx),
+            Msg::Probed(a) => self.probed(a, fx),
             Msg::RelayProbe(a) => self.relay_probe(a, fx),
             Msg::RelayProbed(a, b) => self.relay_probed(a, b, fx),
-            Msg::TimeOut(..) => self.time_out(fx),
+            Msg::TimeOut(..) => self.atomically(|this| this.time_out(fx)),
             Msg::Tick => self.tick(fx),
             Msg::Check => self.check(fx),
-            Msg::Repeat(..) => self.repeat(fx),
-            Msg::Store(..) => self.store(fx),
-            Msg::Compact(a) => self.compact(a, fx),
+            Msg::Repeat(..) => self.atomically(|this| this.repeat(fx)),
+            Msg::Store(..) => self.atomically(|this| this.store(fx)),
+            Msg::Compact(a) => self.atomically(|this| this.compact(a, fx)),
             _ => Ok(()),
         }
     }
 
     #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
     fn offer(&self, fx: &mut Effects<Msg<Cmd, Value2>>) -> Result<(), Fault> {
-        let repeats = self.server.repeats;
-        for tuple in waiting(&self.params, 0, self.loc, &self.server)? {
+        if setbacks(&self.server)? == 0
+            && may_stand(&self.params, self.loc, &self.server)? {
             fx.send_after(
                 num::delay(self.params.timeout, site(770, 23))?,
                 self.loc,
-                Msg::TimeOut(tuple.0, tuple.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
             fx.send_after(
                 num::delay(num::multiply(2, self.params.timeout, site(770, 32))?, site(770, 32))?,
                 self.loc,
-                Msg::TimeOut(tuple.0, tuple.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
         }
-        for tuple2 in waiting(&self.params, 1, self.loc, &self.server)? {
+        if setbacks(&self.server)? == 1
+            && may_stand(&self.params, self.loc, &self.server)? {
             fx.send_after(
                 num::delay(num::multiply(3, self.params.timeout, site(771, 23))?, site(771, 23))?,
                 self.loc,
-                Msg::TimeOut(tuple2.0, tuple2.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
             fx.send_after(
                 num::delay(num::multiply(6, self.params.timeout, site(771, 38))?, site(771, 38))?,
                 self.loc,
-                Msg::TimeOut(tuple2.0, tuple2.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
         }
-        for tuple3 in waiting(&self.params, 2, self.loc, &self.server)? {
+        if setbacks(&self.server)? == 2
+            && may_stand(&self.params, self.loc, &self.server)? {
             fx.send_after(
                 num::delay(num::multiply(9, self.params.timeout, site(772, 23))?, site(772, 23))?,
                 self.loc,
-                Msg::TimeOut(tuple3.0, tuple3.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
             fx.send_after(
                 num::delay(num::multiply(18, self.params.timeout, site(772, 38))?, site(772, 38))?,
                 self.loc,
-                Msg::TimeOut(tuple3.0, tuple3.1),
+                Msg::TimeOut(self.server.term, self.server.beat),
             );
         }
         if self.params.period > 0 && matches!(self.server.role, Role::Leader(_)) {
@@ -2508,14 +1168,14 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                     );
                 }
             }
-            if repeats == 0 && (self.server.pending.len() as i64) > 0 {
+            if self.server.repeats == 0 && (self.server.pending.len() as i64) > 0 {
                 fx.send_after(
                     self.params.timeout.unsigned_abs(),
                     self.loc,
                     Msg::Repeat(last_applied(self.loc, &self.server)),
                 );
             }
-            if repeats == 1 && (self.server.pending.len() as i64) > 0 {
+            if self.server.repeats == 1 && (self.server.pending.len() as i64) > 0 {
                 fx.send_after(
                     num::delay(
                         num::multiply(3, self.params.timeout, site(786, 21))?, site(786, 21),
@@ -2524,7 +1184,7 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                     Msg::Repeat(last_applied(self.loc, &self.server)),
                 );
             }
-            if repeats == 2 && (self.server.pending.len() as i64) > 0 {
+            if self.server.repeats == 2 && (self.server.pending.len() as i64) > 0 {
                 fx.send_after(
                     num::delay(
                         num::multiply(9, self.params.timeout, site(787, 21))?, site(787, 21),
@@ -2534,10 +1194,7 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
                 );
             }
         }
-        if last_stored(&self.server)?
-            < num::add(
-                self.server.log.discarded, self.server.log.entries.len() as i64, site(229, 22),
-            )? {
+        if last_stored(&self.server)? < last_index(&self.server.log)? {
             fx.send(self.loc, Msg::Store(self.server.machine.index));
         }
         if self.params.timeout > 0 && matches!(self.server.stored, Sum::Inl(_)) {
@@ -2549,34 +1206,7 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
         }
         if self.params.interval > 0 && self.server.log.bytes >= self.params.interval
             && self.server.machine.index > self.server.log.discarded {
-            fx.send(
-                self.loc,
-                Msg::Compact(
-                    ({
-                        let mut joined: Vec<i64> = Vec::new();
-                        for index in match &self.server.role {
-                            Role::Follower(_)
-                            | Role::Leaderless(_)
-                            | Role::Candidate(_) => Vec::<i64>::new(),
-                            Role::Leader(office) => {
-                                let office = office.clone();
-                                office
-                                    .peers
-                                    .into_iter()
-                                    .map(|(_, known)| known.matched)
-                                    .collect::<Vec<i64>>()
-                            }
-                        } {
-                            if index > self.server.log.discarded {
-                                joined.push(index);
-                            }
-                        }
-                        joined
-                    })
-                        .into_iter()
-                        .fold(self.server.machine.index, |a, b| if a < b { a } else { b }),
-                ),
-            );
+            fx.send(self.loc, Msg::Compact(discardable(&self.server)));
         }
         Ok(())
     }
@@ -2611,11 +1241,7 @@ impl<Cmd: Datum, Value2: Datum> Process for Node<Cmd, Value2> {
     fn restore(&mut self, input: &mut Reader<'_>) -> Result<(), WireError> {
         input.take_bool()?;
         input.take_bool()?;
-        *self = Self {
-            server: saved::load(input)?,
-            reads: saved::load(input)?,
-            ..self.clone()
-        };
+        *self = Self { server: saved::load(input)?, reads: saved::load(input)?, ..self.clone() };
         Ok(())
     }
 
@@ -2646,7 +1272,7 @@ pub fn at<Cmd: Datum, Value2: Datum>(
                 Map::<Loc, ()>::new()
             };
             let count = if named.contains_key(&loc) { params.inherited } else { 0 };
-            let term = if count < 1 { count } else { 1 };
+            let term = i64::min(count, 1);
             Server {
                 term,
                 has_voted: false,
@@ -2664,11 +1290,11 @@ pub fn at<Cmd: Datum, Value2: Datum>(
                     term,
                     members: Members {
                         addresses: {
-                            let mut entries2: Map<Loc, String> = Map::new();
-                            for (peer2, _) in voters.clone() {
-                                entries2.insert(peer2, "".to_owned());
+                            let mut entries: Map<Loc, String> = Map::new();
+                            for (peer, _) in voters.clone() {
+                                entries.insert(peer, "".to_owned());
                             }
-                            entries2
+                            entries
                         },
                         voters,
                         retired: Map::new(),
@@ -2683,6 +1309,7 @@ pub fn at<Cmd: Datum, Value2: Datum>(
             }
         },
         reads: Read { number: 0, is_open: false, terms: Map::new(), basis: Sum::Inr(()) },
+        undo: Vec::new(),
     };
     node.offer(&mut Effects::new())?;
     Ok(Some(node))
@@ -2702,369 +1329,120 @@ impl<Cmd: Datum, Value2: Datum> ForTypeParameters for (Cmd, Value2) {
     type Node = Node<Cmd, Value2>;
 }
 
-/// The last index of the log after a restart. (`raft-server.evml:285`)
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn last_stored<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> Result<i64, Fault> {
-    Ok(
-        match &s.role {
-            Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?
-            }
-            Role::Leader(office) => {
-                let office = office.clone();
-                num::subtract(
-                    num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?,
-                    office.unstored,
-                    site(287, 25),
-                )?
-            }
-        },
-    )
+/// The function `empty_log`. (`raft-server.evml:226`)
+fn empty_log<Cmd: Datum>(index: i64, term: i64) -> Log<Cmd> {
+    Log {
+        discarded: index,
+        discarded_term: term,
+        entries: Map::new(),
+        bytes: 0,
+        rosters: Vec::new(),
+    }
 }
 
-/// The indices after `a`, up to and including `b`. (`raft-server.evml:213`)
-#[allow(clippy::reversed_empty_ranges, reason = "as the specification puts it")]
-fn between(a: i64, b: i64) -> Result<Vec<i64>, Fault> {
-    Ok((num::add(a, 1, site(213, 29))?..num::add(b, 1, site(213, 37))?) .collect::<Vec<i64>>())
+/// The function `last_index`. (`raft-server.evml:229`)
+fn last_index<Cmd: Datum>(log: &Log<Cmd>) -> Result<i64, Fault> {
+    num::add(log.discarded, log.entries.len() as i64, site(229, 22))
 }
 
-/// The function `last_proposed`. (`raft-server.evml:555`)
-fn last_proposed<Cmd: Datum, Value2: Datum>(
-    slf: Loc, s: &Server<Cmd, Value2>,
-) -> Result<i64, Fault> {
-    num::add(last_applied(slf, s), s.pending.len() as i64, site(555, 27))
-}
-
-/// The numbers of the last proposal of its own that a server has applied, and of its last one.
-/// (`raft-server.evml:554`)
+/// The function `entry_at`. (`raft-server.evml:231`)
 #[allow(clippy::all, reason = "as the specification puts it")]
-fn last_applied<Cmd: Datum, Value2: Datum>(slf: Loc, s: &Server<Cmd, Value2>) -> i64 {
-    match s.machine.numbers.get(&slf).copied() {
-        Some(v) => v,
-        None => 0,
+fn entry_at<Cmd: Datum>(index: i64, log: &Log<Cmd>) -> Result<&Entry<Cmd>, Fault> {
+    match log.entries.get(&index) {
+        Some(x) => Ok(x),
+        None => fault::raised("outl of an inr", site(231, 26)),
     }
 }
 
-/// A leader writes nothing while it hands over, so that its heir can catch up.
-/// (`raft-server.evml:448`)
-fn may_write<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, office: &Office, s: &Server<Cmd, Value2>,
-) -> Result<bool, Fault> {
-    Ok(
-        office.heir == Sum::Inr(())
-            && params.may_fill.call_at(
-                    num::add(
-                        num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?,
-                        1,
-                        site(448, 56),
-                    )?,
-                    site(448, 47),
-                )?,
-    )
-}
-
-/// Adds an entry to the leader's log, and feeds the peers. A single voter needs no answer to commit
-/// it. (`raft-server.evml:430`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn write<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, content: Sum<Proposal<Cmd>, Members>,
-    office: Office, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    let index = num::add(
-        num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?, 1, site(431, 17),
-    )?;
-    let log = if index
-        > num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))? {
-        s.log
-    } else {
-        let first = num::subtract(index, 1, site(256, 61))?;
-        let last = num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?;
-        let mut log2: Log<Cmd> = Log {
-            discarded: s.log.discarded,
-            discarded_term: s.log.discarded_term,
-            entries: s.log.entries.clone(),
-            bytes: s.log.bytes,
-            rosters: {
-                let mut joined: Vec<(i64, Members)> = Vec::new();
-                for (index3, named) in s.log.rosters {
-                    if index3 <= first || index3 > last {
-                        joined.push((index3, named));
-                    }
-                }
-                joined
-            },
-        };
-        for index2 in between(first, last)? {
-            log2 = {
-                let s2 = log2.entries.get(&index2).cloned();
-                let entry = match s2 {
-                    Some(x) => x,
-                    None => fault::raised("outl of an inr", site(231, 26))?,
-                };
-                Log {
-                    entries: map::remove(&index2, log2.entries),
-                    bytes: num::subtract(
-                        log2.bytes,
-                        match entry.content {
-                            Sum::Inl(proposal) => params.size.call_at(proposal.cmd, site(241, 24))?,
-                            Sum::Inr(_) => 1,
-                        },
-                        site(250, 24),
-                    )?,
-                    ..log2
-                }
-            };
-        }
-        log2
-    };
-    let entries = map::put(index, Entry { term: s.term, content: content.clone() }, log.entries);
-    let bytes = num::add(
-        log.bytes,
-        match &content {
-            Sum::Inl(proposal2) => {
-                let proposal2 = proposal2.clone();
-                params.size.call_at(proposal2.cmd, site(241, 24))?
-            }
-            Sum::Inr(_) => 1,
-        },
-        site(258, 68),
-    )?;
-    let rosters = match content {
-        Sum::Inl(_) => log.rosters,
-        Sum::Inr(members) => list::cons((index, members), log.rosters),
-    };
-    let mut peers: Map<Loc, Peer> = Map::new();
-    for (peer, known) in office.peers.clone() {
-        peers
-            .insert(
-                peer,
-                fed(
-                    params,
-                    known,
-                    &Log {
-                        entries: entries.clone(),
-                        bytes,
-                        rosters: rosters.clone(),
-                        ..log
-                    },
-                )?,
-            );
+/// The term of an entry; 0 if the log does not have it. (`raft-server.evml:234`)
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn term_at<Cmd: Datum>(index: i64, log: &Log<Cmd>) -> i64 {
+    match log.entries.get(&index) {
+        Some(entry) => entry.term,
+        None => if index == log.discarded { log.discarded_term } else { 0 }
     }
-    let unstored = if params.defers { num::add(office.unstored, 1, site(434, 45))? } else { 0 };
-    let xs = map::entries(&office.peers);
-    let sent = {
-        let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-        for (peer2, known2) in xs {
-            for sent2 in if num::add(known2.matched, known2.ahead, site(376, 23))?
-                < num::add(log.discarded, entries.len() as i64, site(229, 22))?
-                && known2.flights < (if known2.is_confirmed { params.window } else { 1 }) {
-                let prev_index = num::add(known2.matched, known2.ahead, site(376, 23))?;
-                let upto = if num::add(known2.matched, known2.ahead, site(376, 23))?
-                    < log.discarded {
-                    num::add(known2.matched, known2.ahead, site(376, 23))?
-                } else {
-                    depth::deeper(
-                        site(385, 64),
-                        || reach(
-                            params,
-                            num::add(known2.matched, known2.ahead, site(376, 23))?,
-                            params.batch,
-                            &Log {
-                                entries: entries.clone(),
-                                bytes,
-                                rosters: rosters.clone(),
-                                ..log
-                            },
-                        ),
-                    )?
-                };
-                if prev_index < log.discarded {
-                    Bag::from([
-                        (
-                            0i64,
-                            peer2,
-                            <Msg<
-                                Cmd,
-                                Value2,
-                            >>::Install(Snapshot {
-                                term: s.term,
-                                leader: slf,
-                                snapshot: s.machine.clone(),
-                            }),
-                        ),
-                    ])
-                } else {
-                    let indices = between(prev_index, upto)?;
-                    let found = entries.get(&prev_index).cloned();
-                    Bag::from([
-                        (
-                            0i64,
-                            peer2,
-                            <Msg<
-                                Cmd,
-                                Value2,
-                            >>::Append(Append {
-                                term: s.term,
-                                leader: slf,
-                                prev_index,
-                                prev_term: match found {
-                                    Some(entry2) => entry2.term,
-                                    None => {
-                                        if prev_index == log.discarded {
-                                            log.discarded_term
-                                        } else {
-                                            0
-                                        }
-                                    }
-                                },
-                                entries: {
-                                    let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
-                                    for index4 in indices {
-                                        let s3 = entries.get(&index4).cloned();
-                                        joined
-                                            .push((
-                                                index4,
-                                                match s3 {
-                                                    Some(x2) => x2,
-                                                    None => fault::raised("outl of an inr", site(231, 26))?,
-                                                },
-                                            ));
-                                    }
-                                    joined
-                                },
-                                leader_commit: s.machine.index,
-                            }),
-                        ),
-                    ])
-                }
-            } else {
-                Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-            } {
-                joined.push(sent2);
-            }
-        }
-        joined
-    };
-    let s4 = match rosters.split_first() {
-        None => s.machine.members.voters.clone(),
-        Some(((_, members2), _)) => {
-            let members2 = members2.clone();
-            members2.voters
-        }
-    };
-    let (state, more) = if (s4.len() as i64) == 1 {
-        advance(
-            params,
-            slf,
-            Office {
-                peers: peers.clone(),
-                numbers: office.numbers.clone(),
-                heir: office.heir,
-                unstored,
-            },
-            Server {
-                role: Role::Leader(Office {
-                    peers,
-                    unstored,
-                    ..office
-                }),
-                log: Log {
-                    entries,
-                    bytes,
-                    rosters,
-                    ..log
-                },
-                ..s
-            },
-        )?
-    } else {
-        (
-            Server {
-                role: Role::Leader(Office {
-                    peers,
-                    unstored,
-                    ..office
-                }),
-                log: Log {
-                    entries,
-                    bytes,
-                    rosters,
-                    ..log
-                },
-                ..s
-            },
-            Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-        )
-    };
-    Ok((state, Bag::from(list::append(sent.into_vec(), more.into_vec()))))
 }
 
-/// The function `fed`. (`raft-server.evml:392`)
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn fed<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, known: Peer, log: &Log<Cmd>,
-) -> Result<Peer, Fault> {
-    Ok(
-        if num::add(known.matched, known.ahead, site(376, 23))?
-            < num::add(log.discarded, log.entries.len() as i64, site(229, 22))?
-            && known.flights < (if known.is_confirmed { params.window } else { 1 }) {
-            Peer {
-                ahead: num::subtract(next_end(params, known, log)?, known.matched, site(394, 29))?,
-                flights: num::add(known.flights, 1, site(394, 76))?,
-                ..known
-            }
-        } else {
-            known
-        },
-    )
-}
-
-/// The last index of the next message to a peer. (`raft-server.evml:384`)
-fn next_end<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, known: Peer, log: &Log<Cmd>,
+/// The function `size_of`. (`raft-server.evml:239`)
+fn size_of<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, entry: &Entry<Cmd>,
 ) -> Result<i64, Fault> {
-    Ok(
-        if num::add(known.matched, known.ahead, site(376, 23))? < log.discarded {
-            num::add(known.matched, known.ahead, site(376, 23))?
-        } else {
-            depth::deeper(
-                site(385, 64),
-                || reach(
-                    params, num::add(known.matched, known.ahead, site(376, 23))?, params.batch, log,
-                ),
-            )?
-        },
-    )
+    match &entry.content {
+        Sum::Inl(proposal) => params.size.call_at(proposal.cmd.clone(), site(241, 24)),
+        Sum::Inr(_) => Ok(1),
+    }
+}
+
+/// The function `rosters_besides`. (`raft-server.evml:244`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn rosters_besides<Cmd: Datum>(first: i64, last: i64, log: &Log<Cmd>) -> Vec<(i64, Members)> {
+    let mut joined: Vec<(i64, Members)> = Vec::new();
+    for (index, named) in &log.rosters {
+        if *index <= first || *index > last {
+            joined.push((*index, named.clone()));
+        }
+    }
+    joined
+}
+
+/// The log without the entries after one index, up to another. (`raft-server.evml:248`)
+#[allow(
+    clippy::reversed_empty_ranges,
+    clippy::unnecessary_to_owned,
+    reason = "as the specification puts it"
+)]
+fn without<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, first: i64, last: i64, log: &mut Log<Cmd>,
+    undo: &mut Vec<Undo<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let rosters = rosters_besides(first, last, log);
+    let replaced = std::mem::replace(&mut log.rosters, rosters);
+    undo.push(Undo::Rosters(replaced));
+    for index in num::add(first, 1, site(213, 29))?..num::add(last, 1, site(213, 37))? {
+        log.bytes = num::subtract(
+            log.bytes, size_of(params, entry_at(index, log)?)?, site(250, 24),
+        )?;
+        let replaced = log.entries.remove(&index);
+        undo.push(Undo::InEntries(index, replaced));
+    }
+    Ok(())
+}
+
+/// Puts an entry at an index, in place of all entries from there on. (`raft-server.evml:255`)
+fn put<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, index: i64, entry: Entry<Cmd>, log: &mut Log<Cmd>,
+    undo: &mut Vec<Undo<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if index <= last_index(log)? {
+        without(params, num::subtract(index, 1, site(256, 61))?, last_index(log)?, log, undo)?;
+    }
+    log.bytes = num::add(log.bytes, size_of(params, &entry)?, site(258, 68))?;
+    if let Sum::Inr(members) = &entry.content {
+        let tuple = (index, members.clone());
+        undo.push(Undo::BeforeRosters(log.rosters.len()));
+        log.rosters.insert(0, tuple);
+    }
+    let replaced = log.entries.insert(index, entry);
+    undo.push(Undo::InEntries(index, replaced));
+    Ok(())
 }
 
 /// The last index of a message that has room for so many bytes after an index.
 /// (`raft-server.evml:264`)
-#[allow(clippy::all, reason = "as the specification puts it")]
 fn reach<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, mut index: i64, mut room: i64, log: &Log<Cmd>,
 ) -> Result<i64, Fault> {
     let mut turns = depth::Turns::new();
     loop {
-        if room <= 0
-            || index >= num::add(log.discarded, log.entries.len() as i64, site(229, 22))? {
+        if room <= 0 || index >= last_index(log)? {
             return Ok(index);
         } else {
-            let index2 = num::add(index, 1, site(266, 52))?;
-            let s = log.entries.get(&index2).cloned();
-            let entry = match s {
-                Some(x) => x,
-                None => fault::raised("outl of an inr", site(231, 26))?,
-            };
             turns.next(site(266, 8))?;
             (index, room) = (
                 num::add(index, 1, site(266, 14))?,
                 num::subtract(
                     room,
-                    match entry.content {
-                        Sum::Inl(proposal) => params.size.call_at(proposal.cmd, site(241, 24))?,
-                        Sum::Inr(_) => 1,
-                    },
+                    size_of(params, entry_at(num::add(index, 1, site(266, 52))?, log)?)?,
                     site(266, 26),
                 )?,
             );
@@ -3072,307 +1450,147 @@ fn reach<Cmd: Datum, Value2: Datum>(
     }
 }
 
-/// The term of an entry; 0 if the log does not have it. (`raft-server.evml:234`)
-#[allow(clippy::all, reason = "as the specification puts it")]
-fn term_at<Cmd: Datum>(index: i64, log: &Log<Cmd>) -> i64 {
-    match log.entries.get(&index).cloned() {
-        Some(entry) => entry.term,
-        None => if index == log.discarded { log.discarded_term } else { 0 }
+/// The members that the log names last, whether or not that entry is committed.
+/// (`raft-server.evml:269`)
+fn members_of<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> &Members {
+    match s.log.rosters.split_first() {
+        None => &s.machine.members,
+        Some(((_, members), _)) => members,
     }
 }
 
-/// Commits the entries that a majority has, if the last of them is from this term. The leader
-/// counts its own copies, so it stores them first. A leader that is no voter then steps down, and
-/// lets a voter with these entries take over. (`raft-server.evml:411`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn advance<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, office: Office, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    let voters = match s.log.rosters.split_first() {
-        None => s.machine.members.voters.clone(),
-        Some(((_, members), _)) => {
-            let members = members.clone();
-            members.voters
-        }
-    };
-    let xs = map::entries(&office.peers);
-    let index = {
-        let mut upto: i64 = s.machine.index;
-        for index2 in {
-            let mut joined: Vec<i64> = Vec::new();
-            joined.push(num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?);
-            for (_, known) in xs {
-                joined.push(known.matched);
-            }
-            joined
-        } {
-            upto = if index2 > upto && term_at(index2, &s.log) == s.term
-                && ({
-                    let xs2 = map::entries(&voters);
-                    2
-                        * xs2.into_iter().fold(
-                                0i64,
-                                |count, (voter, _)| {
-                                    let found = office.peers.get(&voter).copied();
-                                    if match found {
-                                        Some(known2) => {
-                                            known2.is_confirmed && known2.matched >= index2
-                                        }
-                                        None => voter == slf,
-                                    } {
-                                        count + 1
-                                    } else {
-                                        count
-                                    }
-                                },
-                            ) > (voters.len() as i64)
-                }) {
-                index2
-            } else {
-                upto
-            };
-        }
-        upto
-    };
-    let role = if index
-        > num::subtract(
-            num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?,
-            office.unstored,
-            site(287, 25),
-        )? {
-        Role::Leader(Office {
-            peers: office.peers.clone(),
-            numbers: office.numbers,
-            heir: office.heir,
-            unstored: 0,
-        })
-    } else {
-        Role::Leader(office.clone())
-    };
-    Ok(
-        if index > s.machine.index {
-            let (state, sent) = commit(params, slf, index, Server { role, ..s })?;
-            let (
-                state2, more,
-            ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = if is_voter(slf, &state) {
-                (state, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-            } else {
-                let xs3 = map::entries(&office.peers);
-                let nodes = {
-                    let mut joined: Vec<Loc> = Vec::new();
-                    for (peer, known3) in xs3 {
-                        if voters.contains_key(&peer) {
-                            if known3.is_confirmed && known3.matched >= index {
-                                joined.push(peer);
-                            }
-                        }
-                    }
-                    joined
-                };
-                (
-                    Server {
-                        role: Role::Leaderless(Map::<Loc, ()>::new()),
-                        ..state
-                    },
-                    match nodes.split_first() {
-                        None => Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                        Some((heir, _)) => {
-                            let heir = *heir;
-                            Bag::from([(0, heir, Msg::TakeOver(state.term))])
-                        }
-                    },
-                )
-            };
-            (state2, Bag::from(list::append(sent.into_vec(), more.into_vec())))
-        } else {
-            (Server { role, ..s }, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-        },
-    )
-}
-
-/// Applies the entries up to an index that are not applied yet. (`raft-server.evml:335`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn commit<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, upto: i64, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    Ok({
-        let (mut state, mut sent): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
-            s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-        );
-        for index in between(s.machine.index, upto)? {
-            (state, sent) = {
-                let s2 = state.log.entries.get(&index).cloned();
-                let entry = match s2 {
-                    Some(x) => x,
-                    None => fault::raised("outl of an inr", site(231, 26))?,
-                };
-                let (
-                    state2, more,
-                ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = match entry
-                    .content {
-                    Sum::Inl(proposal) => {
-                        let numbers = map::put(
-                            proposal.origin, proposal.number, state.machine.numbers.clone(),
-                        );
-                        let count = num::add(state.machine.count, 1, site(321, 35))?;
-                        let value = params
-                            .apply
-                            .call_at(proposal.cmd.clone(), site(321, 63))?
-                            .call_at(state.machine.value.clone(), site(321, 63))?;
-                        let pending = if proposal.origin == slf {
-                            map::remove(&proposal.number, state.pending)
-                        } else {
-                            state.pending
-                        };
-                        let repeats = if proposal.origin == slf { 0 } else { state.repeats };
-                        let stored: Sum<Machine<Value2>, ()> = if params.defers
-                            && !matches!(state.stored, Sum::Inl(_)) {
-                            Sum::Inl(state.machine.clone())
-                        } else {
-                            state.stored
-                        };
-                        let b = params.clients.iter().copied().map(|to| (
-                                0, to, Msg::Applied(count, proposal.cmd.clone(), value.clone()),
-                            )).collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>();
-                        let c: Bag<(i64, Loc, Msg<Cmd, Value2>)> = if proposal.origin
-                            != slf {
-                            if matches!(state.role, Role::Leader(_)) {
-                                if entry.term == state.term {
-                                    Bag::from([
-                                        (0, proposal.origin, Msg::Committed(index, entry.term)),
-                                    ])
-                                } else {
-                                    Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                                }
-                            } else {
-                                Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                            }
-                        } else {
-                            Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new()
-                        };
-                        (
-                            Server {
-                                machine: Machine {
-                                    index,
-                                    term: entry.term,
-                                    members: state.machine.members,
-                                    numbers,
-                                    count,
-                                    value,
-                                },
-                                pending,
-                                repeats,
-                                stored,
-                                ..state
-                            },
-                            Bag::from(list::append(b.into_vec(), c.into_vec())),
-                        )
-                    }
-                    Sum::Inr(members) => {
-                        (
-                            Server {
-                                log: Log {
-                                    discarded: state.log.discarded,
-                                    discarded_term: state.log.discarded_term,
-                                    entries: state.log.entries.clone(),
-                                    bytes: state.log.bytes,
-                                    rosters: {
-                                        let mut joined: Vec<(i64, Members)> = Vec::new();
-                                        for (index2, named) in state.log.rosters {
-                                            if index2 <= 0 || index2 > index {
-                                                joined.push((index2, named));
-                                            }
-                                        }
-                                        joined
-                                    },
-                                },
-                                machine: Machine {
-                                    index,
-                                    term: entry.term,
-                                    members: members.clone(),
-                                    numbers: state.machine.numbers.clone(),
-                                    count: state.machine.count,
-                                    value: state.machine.value,
-                                },
-                                stored: Sum::Inr(()),
-                                ..state
-                            },
-                            params
-                                .clients
-                                .iter()
-                                .copied()
-                                .map(|to2| (0, to2, Msg::Membership(index, members.clone())))
-                                .collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>(),
-                        )
-                    }
-                };
-                (state2, Bag::from(list::append(sent.into_vec(), more.into_vec())))
-            };
-        }
-        (state, sent)
-    })
+/// The function `voters_of`. (`raft-server.evml:274`)
+fn voters_of<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> &Map<Loc, ()> {
+    match s.log.rosters.split_first() {
+        None => &s.machine.members.voters,
+        Some(((_, members), _)) => &members.voters,
+    }
 }
 
 /// A server whose removal is not committed is still a voter: it may be needed as a leader.
 /// (`raft-server.evml:280`)
 fn is_voter<Cmd: Datum, Value2: Datum>(slf: Loc, s: &Server<Cmd, Value2>) -> bool {
-    s.machine.members.voters.contains_key(&slf)
-        || {
-            let s2 = match s.log.rosters.split_first() {
-                None => s.machine.members.voters.clone(),
-                Some(((_, members), _)) => {
-                    let members = members.clone();
-                    members.voters
-                }
-            };
-            s2.contains_key(&slf)
-        }
+    s.machine.members.voters.contains_key(&slf) || voters_of(s).contains_key(&slf)
 }
 
-/// If a majority was in no later term than a leader after the read began, no later leader had
-/// committed anything before. So the server answers once it has applied that leader's commits.
-/// (`raft-server.evml:823`)
+/// The last index of the log after a restart. (`raft-server.evml:285`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn last_stored<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> Result<i64, Fault> {
+    match &s.role {
+        Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => last_index(&s.log),
+        Role::Leader(office) => num::subtract(last_index(&s.log)?, office.unstored, site(287, 25)),
+    }
+}
+
+/// The function `store_log`. (`raft-server.evml:290`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn store_log<Cmd: Datum, Value2: Datum>(
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+) {
+    if let Role::Leader(payload) = &mut s.role {
+        let replaced = std::mem::replace(&mut payload.unstored, 0);
+        undo.push(Undo::Unstored(replaced));
+    }
+}
+
+/// A node syncs only for the events that change the result of this function: new terms, votes and
+/// entries. Other servers may have the entries that a leader loses, but it has not committed them,
+/// and it never leads that term again. (`raft-server.evml:298`)
+fn restart<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Sum::Inl(machine) = &s.stored {
+        let replaced = std::mem::replace(&mut s.machine, machine.clone());
+        undo.push(Undo::Machine(replaced));
+    }
+    without(params, last_stored(s)?, last_index(&s.log)?, &mut s.log, undo)?;
+    s.role = Role::Leaderless(Map::<Loc, ()>::new());
+    s.beat = false;
+    s.pending = Map::new();
+    s.repeats = 0;
+    s.stored = Sum::Inr(());
+    Ok(())
+}
+
+/// The origin of a command waits for it, so a leader tells it without waiting for a heartbeat. It
+/// does not for an entry of an earlier term: the origin may still be in that term, and would then
+/// let a leader of a term in between replace the entry.
+///
+/// A restart does not go back past a roster, because the log lists only those that are not
+/// applied. (`raft-server.evml:314`)
 #[allow(clippy::type_complexity, reason = "the types are those of the specification")]
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn conclude<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, read: Read, s: &Server<Cmd, Value2>,
-) -> (Read, Bag<(i64, Loc, Msg<Cmd, Value2>)>) {
-    if match &read.basis {
-        Sum::Inl(basis) => {
-            let basis = basis.clone();
-            let xs = map::entries(&basis.voters);
-            2
-                * xs.into_iter().fold(
-                        0i64,
-                        |count, (voter, _)| {
-                            if match read.terms.get(&voter).copied() {
-                                Some(term) => term <= basis.term,
-                                None => false,
-                            } {
-                                count + 1
-                            } else {
-                                count
-                            }
-                        },
-                    ) > (basis.voters.len() as i64) && basis.index <= s.machine.index
-                && !contradicts(basis.index, basis.term, s)
+fn apply_entry<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, index: i64, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let entry = entry_at(index, &s.log)?;
+    match &entry.content {
+        Sum::Inl(proposal) => {
+            if params.defers && !matches!(s.stored, Sum::Inl(_)) {
+                let replaced = std::mem::replace(&mut s.stored, Sum::Inl(s.machine.clone()));
+                undo.push(Undo::Stored(replaced));
+            }
+            s.machine.index = index;
+            s.machine.term = entry.term;
+            let replaced = s.machine.numbers.insert(proposal.origin, proposal.number);
+            undo.push(Undo::InNumbers(proposal.origin, replaced));
+            s.machine.count = num::add(s.machine.count, 1, site(321, 35))?;
+            let value = params
+                .apply
+                .call_at(proposal.cmd.clone(), site(321, 63))?
+                .call_at(s.machine.value.clone(), site(321, 63))?;
+            let replaced = std::mem::replace(&mut s.machine.value, value);
+            undo.push(Undo::Value(replaced));
+            if proposal.origin == slf {
+                let replaced = s.pending.remove(&proposal.number);
+                undo.push(Undo::InPending(proposal.number, replaced));
+            }
+            if proposal.origin == slf {
+                s.repeats = 0;
+            }
+            fx.broadcast(
+                &params.clients,
+                Msg::Applied(s.machine.count, proposal.cmd.clone(), s.machine.value.clone()),
+            );
+            if proposal.origin != slf && matches!(s.role, Role::Leader(_))
+                && entry.term == s.term {
+                fx.send(proposal.origin, Msg::Committed(index, entry.term));
+            }
         }
-        Sum::Inr(_) => false,
-    } {
-        (
-            Read { number: read.number, is_open: false, terms: Map::new(), basis: Sum::Inr(()) },
-            params
-                .clients
-                .iter()
-                .copied()
-                .map(|to| (0, to, Msg::Readable(read.number, s.machine.value.clone())))
-                .collect::<Bag<(i64, Loc, Msg<Cmd, Value2>)>>(),
-        )
-    } else {
-        (read, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
+        Sum::Inr(members) => {
+            let members = members.clone();
+            s.machine.index = index;
+            s.machine.term = entry.term;
+            let rosters = rosters_besides(0, index, &s.log);
+            let replaced = std::mem::replace(&mut s.log.rosters, rosters);
+            undo.push(Undo::Rosters(replaced));
+            fx.broadcast(&params.clients, Msg::Membership(index, members.clone()));
+            let replaced = std::mem::replace(&mut s.machine.members, members);
+            undo.push(Undo::Members(replaced));
+            let replaced = std::mem::replace(&mut s.stored, Sum::Inr(()));
+            undo.push(Undo::Stored(replaced));
+        }
     }
+    Ok(())
+}
+
+/// Applies the entries up to an index that are not applied yet. (`raft-server.evml:335`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(
+    clippy::reversed_empty_ranges,
+    clippy::unnecessary_to_owned,
+    reason = "as the specification puts it"
+)]
+fn commit<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, upto: i64, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    for index in num::add(s.machine.index, 1, site(213, 29))?..num::add(upto, 1, site(213, 37))? {
+        apply_entry(params, slf, index, s, undo, fx)?;
+    }
+    Ok(())
 }
 
 /// Whether no log with the server's committed entries can have this term at this index. Of the
@@ -3388,479 +1606,12 @@ fn contradicts<Cmd: Datum, Value2: Datum>(index: i64, term: i64, s: &Server<Cmd,
     }
 }
 
-/// The function `on_change`. (`raft-server.evml:479`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn on_change<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, change: Change, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    let members = match s.log.rosters.split_first() {
-        None => s.machine.members.clone(),
-        Some(((_, members2), _)) => members2.clone(),
-    };
-    Ok(
-        match &s.role {
-            Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => {
-                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-            }
-            Role::Leader(office) => {
-                let office = office.clone();
-                match change {
-                    Change::Join((peer, address)) => {
-                        if members.retired.contains_key(&peer) {
-                            (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        } else {
-                            change_members(
-                                params,
-                                slf,
-                                Members {
-                                    addresses: map::put(peer, address, members.addresses),
-                                    ..members
-                                },
-                                office,
-                                s.clone(),
-                            )?
-                        }
-                    }
-                    Change::Leave(peer2) => {
-                        let addresses = map::remove(&peer2, members.addresses.clone());
-                        let voters = map::remove(&peer2, members.voters);
-                        let retired = map::put(peer2, (), members.retired);
-                        if members.addresses.contains_key(&peer2) {
-                            change_members(
-                                params,
-                                slf,
-                                Members { addresses, voters, retired },
-                                office,
-                                s.clone(),
-                            )?
-                        } else {
-                            (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        }
-                    }
-                    Change::Transfer(peer3) => {
-                        if members.voters.contains_key(&peer3)
-                            && (match office.peers.get(&peer3).copied() {
-                                Some(known) => !known.is_quiet,
-                                None => false,
-                            }) {
-                            let xs = match Some(peer3) {
-                                Some(node2) => Vec::from([node2]),
-                                None => Vec::<Loc>::new(),
-                            };
-                            (
-                                Server {
-                                    term: s.term,
-                                    has_voted: s.has_voted,
-                                    role: Role::Leader(Office {
-                                        peers: office.peers.clone(),
-                                        numbers: office.numbers,
-                                        heir: Sum::Inl(peer3),
-                                        unstored: office.unstored,
-                                    }),
-                                    beat: s.beat,
-                                    log: s.log.clone(),
-                                    machine: s.machine,
-                                    pending: s.pending,
-                                    repeats: s.repeats,
-                                    stored: s.stored,
-                                }, {
-                                    let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-                                    for peer4 in xs {
-                                        if let Some(known2) = office.peers.get(&peer4).copied() {
-                                            let index = num::add(
-                                                s.log.discarded,
-                                                s.log.entries.len() as i64,
-                                                site(229, 22),
-                                            )?;
-                                            if known2.is_confirmed && known2.matched >= index {
-                                                joined.push((0, peer4, Msg::TakeOver(s.term)));
-                                            }
-                                        }
-                                    }
-                                    joined
-                                },
-                            )
-                        } else {
-                            (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                        }
-                    }
-                }
-            }
-        },
-    )
-}
-
-/// A leader begins a change only when the last one and an entry of its term are committed, and a
-/// majority of the new voters answers. (`raft-server.evml:463`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn change_members<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, wanted: Members, office: Office,
-    s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    let members = match s.log.rosters.split_first() {
-        None => s.machine.members.clone(),
-        Some(((_, members2), _)) => members2.clone(),
-    };
-    let is_settled = s.machine.term == s.term && s.machine.members == members;
-    Ok(
-        if is_settled && wanted != members && may_write(params, &office, &s)?
-            && ({
-                let xs = map::entries(&wanted.voters);
-                2
-                    * xs.into_iter().fold(
-                            0i64,
-                            |count, (voter, _)| {
-                                let found = office.peers.get(&voter).copied();
-                                if match found {
-                                    Some(known) => !known.is_quiet,
-                                    None => voter == slf,
-                                } {
-                                    count + 1
-                                } else {
-                                    count
-                                }
-                            },
-                        ) > (wanted.voters.len() as i64)
-            }) {
-            let matched = num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?;
-            let mut peers: Map<Loc, Peer> = Map::new();
-            for (peer, _) in wanted.addresses.clone() {
-                if peer != slf {
-                    let found2 = office.peers.get(&peer).copied();
-                    peers
-                        .insert(
-                            peer,
-                            match found2 {
-                                Some(v) => v,
-                                None => {
-                                    Peer {
-                                        matched,
-                                        is_confirmed: false,
-                                        is_quiet: true,
-                                        ahead: 0,
-                                        flights: 0,
-                                    }
-                                }
-                            },
-                        );
-                }
-            }
-            write(
-                params,
-                slf,
-                Sum::<Proposal<Cmd>, Members>::Inr(wanted),
-                Office { peers, ..office },
-                s,
-            )?
-        } else {
-            (s, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-        },
-    )
-}
-
-/// The function `is_up_to_date`. (`raft-server.evml:644`)
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn is_up_to_date<Cmd: Datum, Value2: Datum>(
-    m: Ballot, s: &Server<Cmd, Value2>,
-) -> Result<bool, Fault> {
-    let last = num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?;
-    let last_term = term_at(last, &s.log);
-    Ok(m.last_term > last_term || m.last_term == last_term && m.last_index >= last)
-}
-
-/// The winner writes the members again, so that it has an entry of its own term to commit.
-/// (`raft-server.evml:600`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn on_vote<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    Ok(
-        match &s.role {
-            Role::Follower(_) | Role::Leaderless(_) | Role::Leader(_) => {
-                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-            }
-            Role::Candidate(votes) => {
-                let votes = votes.clone();
-                let votes2 = map::put(voter, (), votes);
-                let voters = match s.log.rosters.split_first() {
-                    None => s.machine.members.voters.clone(),
-                    Some(((_, members), _)) => {
-                        let members = members.clone();
-                        members.voters
-                    }
-                };
-                let xs = map::entries(&voters);
-                if 2
-                    * xs.into_iter().fold(
-                            0i64,
-                            |count, (voter2, _)| {
-                                if votes2.contains_key(&voter2) { count + 1 } else { count }
-                            },
-                        ) > (voters.len() as i64) {
-                    let mut numbers: Map<Loc, i64> = s.machine.numbers.clone();
-                    for index in between(
-                        s.machine.index,
-                        num::add(s.log.discarded, s.log.entries.len() as i64, site(229, 22))?,
-                    )? {
-                        let s2 = s.log.entries.get(&index).cloned();
-                        let entry = match s2 {
-                            Some(x) => x,
-                            None => fault::raised("outl of an inr", site(231, 26))?,
-                        };
-                        if let Sum::Inl(proposal) = entry.content {
-                            numbers.insert(proposal.origin, proposal.number);
-                        }
-                    }
-                    let members2 = match s.log.rosters.split_first() {
-                        None => s.machine.members.clone(),
-                        Some(((_, members3), _)) => members3.clone(),
-                    };
-                    let peers = Map::<Loc, Peer>::new();
-                    let matched = num::add(
-                        s.log.discarded, s.log.entries.len() as i64, site(229, 22),
-                    )?;
-                    let mut peers2: Map<Loc, Peer> = Map::new();
-                    for (peer, _) in members2.addresses.clone() {
-                        if peer != slf {
-                            let found = peers.get(&peer).copied();
-                            peers2
-                                .insert(
-                                    peer,
-                                    match found {
-                                        Some(v) => v,
-                                        None => {
-                                            Peer {
-                                                matched,
-                                                is_confirmed: false,
-                                                is_quiet: true,
-                                                ahead: 0,
-                                                flights: 0,
-                                            }
-                                        }
-                                    },
-                                );
-                        }
-                    }
-                    let (state, sent) = write(
-                        params,
-                        slf,
-                        Sum::<Proposal<Cmd>, Members>::Inr(members2),
-                        Office { peers: peers2, numbers, heir: Sum::Inr(()), unstored: 0 },
-                        s.clone(),
-                    )?;
-                    let xs2 = map::entries(&state.pending);
-                    let (
-                        mut state2, mut more,
-                    ): (Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>) = (
-                        state, Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                    );
-                    for (number, cmd) in xs2 {
-                        (state2, more) = {
-                            let (state4, more2): (
-                                Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>,
-                            ) = if matches!(state2.role, Role::Follower(_)) {
-                                (
-                                    state2.clone(),
-                                    Bag::from([
-                                        (
-                                            0,
-                                            match state2.role {
-                                                Role::Follower(node2) => node2,
-                                                Role::Leaderless(_)
-                                                | Role::Candidate(_)
-                                                | Role::Leader(_) => {
-                                                    fault::raise(
-                                                        FaultKind::WrongConstructor("get_Follower".to_owned()),
-                                                        site(545, 51),
-                                                    )?
-                                                }
-                                            },
-                                            Msg::Forward(Proposal { origin: slf, number, cmd }),
-                                        ),
-                                    ]),
-                                )
-                            } else {
-                                match &state2.role {
-                                    Role::Follower(_)
-                                    | Role::Leaderless(_)
-                                    | Role::Candidate(_) => {
-                                        (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                    }
-                                    Role::Leader(office) => {
-                                        let office = office.clone();
-                                        let found2 = office.numbers.get(&slf).copied();
-                                        if number
-                                            == num::add(
-                                                match found2 {
-                                                    Some(v2) => v2,
-                                                    None => 0,
-                                                },
-                                                1,
-                                                site(455, 22),
-                                            )? && may_write(params, &office, &state2)? {
-                                            write(
-                                                params,
-                                                slf,
-                                                Sum::<
-                                                    Proposal<Cmd>,
-                                                    Members,
-                                                >::Inl(Proposal { origin: slf, number, cmd }),
-                                                Office {
-                                                    numbers: map::put(slf, number, office.numbers),
-                                                    ..office
-                                                },
-                                                state2.clone(),
-                                            )?
-                                        } else {
-                                            (state2.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                                        }
-                                    }
-                                }
-                            };
-                            (state4, Bag::from(list::append(more.into_vec(), more2.into_vec())))
-                        };
-                    }
-                    (state2, Bag::from(list::append(sent.into_vec(), more.into_vec())))
-                } else {
-                    (
-                        Server {
-                            role: Role::Candidate(votes2),
-                            ..s
-                        },
-                        Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                    )
-                }
-            }
-        },
-    )
-}
-
-/// A server has its own pre-vote while it polls. (`raft-server.evml:635`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn on_pre_vote<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    Ok(
-        match &s.role {
-            Role::Follower(_) | Role::Candidate(_) | Role::Leader(_) => {
-                (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-            }
-            Role::Leaderless(votes) => {
-                let votes = votes.clone();
-                let more = map::put(voter, (), votes);
-                if !more.contains_key(&slf) {
-                    (s.clone(), Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new())
-                } else {
-                    let voters = match s.log.rosters.split_first() {
-                        None => s.machine.members.voters.clone(),
-                        Some(((_, members), _)) => {
-                            let members = members.clone();
-                            members.voters
-                        }
-                    };
-                    let xs = map::entries(&voters);
-                    if 2
-                        * xs.into_iter().fold(
-                                0i64,
-                                |count, (voter2, _)| {
-                                    if more.contains_key(&voter2) { count + 1 } else { count }
-                                },
-                            ) > (voters.len() as i64) {
-                        let last = num::add(
-                            s.log.discarded, s.log.entries.len() as i64, site(229, 22),
-                        )?;
-                        let term = num::add(s.term, 1, site(620, 14))?;
-                        let last_term = term_at(last, &s.log);
-                        let xs2 = (match s.log.rosters.split_first() {
-                            None => s.machine.members.voters.clone(),
-                            Some(((_, members2), _)) => {
-                                let members2 = members2.clone();
-                                members2.voters
-                            }
-                        }).into_iter().map(|(node2, _)| node2).collect::<Vec<Loc>>();
-                        let term2 = num::add(s.term, 1, site(624, 20))?;
-                        let role = Map::<Loc, ()>::new();
-                        let sent = {
-                            let mut joined: Bag<(i64, Loc, Msg<Cmd, Value2>)> = Bag::new();
-                            for peer in xs2 {
-                                if peer != slf {
-                                    joined
-                                        .push((
-                                            0,
-                                            peer,
-                                            Msg::RequestVote(Ballot {
-                                                term,
-                                                candidate: slf,
-                                                last_index: last,
-                                                last_term,
-                                            }),
-                                        ));
-                                }
-                            }
-                            joined
-                        };
-                        let (state, more2) = on_vote(
-                            params,
-                            slf,
-                            slf,
-                            Server {
-                                term: term2,
-                                has_voted: true,
-                                role: Role::Candidate(role),
-                                ..s
-                            },
-                        )?;
-                        (state, Bag::from(list::append(sent.into_vec(), more2.into_vec())))
-                    } else {
-                        (
-                            Server {
-                                role: Role::Leaderless(more),
-                                ..s
-                            },
-                            Bag::<(i64, Loc, Msg<Cmd, Value2>)>::new(),
-                        )
-                    }
-                }
-            }
-        },
-    )
-}
-
-/// A learner stands, too, because others may have its promotion and need its vote. So it must give
-/// up a silent leader, and must lead if its log is too new for that vote. Its own vote does not
-/// count, and it hands over after its first commit. (`raft-server.evml:630`)
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn may_stand<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &Server<Cmd, Value2>,
-) -> Result<bool, Fault> {
-    let is_member = is_voter(slf, s)
-        || {
-            let members2 = match s.log.rosters.split_first() {
-                None => s.machine.members.clone(),
-                Some(((_, members), _)) => members.clone(),
-            };
-            members2.addresses.contains_key(&slf)
-        };
-    Ok(
-        !matches!(s.role, Role::Leader(_)) && is_member
-            && params
-                .may_campaign
-                .call_at(slf, site(632, 40))?
-                .call_at(num::add(s.term, 1, site(632, 57))?, site(632, 40))?,
-    )
-}
-
 /// Messages of earlier terms do not count: their leaders may lack committed entries. So after a
 /// loss of data, a deposed leader cannot stop the servers that have gone on without it.
 /// (`raft-server.evml:350`)
 #[allow(clippy::all, reason = "as the specification puts it")]
 fn append_contradicts<Cmd: Datum, Value2: Datum>(m: &Append<Cmd>, s: &Server<Cmd, Value2>) -> bool {
-    let has_commits = m
-        .entries.iter().cloned().all(|(index, entry)| !contradicts(index, entry.term, s));
+    let has_commits = m.entries.iter().all(|(index, entry)| !contradicts(*index, entry.term, s));
     m.term >= s.term && (contradicts(m.prev_index, m.prev_term, s) || !has_commits)
 }
 
@@ -3875,83 +1626,6 @@ fn snapshot_contradicts<Cmd: Datum, Value2: Datum>(
             || lacks_commands)
 }
 
-/// A snapshot replaces the log only if the log does not reach it, or contradicts it, and only once
-/// its data are fetched. (`raft-server.evml:583`)
-#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
-#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn on_install<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, is_fetched: bool, m: Snapshot<Value2>,
-    s: Server<Cmd, Value2>,
-) -> Result<(Server<Cmd, Value2>, Bag<(i64, Loc, Msg<Cmd, Value2>)>), Fault> {
-    let mut pending: Map<i64, Cmd> = Map::new();
-    for (number, cmd) in s.pending.clone() {
-        let found = m.snapshot.numbers.get(&slf).copied();
-        if number
-            > (match found {
-                Some(v) => v,
-                None => 0,
-            }) {
-            pending.insert(number, cmd);
-        }
-    }
-    Ok(
-        if m.snapshot.index <= s.machine.index
-            || term_at(m.snapshot.index, &s.log) == m.snapshot.term {
-            let (state, more) = commit(params, slf, m.snapshot.index, s.clone())?;
-            (
-                state,
-                Bag::from(
-                    list::append(
-                        Vec::from([
-                            (
-                                0,
-                                m.leader,
-                                Msg::Appended(Appended {
-                                    term: s.term,
-                                    peer: slf,
-                                    success: true,
-                                    index: m.snapshot.index,
-                                }),
-                            ),
-                        ]),
-                        more.into_vec(),
-                    ),
-                ),
-            )
-        } else if is_fetched {
-            (
-                Server {
-                    log: Log {
-                        discarded: m.snapshot.index,
-                        discarded_term: m.snapshot.term,
-                        entries: Map::new(),
-                        bytes: 0,
-                        rosters: Vec::new(),
-                    },
-                    machine: m.snapshot.clone(),
-                    pending,
-                    stored: Sum::Inr(()),
-                    ..s
-                },
-                Bag::from([
-                    (
-                        0,
-                        m.leader,
-                        Msg::Appended(Appended {
-                            term: s.term,
-                            peer: slf,
-                            success: true,
-                            index: m.snapshot.index,
-                        }),
-                    ),
-                ]),
-            )
-        } else {
-            (s, Bag::from([(0, params.fetcher.call_at(slf, site(595, 27))?, Msg::Fetch(m))]))
-        },
-    )
-}
-
 /// The function `commit_contradicts`. (`raft-server.evml:359`)
 fn commit_contradicts<Cmd: Datum, Value2: Datum>(
     index: i64, term: i64, s: &Server<Cmd, Value2>,
@@ -3959,27 +1633,867 @@ fn commit_contradicts<Cmd: Datum, Value2: Datum>(
     term >= s.term && contradicts(index, term, s)
 }
 
-/// The function `waiting`. (`raft-server.evml:768`)
-fn waiting<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, count: i64, slf: Loc, s: &Server<Cmd, Value2>,
-) -> Result<Bag<(i64, bool)>, Fault> {
+/// The function `objection`. (`raft-server.evml:361`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::unnecessary_to_owned, reason = "as the specification puts it")]
+fn objection<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, s: &mut Server<Cmd, Value2>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) {
+    fx.broadcast(&params.clients, Msg::Contradicted(s.machine.index));
+}
+
+/// Sends a peer the entries after an index, up to another, or the state machine if these are
+/// discarded. (`raft-server.evml:367`)
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn replicate<Cmd: Datum, Value2: Datum>(
+    slf: Loc, peer: Loc, prev_index: i64, upto: i64, s: &Server<Cmd, Value2>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if prev_index < s.log.discarded {
+        fx.send(
+            peer, Msg::Install(Snapshot { term: s.term, leader: slf, snapshot: s.machine.clone() }),
+        );
+    } else {
+        fx.send(
+            peer,
+            Msg::Append(Append {
+                term: s.term,
+                leader: slf,
+                prev_index,
+                prev_term: term_at(prev_index, &s.log),
+                entries: {
+                    let mut joined: Vec<(i64, Entry<Cmd>)> = Vec::new();
+                    for index in num::add(
+                        prev_index, 1, site(213, 29),
+                    )?..num::add(upto, 1, site(213, 37))? {
+                        joined.push((index, entry_at(index, &s.log)?.clone()));
+                    }
+                    joined
+                },
+                leader_commit: s.machine.index,
+            }),
+        );
+    }
+    Ok(())
+}
+
+/// The function `last_sent`. (`raft-server.evml:376`)
+fn last_sent(known: Peer) -> Result<i64, Fault> {
+    num::add(known.matched, known.ahead, site(376, 23))
+}
+
+/// Whether a peer lacks entries that are not on their way, and has room for a message. A guess may
+/// be wrong, so only one message relies on it. (`raft-server.evml:380`)
+fn is_hungry<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, known: Peer, log: &Log<Cmd>,
+) -> Result<bool, Fault> {
     Ok(
-        if setbacks(s)? == count {
-            if may_stand(params, slf, s)? {
-                Bag::from([(s.term, s.beat)])
-            } else {
-                Bag::<(i64, bool)>::new()
-            }
-        } else {
-            Bag::<(i64, bool)>::new()
-        },
+        last_sent(known)? < last_index(log)?
+            && known.flights < (if known.is_confirmed { params.window } else { 1 }),
     )
+}
+
+/// The last index of the next message to a peer. (`raft-server.evml:384`)
+fn next_end<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, known: Peer, log: &Log<Cmd>,
+) -> Result<i64, Fault> {
+    if last_sent(known)? < log.discarded {
+        last_sent(known)
+    } else {
+        let (reach_1, reach_2, reach_3) = (last_sent(known)?, params.batch, log);
+        depth::deeper(site(385, 64), || reach(params, reach_1, reach_2, reach_3))
+    }
+}
+
+/// The next message to a hungry peer, and the leader's view of a peer after it.
+/// (`raft-server.evml:388`)
+fn feed<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, peer: Loc, known: Peer, s: &Server<Cmd, Value2>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if is_hungry(params, known, &s.log)? {
+        replicate(slf, peer, last_sent(known)?, next_end(params, known, &s.log)?, s, fx)?;
+    }
+    Ok(())
+}
+
+/// The function `fed`. (`raft-server.evml:392`)
+fn fed<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, known: Peer, log: &Log<Cmd>,
+) -> Result<Peer, Fault> {
+    if is_hungry(params, known, log)? {
+        Ok(Peer {
+            ahead: num::subtract(next_end(params, known, log)?, known.matched, site(394, 29))?,
+            flights: num::add(known.flights, 1, site(394, 76))?,
+            ..known
+        })
+    } else {
+        Ok(known)
+    }
+}
+
+/// The function `has_entry`. (`raft-server.evml:405`)
+fn has_entry(index: i64, known: Peer) -> bool { known.is_confirmed && known.matched >= index }
+
+/// The function `answers`. (`raft-server.evml:406`)
+fn answers(known: Peer) -> bool { !known.is_quiet }
+
+/// Commits the entries that a majority has, if the last of them is from this term. The leader
+/// counts its own copies, so it stores them first. A leader that is no voter then steps down, and
+/// lets a voter with these entries take over. (`raft-server.evml:411`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn advance<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, office: Office, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let voters = voters_of(s).clone();
+    let index = {
+        let mut upto: i64 = s.machine.index;
+        for index2 in std::iter::once(last_index(&s.log)?)
+            .chain(office.peers.iter().map(|(_, known)| known.matched)) {
+            if index2 > upto && term_at(index2, &s.log) == s.term
+                && 2
+                    * (voters.iter().filter(|&(voter, _)| match office.peers.get(voter).copied() {
+                            Some(known) => has_entry(index2, known),
+                            None => *voter == slf,
+                        })
+                        .count() as i64) > (voters.len() as i64) {
+                upto = index2;
+            }
+        }
+        upto
+    };
+    let replaced = std::mem::replace(&mut s.role, Role::Leader(office.clone()));
+    undo.push(Undo::Role(replaced));
+    if index > last_stored(s)? {
+        store_log(s, undo);
+    }
+    if index > s.machine.index {
+        commit(params, slf, index, s, undo, fx)?;
+        if !is_voter(slf, s) {
+            let nodes = {
+                let mut joined: Vec<Loc> = Vec::new();
+                for (peer, known) in &office.peers {
+                    if voters.contains_key(peer) && has_entry(index, *known) {
+                        joined.push(*peer);
+                    }
+                }
+                joined
+            };
+            let replaced = std::mem::replace(&mut s.role, Role::Leaderless(Map::<Loc, ()>::new()));
+            undo.push(Undo::Role(replaced));
+            if let Some((heir, _)) = nodes.split_first() {
+                let heir = *heir;
+                fx.send(heir, Msg::TakeOver(s.term));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Adds an entry to the leader's log, and feeds the peers. A single voter needs no answer to commit
+/// it. (`raft-server.evml:430`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn write<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, content: Sum<Proposal<Cmd>, Members>,
+    office: Office, s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    put(
+        params, num::add(last_index(&s.log)?, 1, site(431, 17))?, Entry { term: s.term, content },
+        &mut s.log, undo,
+    )?;
+    let after_write = Office {
+        peers: {
+            let mut entries: Map<Loc, Peer> = Map::new();
+            for (peer, known) in &office.peers {
+                entries.insert(*peer, fed(params, *known, &s.log)?);
+            }
+            entries
+        },
+        unstored: if params.defers { num::add(office.unstored, 1, site(434, 45))? } else { 0 },
+        ..office
+    };
+    let replaced = std::mem::replace(&mut s.role, Role::Leader(after_write.clone()));
+    undo.push(Undo::Role(replaced));
+    for (peer, known) in &office.peers {
+        feed(params, slf, *peer, *known, s, fx)?;
+    }
+    if (voters_of(s).len() as i64) == 1 {
+        advance(params, slf, after_write, s, undo, fx)?;
+    }
+    Ok(())
+}
+
+/// A new peer is quiet until it answers: it may be the last leader, which has crashed.
+/// (`raft-server.evml:440`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn write_roster<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, members: Members, office: Office,
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let unknown = Peer {
+        matched: last_index(&s.log)?,
+        is_confirmed: false,
+        is_quiet: true,
+        ahead: 0,
+        flights: 0,
+    };
+    let mut peers: Map<Loc, Peer> = Map::new();
+    for (peer, _) in &members.addresses {
+        if *peer != slf {
+            peers.insert(*peer, office.peers.get(peer).copied().unwrap_or(unknown));
+        }
+    }
+    write(params, slf, Sum::Inr(members), Office { peers, ..office }, s, undo, fx)?;
+    Ok(())
+}
+
+/// A leader writes nothing while it hands over, so that its heir can catch up.
+/// (`raft-server.evml:448`)
+fn may_write<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, office: &Office, s: &Server<Cmd, Value2>,
+) -> Result<bool, Fault> {
+    Ok(
+        office.heir == Sum::Inr(())
+            && params.may_fill.call_at(
+                num::add(last_index(&s.log)?, 1, site(448, 56))?, site(448, 47),
+            )?,
+    )
+}
+
+/// A leader writes only the next proposal of its origin. So no log has a duplicate.
+/// (`raft-server.evml:451`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn accept<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, proposal: Proposal<Cmd>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Role::Leader(office) = &s.role {
+        if proposal.number
+            == num::add(
+                office.numbers.get(&proposal.origin).copied().unwrap_or(0), 1, site(455, 22),
+            )? && may_write(params, office, s)? {
+            let office = Office {
+                peers: office.peers.clone(),
+                numbers: map::put(proposal.origin, proposal.number, office.numbers.clone()),
+                heir: office.heir,
+                unstored: office.unstored,
+            };
+            write(params, slf, Sum::Inl(proposal), office, s, undo, fx)?;
+        }
+    }
+    Ok(())
+}
+
+/// A leader begins a change only when the last one and an entry of its term are committed, and a
+/// majority of the new voters answers. (`raft-server.evml:463`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn change_members<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, wanted: Members, office: Office,
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let members = members_of(s);
+    let is_settled = s.machine.term == s.term && s.machine.members == *members;
+    if is_settled && wanted != *members && may_write(params, &office, s)?
+        && 2
+            * (wanted.voters.iter().filter(|&(voter, _)| match office.peers.get(voter).copied() {
+                    Some(known) => answers(known),
+                    None => *voter == slf,
+                })
+                .count() as i64) > (wanted.voters.len() as i64) {
+        write_roster(params, slf, wanted, office, s, undo, fx)?;
+    }
+    Ok(())
+}
+
+/// Asks the heir to campaign once it has the whole log. (`raft-server.evml:474`)
+#[allow(clippy::collapsible_if, clippy::collapsible_match, reason = "as the specification puts it")]
+fn hand_over<Cmd: Datum, Value2: Datum>(
+    office: &Office, s: &Server<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Sum::Inl(peer) = office.heir {
+        if let Some(known) = office.peers.get(&peer).copied() {
+            if has_entry(last_index(&s.log)?, known) {
+                fx.send(peer, Msg::TakeOver(s.term));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The function `on_change`. (`raft-server.evml:479`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn on_change<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, change: Change, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let members = members_of(s).clone();
+    if let Role::Leader(office) = &s.role {
+        let office = office.clone();
+        match change {
+            Change::Join((peer, address)) => {
+                if !members.retired.contains_key(&peer) {
+                    change_members(
+                        params,
+                        slf,
+                        Members {
+                            addresses: map::put(peer, address, members.addresses),
+                            ..members
+                        },
+                        office,
+                        s,
+                        undo,
+                        fx,
+                    )?;
+                }
+            }
+            Change::Leave(peer) => {
+                let wanted = Members {
+                    addresses: map::remove(&peer, members.addresses.clone()),
+                    voters: map::remove(&peer, members.voters),
+                    retired: map::put(peer, (), members.retired),
+                };
+                if members.addresses.contains_key(&peer) {
+                    change_members(params, slf, wanted, office, s, undo, fx)?;
+                }
+            }
+            Change::Transfer(peer) => {
+                let office = Office { heir: Sum::Inl(peer), ..office };
+                if members.voters.contains_key(&peer)
+                    && (match office.peers.get(&peer).copied() {
+                        Some(known) => answers(known),
+                        None => false,
+                    }) {
+                    hand_over(&office, s, fx)?;
+                    s.role = Role::Leader(office);
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A learner becomes a voter when it has all committed entries. (`raft-server.evml:499`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn promote<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, peer: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Role::Leader(office) = &s.role {
+        let office = office.clone();
+        if match office.peers.get(&peer).copied() {
+            Some(known) => has_entry(s.machine.index, known),
+            None => false,
+        } {
+            let members = members_of(s).clone();
+            change_members(
+                params, slf, Members { voters: map::put(peer, (), members.voters), ..members },
+                office, s, undo, fx,
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// The leader's view of a peer that has confirmed its log up to an index.
+/// (`raft-server.evml:509`)
+fn confirmed(index: i64, known: Peer) -> Result<Peer, Fault> {
+    let is_news = index > known.matched || !known.is_confirmed;
+    let matched = if is_news { index } else { known.matched };
+    let b = num::subtract(last_sent(known)?, matched, site(512, 25))?;
+    let ahead = i64::max(0, b);
+    let flights = if is_news {
+        let b = num::subtract(known.flights, 1, site(513, 43))?;
+        i64::max(1, b)
+    } else {
+        known.flights
+    };
+    Ok(Peer {
+        matched,
+        is_confirmed: true,
+        is_quiet: false,
+        ahead,
+        flights: if ahead == 0 { 0 } else { flights },
+    })
+}
+
+/// The same after a refusal, which shows that a message is lost, or that a guess was wrong. The
+/// messages behind a lost one are refused, too. So the leader closes the window until the peer has
+/// answered a heartbeat, and goes back only once. (`raft-server.evml:520`)
+fn refused<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, index: i64, known: Peer,
+) -> Peer {
+    let known = Peer { is_quiet: false, ..known };
+    if known.is_confirmed {
+        if known.ahead > 0 { Peer { ahead: 0, flights: params.window, ..known } } else { known }
+    } else if index < known.matched {
+        Peer { matched: index, ahead: 0, flights: 0, ..known }
+    } else {
+        known
+    }
+}
+
+/// The function `on_appended`. (`raft-server.evml:527`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn on_appended<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, appended: Appended, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Role::Leader(office) = &s.role {
+        if let Some(known) = office.peers.get(&appended.peer).copied() {
+            let known = if appended.success {
+                confirmed(appended.index, known)?
+            } else {
+                refused(params, appended.index, known)
+            };
+            let office = Office {
+                peers: map::put(appended.peer, fed(params, known, &s.log)?, office.peers.clone()),
+                numbers: office.numbers.clone(),
+                heir: office.heir,
+                unstored: office.unstored,
+            };
+            feed(params, slf, appended.peer, known, s, fx)?;
+            hand_over(&office, s, fx)?;
+            let condition = voters_of(s).contains_key(&appended.peer);
+            advance(params, slf, office, s, undo, fx)?;
+            if !condition {
+                promote(params, slf, appended.peer, s, undo, fx)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The function `submit`. (`raft-server.evml:543`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn submit<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, number: i64, cmd: Cmd,
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let proposal = Proposal { origin: slf, number, cmd };
+    if matches!(s.role, Role::Follower(_)) {
+        fx.send(
+            match s.role {
+                Role::Follower(node) => node,
+                Role::Leaderless(_) | Role::Candidate(_) | Role::Leader(_) => {
+                    fault::raise(
+                        FaultKind::WrongConstructor("get_Follower".to_owned()), site(545, 51),
+                    )?
+                }
+            },
+            Msg::Forward(proposal),
+        );
+    } else {
+        accept(params, slf, proposal, s, undo, fx)?;
+    }
+    Ok(())
+}
+
+/// Gives the leader all proposals that the server has not applied. (`raft-server.evml:549`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::unnecessary_to_owned, reason = "as the specification puts it")]
+fn resubmit<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let tuples = map::entries(&s.pending);
+    for (number, cmd) in tuples {
+        submit(params, slf, number, cmd, s, undo, fx)?;
+    }
+    Ok(())
+}
+
+/// The numbers of the last proposal of its own that a server has applied, and of its last one.
+/// (`raft-server.evml:554`)
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn last_applied<Cmd: Datum, Value2: Datum>(slf: Loc, s: &Server<Cmd, Value2>) -> i64 {
+    s.machine.numbers.get(&slf).copied().unwrap_or(0)
+}
+
+/// The function `last_proposed`. (`raft-server.evml:555`)
+fn last_proposed<Cmd: Datum, Value2: Datum>(
+    slf: Loc, s: &Server<Cmd, Value2>,
+) -> Result<i64, Fault> {
+    num::add(last_applied(slf, s), s.pending.len() as i64, site(555, 27))
+}
+
+/// The function `wait_again`. (`raft-server.evml:559`)
+fn wait_again<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, s: &mut Server<Cmd, Value2>,
+) {
+    s.beat = params.timeout > 0 && !s.beat;
+}
+
+/// The function `follow`. (`raft-server.evml:561`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn follow<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, leader: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if matches!(s.role, Role::Follower(_)) {
+        wait_again(params, s);
+    } else {
+        s.has_voted = true;
+        let replaced = std::mem::replace(&mut s.role, Role::Follower(leader));
+        undo.push(Undo::Role(replaced));
+        wait_again(params, s);
+        resubmit(params, slf, s, undo, fx)?;
+    }
+    Ok(())
+}
+
+/// Keeps an entry that the log has already, and with it those that follow.
+/// (`raft-server.evml:566`)
+fn merge<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, tuple: (i64, Entry<Cmd>), log: &mut Log<Cmd>,
+    undo: &mut Vec<Undo<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let (index, entry) = tuple;
+    if !(index <= log.discarded || term_at(index, log) == entry.term) {
+        put(params, index, entry, log, undo)?;
+    }
+    Ok(())
+}
+
+/// If the entries do not fit, the leader goes back to the follower's commit index. A follower syncs
+/// for entries in any case, so it stores its earlier commits with them.
+/// (`raft-server.evml:571`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::unnecessary_to_owned, reason = "as the specification puts it")]
+fn on_append<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, m: Append<Cmd>, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let upto = num::add(m.prev_index, m.entries.len() as i64, site(574, 17))?;
+    if m.prev_index <= s.machine.index || term_at(m.prev_index, &s.log) == m.prev_term {
+        if upto > m.prev_index {
+            let replaced = std::mem::replace(&mut s.stored, Sum::Inr(()));
+            undo.push(Undo::Stored(replaced));
+        }
+        for x in m.entries {
+            merge(params, x, &mut s.log, undo)?;
+        }
+        fx.send(
+            m.leader,
+            Msg::Appended(Appended { term: s.term, peer: slf, success: true, index: upto }),
+        );
+        let step = i64::min(m.leader_commit, upto);
+        commit(params, slf, step, s, undo, fx)?;
+    } else {
+        fx.send(
+            m.leader,
+            Msg::Appended(Appended {
+                term: s.term,
+                peer: slf,
+                success: false,
+                index: s.machine.index,
+            }),
+        );
+    }
+    Ok(())
+}
+
+/// A snapshot replaces the log only if the log does not reach it, or contradicts it, and only once
+/// its data are fetched. (`raft-server.evml:583`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn on_install<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, is_fetched: bool, m: Snapshot<Value2>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let mut pending: Map<i64, Cmd> = Map::new();
+    for (number, cmd) in &s.pending {
+        if *number > m.snapshot.numbers.get(&slf).copied().unwrap_or(0) {
+            pending.insert(*number, cmd.clone());
+        }
+    }
+    if m.snapshot.index <= s.machine.index
+        || term_at(m.snapshot.index, &s.log) == m.snapshot.term {
+        fx.send(
+            m.leader,
+            Msg::Appended(Appended {
+                term: s.term,
+                peer: slf,
+                success: true,
+                index: m.snapshot.index,
+            }),
+        );
+        commit(params, slf, m.snapshot.index, s, undo, fx)?;
+    } else if is_fetched {
+        fx.send(
+            m.leader,
+            Msg::Appended(Appended {
+                term: s.term,
+                peer: slf,
+                success: true,
+                index: m.snapshot.index,
+            }),
+        );
+        s.log = empty_log::<Cmd>(m.snapshot.index, m.snapshot.term);
+        s.machine = m.snapshot;
+        s.pending = pending;
+        s.stored = Sum::Inr(());
+    } else {
+        fx.send(params.fetcher.call_at(slf, site(595, 27))?, Msg::Fetch(m));
+    }
+    Ok(())
+}
+
+/// The winner writes the members again, so that it has an entry of its own term to commit.
+/// (`raft-server.evml:600`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn on_vote<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Role::Candidate(votes) = &s.role {
+        let votes = map::put(voter, (), votes.clone());
+        let voters = voters_of(s);
+        if 2
+            * (voters.iter().filter(|&(voter, _)| votes.contains_key(voter)).count()
+                as i64) > (voters.len() as i64) {
+            let b = last_index(&s.log)?;
+            let mut numbers: Map<Loc, i64> = s.machine.numbers.clone();
+            for index in num::add(
+                s.machine.index, 1, site(213, 29),
+            )?..num::add(b, 1, site(213, 37))? {
+                let entry = entry_at(index, &s.log)?;
+                if let Sum::Inl(proposal) = &entry.content {
+                    numbers.insert(proposal.origin, proposal.number);
+                }
+            }
+            let members = members_of(s).clone();
+            write_roster(
+                params, slf, members,
+                Office { peers: Map::new(), numbers, heir: Sum::Inr(()), unstored: 0 }, s, undo, fx,
+            )?;
+            resubmit(params, slf, s, undo, fx)?;
+        } else {
+            s.role = Role::Candidate(votes);
+        }
+    }
+    Ok(())
+}
+
+/// The function `campaign`. (`raft-server.evml:623`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn campaign<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    let last = last_index(&s.log)?;
+    let term = num::add(s.term, 1, site(620, 14))?;
+    let last_term = term_at(last, &s.log);
+    let xs = voters_of(s).iter().map(|(node, _)| *node).collect::<Vec<Loc>>();
+    s.term = num::add(s.term, 1, site(624, 20))?;
+    s.has_voted = true;
+    let replaced = std::mem::replace(&mut s.role, Role::Candidate(Map::<Loc, ()>::new()));
+    undo.push(Undo::Role(replaced));
+    for peer in xs {
+        if peer != slf {
+            fx.send(
+                peer,
+                Msg::RequestVote(Ballot { term, candidate: slf, last_index: last, last_term }),
+            );
+        }
+    }
+    on_vote(params, slf, slf, s, undo, fx)?;
+    Ok(())
+}
+
+/// A learner stands, too, because others may have its promotion and need its vote. So it must give
+/// up a silent leader, and must lead if its log is too new for that vote. Its own vote does not
+/// count, and it hands over after its first commit. (`raft-server.evml:630`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn may_stand<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &Server<Cmd, Value2>,
+) -> Result<bool, Fault> {
+    let is_member = is_voter(slf, s)
+        || {
+            let members = members_of(s);
+            members.addresses.contains_key(&slf)
+        };
+    Ok(
+        !matches!(s.role, Role::Leader(_)) && is_member
+            && params
+                .may_campaign
+                .call_at(slf, site(632, 40))?
+                .call_at(num::add(s.term, 1, site(632, 57))?, site(632, 40))?,
+    )
+}
+
+/// A server has its own pre-vote while it polls. (`raft-server.evml:635`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn on_pre_vote<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: &mut Server<Cmd, Value2>,
+    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if let Role::Leaderless(votes) = &s.role {
+        let more = map::put(voter, (), votes.clone());
+        if more.contains_key(&slf) {
+            let voters = voters_of(s);
+            if 2
+                * (voters.iter().filter(|&(voter, _)| more.contains_key(voter)).count()
+                    as i64) > (voters.len() as i64) {
+                campaign(params, slf, s, undo, fx)?;
+            } else {
+                s.role = Role::Leaderless(more);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The function `is_up_to_date`. (`raft-server.evml:644`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn is_up_to_date<Cmd: Datum, Value2: Datum>(
+    m: Ballot, s: &Server<Cmd, Value2>,
+) -> Result<bool, Fault> {
+    let last = last_index(&s.log)?;
+    let last_term = term_at(last, &s.log);
+    Ok(m.last_term > last_term || m.last_term == last_term && m.last_index >= last)
+}
+
+/// The function `on_request_vote`. (`raft-server.evml:649`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+fn on_request_vote<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, slf: Loc, m: Ballot, s: &mut Server<Cmd, Value2>,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) -> Result<(), Fault> {
+    if !s.has_voted && is_up_to_date(m, s)? {
+        s.has_voted = true;
+        s.role = Role::Leaderless(Map::<Loc, ()>::new());
+        wait_again(params, s);
+        fx.send(m.candidate, Msg::Vote(Vote { term: s.term, voter: slf }));
+    }
+    Ok(())
+}
+
+/// The refusal of a message from an earlier term, which tells its sender of the later one.
+/// (`raft-server.evml:665`)
+fn refusal<Cmd: Datum, Value2: Datum>(
+    slf: Loc, peer: Loc, s: &Server<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
+) {
+    fx.send(
+        peer,
+        Msg::Appended(Appended { term: s.term, peer: slf, success: false, index: s.machine.index }),
+    );
 }
 
 /// The number of terms in a row, up to 2, that have ended without a commit. Disks or links may be
 /// too slow for the timeout, so each such term triples it. (`raft-server.evml:766`)
 fn setbacks<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> Result<i64, Fault> {
     let b = num::subtract(num::subtract(s.term, s.machine.term, site(766, 34))?, 1, site(766, 33))?;
-    let b2 = if 2 < b { 2 } else { b };
-    Ok(if 0 > b2 { 0 } else { b2 })
+    let b = i64::min(2, b);
+    Ok(i64::max(0, b))
+}
+
+/// A leader keeps the entries that a peer needs next, unless that peer has made no progress since
+/// the last time. So a member that is away keeps nothing in memory. (`raft-server.evml:799`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn discardable<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> i64 {
+    let needed = match &s.role {
+        Role::Follower(_) | Role::Leaderless(_) | Role::Candidate(_) => Vec::<i64>::new(),
+        Role::Leader(office) => {
+            office.peers.iter().map(|(_, known)| known.matched).collect::<Vec<i64>>()
+        }
+    };
+    ({
+        let mut joined: Vec<i64> = Vec::new();
+        for index in needed {
+            if index > s.log.discarded {
+                joined.push(index);
+            }
+        }
+        joined
+    }).into_iter().fold(s.machine.index, |a, b| i64::min(a, b))
+}
+
+/// The function `unanswered`. (`raft-server.evml:819`)
+fn unanswered(number: i64, is_open: bool) -> Read {
+    Read { number, is_open, terms: Map::new(), basis: Sum::Inr(()) }
+}
+
+/// If a majority was in no later term than a leader after the read began, no later leader had
+/// committed anything before. So the server answers once it has applied that leader's commits.
+/// (`raft-server.evml:823`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn conclude<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, s: &Server<Cmd, Value2>, read: &mut Read,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) {
+    if match &read.basis {
+        Sum::Inl(basis) => {
+            2
+                * (basis.voters.iter().filter(|&(voter, _)| match read.terms.get(voter).copied() {
+                        Some(term) => term <= basis.term,
+                        None => false,
+                    })
+                    .count() as i64) > (basis.voters.len() as i64)
+                && basis.index <= s.machine.index
+                && !contradicts(basis.index, basis.term, s)
+        }
+        Sum::Inr(_) => false,
+    } {
+        fx.broadcast(&params.clients, Msg::Readable(read.number, s.machine.value.clone()));
+        *read = unanswered(read.number, false);
+    }
+}
+
+/// A leader knows all commits only when it has committed an entry of its own term.
+/// (`raft-server.evml:833`)
+#[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
+fn witness<Cmd: Datum, Value2: Datum>(slf: Loc, number: i64, s: &Server<Cmd, Value2>) -> Witness {
+    let basis = Basis { term: s.term, index: s.machine.index, voters: voters_of(s).clone() };
+    let knows_commits = matches!(s.role, Role::Leader(_)) && s.machine.term == s.term;
+    Witness {
+        peer: slf,
+        number,
+        term: s.term,
+        basis: if knows_commits { Sum::Inl(basis) } else { Sum::Inr(()) },
+    }
+}
+
+/// The function `on_witness`. (`raft-server.evml:838`)
+#[allow(clippy::type_complexity, reason = "the types are those of the specification")]
+#[allow(clippy::all, reason = "as the specification puts it")]
+fn on_witness<Cmd: Datum, Value2: Datum>(
+    params: &Fixed<Params<Cmd, Value2>>, m: Witness, s: &Server<Cmd, Value2>, read: &mut Read,
+    fx: &mut Effects<Msg<Cmd, Value2>>,
+) {
+    let is_later = match &m.basis {
+        Sum::Inl(new) => match &read.basis {
+            Sum::Inl(old) => new.term > old.term,
+            Sum::Inr(_) => true,
+        }
+        Sum::Inr(_) => false,
+    };
+    if m.number == read.number && read.is_open {
+        if is_later {
+            read.basis = m.basis;
+        }
+        read.terms.insert(m.peer, m.term);
+        conclude(params, s, read, fx);
+    }
 }

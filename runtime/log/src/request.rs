@@ -26,8 +26,9 @@ pub struct ParseRequestIdError(String);
 impl RequestId {
     /// The identifier for a unique key that a client has chosen, such as a UUID.
     ///
-    /// It has no age. So if the members have [forgotten](crate::Settings::requests_max) its request,
-    /// they take a retry for a new one. [`Log::request_id`](crate::Log::request_id) has no such gap.
+    /// It has no age. So if the members have [forgotten](crate::Settings::requests_max) its
+    /// request, they take a retry for a new one. [`Log::request_id`](crate::Log::request_id) has no
+    /// such gap.
     pub fn from_key(key: impl AsRef<[u8]>) -> Self {
         let digest = Sha256::digest(key);
         let key = u128::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes"));

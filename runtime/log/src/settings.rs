@@ -40,7 +40,8 @@ pub struct Settings {
     /// The maximum total length of the commands of open calls: 32 MiB.
     pub call_bytes_max: usize,
     /// How many [requests](crate::Log::propose_once) the members remember: 250,000. Each takes
-    /// about 100 bytes and its reply. All members follow the one that has proposed the last request.
+    /// about 100 bytes and its reply. All members follow the one that has proposed the last
+    /// request.
     pub requests_max: u32,
     /// How many bytes of commands the member keeps in memory for lagging members: 4 MiB.
     pub memory_bytes: usize,

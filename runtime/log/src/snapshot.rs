@@ -14,9 +14,9 @@
 //! in the file. So each chunk can be checked on its own, and a transfer resumes after the last
 //! valid one.
 //!
-//! In format 2, the [ledger](crate::ledger) precedes the state machine's bytes, and the bits of each
-//! key are inverted, so that version 0.1.0 accepts no such chunk in a transfer. A cluster writes
-//! format 1 until it uses request identifiers or versions of commands.
+//! In format 2, the [ledger](crate::ledger) precedes the state machine's bytes, and the bits of
+//! each key are inverted, so that version 0.1.0 accepts no such chunk in a transfer. A cluster
+//! writes format 1 until it uses request identifiers or versions of commands.
 //!
 //! The *trailer* after the last chunk is one more such record. It has the origin and the hash of
 //! the [chain](crate::chain) at the snapshot's position. Backups lack it, and version 0.1.0 ignores

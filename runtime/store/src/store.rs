@@ -86,7 +86,8 @@ impl<F: Files> Untouched<F> {
         }
         let (name, length) = last.map_or((String::new(), 0), |(number, end)| (log(number), end));
         if !unsynced.is_empty() {
-            // After a failed sync, Linux keeps the bytes in its cache, but no later sync writes them.
+            // After a failed sync, Linux keeps the bytes in its cache, but no later sync writes
+            // them.
             folder.overwrite(&name, (length - unsynced.len()) as u64, &unsynced)?;
         }
         let length = length as u64;

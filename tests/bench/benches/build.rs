@@ -48,7 +48,10 @@ fn analyse(path: &str) -> Analysis {
 fn module(path: &str) -> String {
     let analysis = analyse(path);
     let system = evc_driver::lower(&analysis).expect("the specification is sound");
-    evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust").module()
+    evc_codegen::generate(&system, &analysis.sources)
+        .expect("it becomes Rust")
+        .in_place(|usual| evc_driver::in_place(&analysis, usual))
+        .module()
 }
 
 /// What is measured: a file, and how many lines it has and becomes.

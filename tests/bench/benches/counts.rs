@@ -18,14 +18,24 @@ mod bare;
 mod batching;
 #[path = "network/client.rs"]
 mod client;
+#[path = "peers/cluster.rs"]
+mod cluster;
 #[path = "network/frames.rs"]
 mod frames;
+#[path = "peers/our_raft.rs"]
+#[allow(dead_code, reason = "it also batches commands")]
+mod our_raft;
 #[path = "protocols/paxos.rs"]
 mod paxos;
+#[path = "counts/pbft.rs"]
+mod pbft;
 #[path = "network/programs.rs"]
 mod programs;
 #[path = "protocols/queue.rs"]
 mod queue;
+#[rustfmt::skip]
+#[path = "../../../runtime/log/src/raft.rs"]
+mod raft_server;
 #[path = "counts/recorded.rs"]
 mod recorded;
 #[path = "network/running.rs"]

@@ -13,10 +13,13 @@ use std::time::Duration;
 
 use evc_bench::{fastest_in_turn, table};
 
+use crate::cluster::Cluster;
 use crate::our_raft::{Batched, OurRaft};
 
 #[path = "protocols/batching.rs"]
 mod batching;
+#[path = "peers/cluster.rs"]
+mod cluster;
 #[path = "peers/omni.rs"]
 mod omni;
 #[path = "peers/open_raft.rs"]
@@ -51,31 +54,8 @@ const COMMANDS: i64 = 1_024;
 /// How many commands are outstanding.
 const OUTSTANDING: [i64; 2] = [1, 64];
 
-/// Servers that agree on one order of commands.
-trait Cluster {
-    /// Hands over a command.
-    fn propose(&mut self, cmd: i64);
-
-    /// Sends what is kept to be sent together.
-    fn flush(&mut self) {}
-
-    /// Goes on until there is news, and adds the commands that a server has learned.
-    fn learn(&mut self, decided: &mut Vec<i64>);
-}
-
-/// The commands in the order in which they are decided.
-fn run(mut cluster: impl Cluster, outstanding: i64) -> Vec<i64> {
-    let mut decided = Vec::with_capacity(COMMANDS as usize);
-    let mut asked = 0;
-    while (decided.len() as i64) < COMMANDS {
-        while asked < COMMANDS.min(decided.len() as i64 + outstanding) {
-            asked += 1;
-            cluster.propose(asked);
-        }
-        cluster.flush();
-        cluster.learn(&mut decided);
-    }
-    decided
+fn run(cluster: impl Cluster, outstanding: i64) -> Vec<i64> {
+    cluster::decide(cluster, COMMANDS, outstanding)
 }
 
 type Task<'t> = (&'static str, Box<dyn Fn() -> Vec<i64> + 't>);

@@ -16,9 +16,10 @@ use crate::{shrinking, worker};
 /// The engines that a campaign compares with the definition.
 #[derive(Clone, Debug)]
 pub enum Engines {
-    /// The interpreter, on small specifications. Each fifth has near copies.
+    /// The interpreter, on small specifications. Each fifth has near copies, and each twentieth
+    /// threads a record.
     Interpreter,
-    /// The interpreter and generated Rust, on large specifications.
+    /// The interpreter and generated Rust, on large specifications. Each second threads a record.
     Rust(Libraries),
 }
 
@@ -102,6 +103,8 @@ impl Campaign {
     fn batch(&self, seeds: Range<u64>, results: &Mutex<Results>) {
         let draw = |seed: u64, rng: &mut Rng| match self.engines {
             Engines::Interpreter if seed % 5 == 4 => evc_random::near_copies(rng),
+            Engines::Interpreter if seed.is_multiple_of(20) => evc_random::threading(rng),
+            Engines::Rust(_) if seed % 2 == 1 => evc_random::threading(rng),
             Engines::Interpreter => evc_random::specification_of(Size::Small, rng),
             Engines::Rust(_) => evc_random::specification_of(Size::Large, rng),
         };

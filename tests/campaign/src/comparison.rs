@@ -2,7 +2,7 @@
 //!
 //! The interpreter sends and offers what the definition does, or both fault; the faults may differ.
 //! Generated Rust, and the interpreter with the cache of a search, also have the faults, the states
-//! and the stored bytes of the interpreter.
+//! and the stored bytes of the interpreter. Only updates in place may change the order of faults.
 
 use std::fmt::Debug;
 
@@ -15,7 +15,7 @@ use evc_reference::{Reference, ReferenceProcess};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Loc, Schema, Value};
+use evc_runtime::{Fault, FaultKind, Loc, Schema, Value};
 
 use crate::engine::{Erased, Installer, Sends, erased};
 use crate::verdict::{Failure, Tally, Verdict};
@@ -55,6 +55,8 @@ struct Processes {
     interpreted: Box<dyn Erased>,
     /// The processes that do exactly what the interpreter does, each with the name of its engine.
     others: Vec<(&'static str, Box<dyn Erased>)>,
+    /// Whether generated Rust updates a record in place.
+    is_in_place: bool,
 }
 
 /// Analyses a text.
@@ -171,9 +173,13 @@ impl Subject {
         let (Ok(Some(defined)), Ok(Some(interpreted))) = (defined, interpreted) else {
             return Ok(None);
         };
+        if let Some(Ok(Some(generated))) = &generated {
+            same(RUST, "descriptions", &generated.storage(), &interpreted.storage())?;
+        }
         let others = [(RUST, generated), ("the cache", Some(memoized))].into_iter();
         let others = others.filter_map(|(engine, process)| Some((engine, process?.ok()??)));
-        Ok(Some(Processes { defined, interpreted, others: others.collect() }))
+        let is_in_place = !evc_ir::in_place::variables(&self.system).is_empty();
+        Ok(Some(Processes { defined, interpreted, others: others.collect(), is_in_place }))
     }
 
     /// An offered action, a message that occurred before, or a new one.
@@ -206,7 +212,14 @@ impl Processes {
             return Err(differ("the interpreter", what, &found, &expected));
         }
         for (engine, process) in &mut self.others {
-            same(engine, what, &act(process.as_mut()), &found)?;
+            let own = act(process.as_mut());
+            // Rust sends an instruction where it is written, and so checks its delay there.
+            let may_be_earlier = |fault: &Fault| {
+                self.is_in_place || matches!(fault.kind, FaultKind::NegativeDelay(_))
+            };
+            if !(*engine == RUST && found.is_err() && own.as_ref().is_err_and(may_be_earlier)) {
+                same(engine, what, &own, &found)?;
+            }
         }
         Ok(found.ok().map(|sends| sends.into_iter().map(|send| send.msg).collect()))
     }

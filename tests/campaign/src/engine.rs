@@ -2,6 +2,7 @@
 //!
 //! Only this file is compiled again for each generated module.
 
+use evc_runtime::saved::Storage;
 use evc_runtime::value::Msg;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema, Send, Value};
@@ -26,6 +27,8 @@ pub trait Erased {
     fn halted(&self) -> bool;
     /// As [`Process::state`].
     fn state(&self) -> Vec<(String, Value)>;
+    /// As [`Process::storage`].
+    fn storage(&self) -> Storage;
     /// As [`Process::save`]; `None` if its states cannot be stored.
     fn save(&self) -> Option<Vec<u8>>;
     /// As [`Process::restore`].
@@ -86,6 +89,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Erased for Typed<P, S> {
 
     fn state(&self) -> Vec<(String, Value)> {
         self.process.state()
+    }
+
+    fn storage(&self) -> Storage {
+        self.process.storage()
     }
 
     fn save(&self) -> Option<Vec<u8>> {

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use evc_fixtures::injection::instrumented;
+
 use crate::comparison::{Subject, refused};
 use crate::verdict::{Failure, Verdict, caught};
 use crate::worker::{self, stem};
@@ -24,6 +26,8 @@ const OPTIONS: [&str; 7] = [
 pub struct Libraries {
     /// The `rlib` of this crate.
     pub campaign: PathBuf,
+    /// The `rlib` of `evc-fixtures`.
+    pub fixtures: PathBuf,
     /// The `rlib` of `evc-runtime`.
     pub runtime: PathBuf,
 }
@@ -48,7 +52,9 @@ fn generate(file: &Path) -> Result<(), Failure> {
     let Subject { analysis, system } = Subject::new(&text)?;
     let rust = evc_codegen::generate(&system, &analysis.sources);
     let rust = rust.map_err(|found| refused(&analysis, &found))?;
-    std::fs::write(file.with_extension("rs"), rust.module()).expect("the folder is writable");
+    let module =
+        instrumented(&rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module());
+    std::fs::write(file.with_extension("rs"), module).expect("the folder is writable");
     Ok(())
 }
 
@@ -122,6 +128,7 @@ fn compile(libraries: &Libraries, folder: &Path, files: &[PathBuf]) -> Compiled 
         .arg(format!("-Ldependency={}", dependencies.display()))
         .arg(format!("--extern=evc_campaign={}", libraries.campaign.display()))
         .arg(format!("--extern=evc_runtime={}", libraries.runtime.display()))
+        .arg(format!("--extern=evc_fixtures={}", libraries.fixtures.display()))
         .arg("worker.rs")
         .output()
         .expect("rustc can be started");
@@ -137,7 +144,8 @@ fn main(names: &[&str]) -> String {
             "        ({name:?}, |given, loc| {{
             let values = given(<{name}::Params>::NAMES);
             let params = evc_runtime::Fixed::new(<{name}::Params>::from_values(&values)?);
-            Ok(evc_campaign::erased({name}::at(&params, loc), <{name}::Messages>::of(&params)?))
+            let process = evc_fixtures::injection::Injected::of({name}::at(&params, loc));
+            Ok(evc_campaign::erased(process, <{name}::Messages>::of(&params)?))
         }}),\n"
         )
     });

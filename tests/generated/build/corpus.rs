@@ -44,5 +44,8 @@ fn variants(case: &Case) -> [(&'static str, String); 2] {
     let [usual, plain] = [&usual, &plain].map(|system| {
         evc_codegen::generate(system, &analysis.sources).map_err(refused).expect("it becomes Rust")
     });
-    [("default", usual.module()), ("no_passes", plain.unsimplified().module())]
+    [
+        ("default", usual.in_place(|usual| evc_driver::in_place(&analysis, usual)).module()),
+        ("no_passes", plain.unsimplified().module()),
+    ]
 }

@@ -91,8 +91,9 @@ fn seeds(asked: &str) -> Range<u64> {
 }
 
 fn random(seeds: Range<u64>) -> Vec<Program> {
-    let program = |seed| {
-        let text = evc_random::specification(&mut Rng::new(seed));
+    let program = |seed: u64| {
+        let draw = if seed % 6 == 5 { evc_random::threading } else { evc_random::specification };
+        let text = draw(&mut Rng::new(seed));
         Program { key: format!("seed {seed}"), texts: vec![("random.evml".to_owned(), text)] }
     };
     seeds.map(program).collect()
@@ -144,7 +145,8 @@ fn can_run(texts: &[(String, String)]) -> bool {
 fn compile(texts: &[(String, String)]) -> Result<String, Vec<Diagnostic>> {
     let analysis = analyse(texts);
     let system = evc_driver::lower(&analysis)?;
-    evc_codegen::generate(&system, &analysis.sources).map(|rust| rust.module())
+    evc_codegen::generate(&system, &analysis.sources)
+        .map(|rust| rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module())
 }
 
 /// The module of the variant `no-passes`, for a specification that becomes Rust.

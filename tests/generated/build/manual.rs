@@ -93,5 +93,8 @@ fn modules(texts: &[(&str, &str)], name: &str) -> Option<[String; 2]> {
         let rust = evc_codegen::generate(system, &analysis.sources);
         rust.unwrap_or_else(|found| panic!("{name} of the manual becomes no Rust: {found:#?}"))
     });
-    Some([usual.module(), plain.unsimplified().module()])
+    Some([
+        usual.in_place(|usual| evc_driver::in_place(&analysis, usual)).module(),
+        plain.unsimplified().module(),
+    ])
 }

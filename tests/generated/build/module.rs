@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use evc_fixtures::injection::instrumented;
+
 /// A specification as Rust.
 pub struct Module {
     /// What the suite calls it.
@@ -10,8 +12,8 @@ pub struct Module {
     pub rust: String,
 }
 
-/// The modules, and a function `run` that runs the one of a name. The suite must have a
-/// `Runner` and its result `Ran` in scope.
+/// The modules, and a function `run` that runs the one of a name with injected faults. The suite
+/// must have a `Runner` and its result `Ran` in scope.
 pub fn print(modules: &[Module]) -> String {
     let mut text = String::new();
     let mut arms = String::new();
@@ -21,6 +23,7 @@ pub fn print(modules: &[Module]) -> String {
         let words = words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<_>>();
         // The number tells `ping-pong` from `ping_pong`.
         let name = format!("m{number}_{}", words.join("_"));
+        let rust = instrumented(rust);
         writeln!(text, "pub mod {name} {{\n{rust}}}\n").expect("a string takes all text");
         writeln!(
             arms,
@@ -28,13 +31,15 @@ pub fn print(modules: &[Module]) -> String {
             let values = given(<{name}::Params>::NAMES);
             let params = evc_runtime::Fixed::new(<{name}::Params>::from_values(&values)?);
             let schema = <{name}::Messages>::of(&params)?;
-            Ok(runner.run(schema, &|loc| {name}::at(&params, loc)))
+            Ok(runner.run(schema, &|loc| Injected::of({name}::at(&params, loc))))
         }}"
         )
         .expect("a string takes all text");
     }
     format!(
         "{text}
+use evc_fixtures::injection::Injected;
+
 /// The run of the specification of that name; `given` tells the values of its parameters.
 ///
 /// # Errors

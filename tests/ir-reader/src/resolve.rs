@@ -89,6 +89,7 @@ pub(super) fn resolve(file: &File, place: Span) -> Result<System, Vec<Problem>> 
     }
     let mut system = System {
         carries: Vec::new(),
+        procedures: Vec::new(),
         firsts: Vec::new(),
         records: BTreeMap::new(),
         version: 0,

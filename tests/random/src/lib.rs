@@ -29,5 +29,6 @@ pub use protocols::leases::add_leases;
 pub use protocols::{Protocol, protocol, reducible};
 pub use specifications::{
     Size, Spelling, near_copies, specification, specification_in, specification_of, substitutions,
+    threading,
 };
 pub use values::{message, parameters, size};

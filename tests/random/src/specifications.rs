@@ -2,8 +2,8 @@
 //!
 //! Each method of [`Writer`] writes a well-typed text of a given type, as an atom. Start with
 //! `declarations`, which uses `classes`, which uses `exprs`. The other modules are the forms of
-//! expressions, except for `near_copies` and `substitutions`, which write other kinds of
-//! specifications.
+//! expressions, except for `near_copies`, `substitutions` and `threading`, which write other kinds
+//! of specifications.
 //!
 //! - **Swarm testing.** Each specification has its own [`Mixture`] of types, forms and functions.
 //!   With few types, values meet often. Some mixtures have no operation that may fault, because
@@ -30,6 +30,7 @@ mod scope;
 mod spellings;
 mod substitutions;
 mod tail_calls;
+mod threading;
 
 use evc_runtime::rng::Rng;
 
@@ -80,6 +81,12 @@ pub fn near_copies(rng: &mut Rng) -> String {
 /// text in two contexts.
 pub fn substitutions(rng: &mut Rng) -> String {
     Writer::new(Size::Small, rng).substitutions()
+}
+
+/// The text of a specification whose functions pass on one record, and read its earlier versions.
+/// It has only types that generated Rust has.
+pub fn threading(rng: &mut Rng) -> String {
+    Writer::new(Size::Large, rng).threading()
 }
 
 /// The nesting of loops at which no further loop begins.

@@ -45,6 +45,8 @@ pub enum Declared {
     Role,
     /// A recursive data type.
     Tree,
+    /// A data type with a record and a set as arguments. Only threading specifications declare it.
+    Post,
     /// An abstract type.
     Stamp,
     /// A type parameter.
@@ -68,7 +70,14 @@ pub struct Variable {
 /// A substitution of types for variables.
 pub type Substitution = BTreeMap<Variable, Ty>;
 
+/// A record type with a collection.
+pub fn ballot() -> Ty {
+    let fields = [("epoch", Ty::Int), ("log", Ty::Int.list()), ("next-one", Ty::Int.option())];
+    Ty::record("Ballot", fields)
+}
+
 impl Declared {
+    /// The types of the prelude.
     pub const ALL: [Self; 5] = [Self::Shape, Self::Role, Self::Tree, Self::Stamp, Self::Item];
 
     pub fn name(self) -> &'static str {
@@ -76,6 +85,7 @@ impl Declared {
             Self::Shape => "Shape",
             Self::Role => "Role",
             Self::Tree => "Tree",
+            Self::Post => "Post",
             Self::Stamp => "Stamp",
             Self::Item => "Item",
         }
@@ -90,6 +100,7 @@ impl Declared {
             }
             Self::Role => ["Leader", "Follower", "Learner"].map(|name| (name, Ty::Unit)).into(),
             Self::Tree => vec![("Leaf", Ty::Int), ("Fork", tree.clone().and(tree))],
+            Self::Post => vec![("Vacant", Ty::Unit), ("Held", ballot()), ("Sought", Ty::Int.set())],
             Self::Stamp | Self::Item => Vec::new(),
         }
     }
@@ -175,7 +186,7 @@ impl Ty {
         use Ty::{Bag, Class, Function, Instruction, List, Map, Msg};
         !self.has(&mut |part| {
             matches!(part, List(_) | Bag(_) | Map(..) | Function(..) | Class(_) | Msg | Instruction)
-                || matches!(part, Self::Declared(Declared::Shape | Declared::Tree))
+                || matches!(part, Self::Declared(Declared::Shape | Declared::Tree | Declared::Post))
         })
     }
 

@@ -89,8 +89,8 @@ impl Disk {
         }
     }
 
-    /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns a
-    /// word for the damage.
+    /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns
+    /// a word for the damage.
     pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {
         let inode = self.names.get(path).cloned().flatten().expect("the file exists");
         let mut content = lock(&inode);

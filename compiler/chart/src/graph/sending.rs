@@ -198,6 +198,7 @@ impl<'a> Analysis<'a> {
             StmtKind::Yield(_) => drop(self.effects.insert(Effect::Yield)),
             StmtKind::Stop => drop(self.effects.insert(Effect::Stop)),
             StmtKind::Perform(_) | StmtKind::Step { .. } => {}
+            StmtKind::InPlace(change) => change.unexpected(),
         }
         // Messages that are stored or handed to another machine may be sent from this location.
         if matches!(

@@ -61,6 +61,7 @@ impl Summary {
             | StmtKind::Case(..)
             | StmtKind::For(..)
             | StmtKind::Yield(_) => {}
+            StmtKind::InPlace(change) => change.unexpected(),
         });
         Self { may_change, sends: (!is_opaque).then_some(sends) }
     }

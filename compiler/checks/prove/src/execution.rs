@@ -195,6 +195,7 @@ impl<'a> Execution<'_, '_, 'a> {
                     is_once,
                 });
             }
+            StmtKind::InPlace(change) => change.unexpected(),
         }
     }
 

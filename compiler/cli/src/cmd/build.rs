@@ -129,7 +129,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         }
         Emit::Ir => deliver(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
         Emit::Rust => {
-            let rust = of_variant(rust(&system, &analysis.sources)?);
+            let rust = of_variant(rust(&system, &analysis)?);
             let rust = match &arguments.out {
                 Some(out) => package::fit(rust, &system, out)?,
                 None => rust,
@@ -146,9 +146,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             release(&program, confirmation.as_ref())
         }
         Emit::Crate => {
-            let rust = of_variant(rust(&system, &analysis.sources)?);
-            let before =
-                old.as_ref().map(|old| generated::rust(&old.system, &old.analysis.sources));
+            let rust = of_variant(rust(&system, &analysis)?);
+            let before = old.as_ref().map(|old| generated::rust(&old.system, &old.analysis));
             let before = before.transpose()?.map(of_variant);
             let old = old.as_ref().map(|old| &old.system).zip(before.as_ref());
             let modules = Modules { system: &system, rust: &rust, old, variant };

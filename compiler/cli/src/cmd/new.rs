@@ -54,7 +54,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let analysis = evc_driver::analyse(&memory, &specification).map_err(environment)?;
     // The specification is right, so that only its name can be wrong.
     let system = evc_driver::lower(&analysis).map_err(|_| taken("evml"))?;
-    let rust = rust(&system, &analysis.sources)?;
+    let rust = rust(&system, &analysis)?;
     let head = format!(
         "//! Runs the nodes of `{specification}` on a network: see `cargo run -- --help`.\n"
     );

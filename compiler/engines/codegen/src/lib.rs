@@ -6,9 +6,11 @@
 //! the process for a location. [`generate`], the only entry point, refuses what Rust cannot express
 //! yet.
 //!
-//! Methods change the state in place. An old value is kept only if it is read after the change, or
-//! if a later fault could undo the change. Spawned machines live in an `evc_runtime::Group`, which
-//! finds them by key, and rolls them back where a later fault is possible.
+//! Methods change the state in place. For the records in the state of a node, [`evc_ir::in_place`]
+//! has decided how, and `procedures` and `undo` print that. In all other variables, an old value is
+//! kept only if it is read after the change, or if a later fault could undo the change. Spawned
+//! machines live in an `evc_runtime::Group`, which finds them by key, and rolls them back where a
+//! later fault is possible.
 
 mod rust;
 

@@ -2,7 +2,6 @@
 
 mod actions;
 mod alike;
-mod borrowed;
 mod changes;
 mod choices;
 mod data;
@@ -10,11 +9,13 @@ mod exprs;
 mod facts;
 mod functions;
 mod generic;
+mod idioms;
 mod imports;
 mod library;
 mod lists;
 mod literals;
 mod locals;
+mod lvalue;
 mod machine;
 mod machine_context;
 mod messages;
@@ -24,9 +25,11 @@ mod options;
 mod order;
 mod params;
 mod print;
+mod procedures;
 mod records;
 mod refusal;
 mod rollback;
+mod saves;
 mod scope;
 mod shapes;
 mod shared;
@@ -35,6 +38,7 @@ mod spawned;
 mod step;
 mod storage;
 mod types;
+mod undo;
 mod updates;
 
 use std::collections::BTreeSet;
@@ -47,6 +51,7 @@ use quote::{ToTokens, quote};
 
 use facts::Facts;
 use names::Names;
+use saves::Saves;
 
 /// The data that every section needs.
 struct Context<'a> {
@@ -54,6 +59,7 @@ struct Context<'a> {
     sources: &'a SourceMap,
     facts: Facts,
     names: Names,
+    saves: Saves,
     /// How states are stored; `None` for a runtime that has no data folders.
     storage: Option<Storage>,
     /// Whether the runtime lets other versions take over states.
@@ -67,7 +73,14 @@ struct Context<'a> {
 }
 
 /// A system that [`generate`] has accepted, ready to be printed as Rust.
-pub struct Rust<'a>(Context<'a>);
+pub struct Rust<'a> {
+    /// The system that decides the public types.
+    usual: Context<'a>,
+    in_place: Option<Box<Transform<'a>>>,
+}
+
+/// A function from the usual system to the one that updates in place.
+type Transform<'a> = dyn Fn(&System) -> System + 'a;
 
 /// Checks that a system can be expressed in Rust. `sources` are the texts to which its source
 /// locations refer.
@@ -80,74 +93,110 @@ pub fn generate<'a>(
     sources: &'a SourceMap,
 ) -> Result<Rust<'a>, Vec<Diagnostic>> {
     let refusals = refusal::refusals(system);
-    if refusals.is_empty() { Ok(Rust(Context::new(system, sources))) } else { Err(refusals) }
+    if refusals.is_empty() {
+        Ok(Rust { usual: Context::new(system, sources, None), in_place: None })
+    } else {
+        Err(refusals)
+    }
 }
 
-impl Rust<'_> {
+impl<'a> Rust<'a> {
+    /// Makes the code keep the functions of the text, and [update in place](evc_ir::in_place).
+    /// `transform` needs the text, which this crate does not know. It runs when code is printed.
+    #[must_use]
+    pub fn in_place(self, transform: impl Fn(&System) -> System + 'a) -> Self {
+        Self { in_place: Some(Box::new(transform)), ..self }
+    }
+
+    fn with_context<T>(&self, write: impl FnOnce(&Context<'_>) -> T) -> T {
+        let usual = &self.usual;
+        let system = match &self.in_place {
+            Some(transform) if usual.is_simplified => transform(usual.system),
+            _ => return write(usual),
+        };
+        let system = &system;
+        // A kept function may have code that is dead wherever the function is inlined.
+        if !refusal::refusals(system).is_empty() {
+            return write(usual);
+        }
+        let Context { facts, names, saves, storage, .. } =
+            Context::new(system, usual.sources, Some(&usual.facts));
+        let storage = usual.storage.as_ref().and(storage);
+        // A variable that is only ever assigned to itself must not become a constant.
+        if storage.iter().zip(&usual.storage).any(|(new, old)| new.description != old.description) {
+            return write(usual);
+        }
+        write(&Context { system, facts, names, saves, storage, ..*usual })
+    }
+
     /// Leaves out the methods that store states, which the oldest runtime does not know.
     #[must_use]
     pub fn without_storage(self) -> Self {
-        Self(Context { storage: None, ..self.0 })
+        Self { usual: Context { storage: None, ..self.usual }, ..self }
     }
 
     /// Leaves out the description of states, which older runtimes do not know. The specification
     /// must have no `carry`.
     #[must_use]
     pub fn without_upgrades(self) -> Self {
-        Self(Context { has_upgrades: false, ..self.0 })
+        Self { usual: Context { has_upgrades: false, ..self.usual }, ..self }
     }
 
     /// Leaves out what clients may send, which the schemas of older runtimes cannot say.
     #[must_use]
     pub fn without_inputs(self) -> Self {
-        Self(Context { has_inputs: false, ..self.0 })
+        Self { usual: Context { has_inputs: false, ..self.usual }, ..self }
     }
 
     /// Leaves out the codecs of type parameters, which the schemas of older runtimes do not have.
     #[must_use]
     pub fn without_codecs(self) -> Self {
-        Self(Context { has_codecs: false, ..self.0 })
+        Self { usual: Context { has_codecs: false, ..self.usual }, ..self }
     }
 
     /// Makes the text of the module allow the lints about needless code, for a system that was
     /// lowered without the optional passes.
     #[must_use]
     pub fn unsimplified(self) -> Self {
-        Self(Context { is_simplified: false, ..self.0 })
+        Self { usual: Context { is_simplified: false, ..self.usual }, ..self }
     }
 
     /// The formatted text of the module.
     pub fn module(&self) -> String {
-        let tables = [("params", self.0.params_table()), ("schema", self.0.schema_table())];
-        print::module(&self.0.preamble(), &self.0.module(), &tables)
+        self.with_context(|context| {
+            let tables = [("params", context.params_table()), ("schema", context.schema_table())];
+            print::module(&context.preamble(), &context.module(), &tables)
+        })
     }
 
     /// The items of the module as tokens, for macros.
     pub fn tokens(&self) -> TokenStream {
-        self.0.module().into_token_stream()
+        self.with_context(|context| context.module().into_token_stream())
     }
 
     /// The declaration of the specification's program, for code in which the specification is the
     /// module `spec`.
     pub fn declaration(&self) -> String {
         node::declaration(
-            self.0.system,
-            self.0.has_computed_headers(),
-            self.0.type_params().next().is_some(),
+            self.usual.system,
+            self.usual.has_computed_headers(),
+            self.usual.type_params().next().is_some(),
         )
     }
 }
 
 impl<'a> Context<'a> {
-    fn new(system: &'a System, sources: &'a SourceMap) -> Self {
+    /// The context of a system. Its module has all types of the system with the facts `usual`.
+    fn new(system: &'a System, sources: &'a SourceMap, usual: Option<&Facts>) -> Self {
         let storage = Storage::of(system, sources);
-        let facts = Facts::new(system, sources, &storage.carries);
-        let names = Names::new(system, facts.records());
+        let facts = Facts::new(system, sources, &storage.carries, usual);
+        let names = Names::new(system, &facts, usual.unwrap_or(&facts));
         Self {
             system,
             sources,
             facts,
             names,
+            saves: Saves::of(system),
             storage: Some(storage),
             has_upgrades: true,
             has_inputs: true,
@@ -195,6 +244,7 @@ impl<'a> Context<'a> {
         let sections = [
             quote!(#(#state_types)*),
             quote!(#(#declarations)*),
+            root.undo_log(),
             root.accessors(),
             root.actions(),
             root.process(),
@@ -217,6 +267,7 @@ impl<'a> Context<'a> {
         let mut module = print::items(quote! { #(#given)* #aliases #(#messages)* #code });
         records::unwrap(&mut module);
         shared::factor(&mut module);
+        idioms::apply(&mut module);
         generic::generalise(&mut module, &types);
         let file = self.system.file.as_str();
         let site = imports::calls(&module.to_token_stream(), "site").then(|| {

@@ -49,6 +49,7 @@ fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
             StmtKind::Let(..) | StmtKind::Case(..) | StmtKind::For(..) | StmtKind::Step { .. } => {
                 visit::blocks(stmt).into_iter().for_each(|inner| block(inner, known, reach));
             }
+            StmtKind::InPlace(change) => change.unexpected(),
         }
     }
 }

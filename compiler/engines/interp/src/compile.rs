@@ -165,6 +165,7 @@ impl<'a> Compiler<'a> {
                 frame.stops = true;
                 Ok(())
             }),
+            StmtKind::InPlace(change) => change.unexpected(),
         }
     }
 

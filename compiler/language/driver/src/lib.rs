@@ -26,7 +26,9 @@ mod tests;
 pub use compile::{
     analyse, analyse_text, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
 };
-pub use evc_spec::{Analysis, FewerPasses, Silent, constructors, lower, lower_observed, runnable};
+pub use evc_spec::{
+    Analysis, FewerPasses, Silent, constructors, in_place, lower, lower_observed, runnable,
+};
 pub use files::Files;
 pub use include::format;
 pub use library::{library_files, library_names};

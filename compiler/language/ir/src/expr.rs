@@ -421,6 +421,24 @@ impl Expr {
         Self::new(ExprKind::Unary(Unary::Field(at as u32), self.into()), ty, span)
     }
 
+    /// The expression without its outer conversions between list and bag, which keep the order.
+    pub fn bare(&self) -> &Self {
+        match &self.kind {
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => inner.bare(),
+            _ => self,
+        }
+    }
+
+    /// The expressions that may give it its value, after definitions and in all branches.
+    pub fn results(&self) -> Vec<&Self> {
+        match &self.kind {
+            ExprKind::Let(_, _, body) => body.results(),
+            ExprKind::If(_, yes, no) => [yes.results(), no.results()].concat(),
+            ExprKind::Case(_, arms) => arms.iter().flat_map(|(_, arm)| arm.results()).collect(),
+            _ => vec![self],
+        }
+    }
+
     /// Whether it is a condition that can hold only at the first event of a machine.
     pub fn needs_first(&self) -> bool {
         match &self.kind {

@@ -22,6 +22,8 @@ ids! {
     MessageId;
     /// Identifies a function of a system.
     FunctionId;
+    /// Identifies a procedure of a system.
+    ProcedureId;
     /// Identifies a machine of a system.
     MachineId;
     /// Identifies a state variable of a machine.

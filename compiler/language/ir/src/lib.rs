@@ -15,20 +15,26 @@
 //! every well-formed system satisfies. [`text`] prints systems. [`frames`] computes which actions
 //! may change or send what, and [`slices`] computes what each of these effects depends on.
 //! [`simplify`] contains the passes that make a system smaller and faster. [`storage`] describes
-//! stored states. [`moves`] finds values that an engine need not copy, and [`recursion`] finds
-//! recursive functions.
+//! stored states. [`moves`] and [`borrows`] find values that an engine need not copy, and
+//! [`recursion`] finds recursive functions. [`in_place`] turns a system into one that changes the
+//! [`place`]s of its state directly.
 
+pub mod borrows;
 pub mod expr;
 pub mod frames;
+mod hazards;
 mod ids;
+pub mod in_place;
 pub mod locals;
 pub mod moves;
+pub mod place;
 pub mod ranges;
 pub mod recursion;
 pub mod reveal;
 pub mod simplify;
 pub mod slices;
 pub mod storage;
+pub mod summaries;
 pub mod system;
 pub mod text;
 pub mod ty;
@@ -39,8 +45,8 @@ pub use expr::{
     Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Unary,
 };
 pub use system::{
-    Action, Carry, Direction, Function, FunctionId, Group, GroupId, Header, Local, LocalId,
-    Machine, MachineId, Message, MessageId, Param, ParamId, PartName, StateVar, Stmt, StmtKind,
-    System, Trigger, TypeDef, TypeKind, VarId,
+    Action, Carry, Direction, Edit, Function, FunctionId, Group, GroupId, Header, InPlace, Local,
+    LocalId, Machine, MachineId, Message, MessageId, Param, ParamId, PartName, Payload, Procedure,
+    ProcedureId, Save, StateVar, Stmt, StmtKind, System, Target, Trigger, TypeDef, TypeKind, VarId,
 };
 pub use ty::Ty;

@@ -150,6 +150,11 @@ impl Moves {
         self.rests.contains(&id)
     }
 
+    /// Whether a function value captures a local.
+    pub fn is_held(&self, id: LocalId) -> bool {
+        self.held.contains(&id)
+    }
+
     fn hold(&mut self, expr: &Expr) {
         match &expr.kind {
             ExprKind::Lambda(pat, body) => {

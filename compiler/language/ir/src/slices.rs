@@ -54,6 +54,7 @@ pub fn slices(action: &Action) -> Option<Vec<Slice>> {
             StmtKind::Stop => effects.extend([(Effect::Stop, 0)]),
             StmtKind::Yield(_) | StmtKind::Spawn { .. } | StmtKind::Step { .. } => is_alone = false,
             StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {}
+            StmtKind::InPlace(change) => change.unexpected(),
         });
     }
     visit::each_expr(&action.body, &mut |part| {

@@ -1,12 +1,15 @@
 //! Systems, machines and actions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
 use smol_str::SmolStr;
 
 use crate::expr::{Expr, Pat, Shape};
-pub use crate::ids::{FunctionId, GroupId, LocalId, MachineId, MessageId, ParamId, VarId};
+pub use crate::ids::{
+    FunctionId, GroupId, LocalId, MachineId, MessageId, ParamId, ProcedureId, VarId,
+};
+use crate::place::Place;
 use crate::ty::Ty;
 
 macro_rules! tables {
@@ -25,6 +28,7 @@ tables! {
     System.params[ParamId]: Param;
     System.messages[MessageId]: Message;
     System.functions[FunctionId]: Function;
+    System.procedures[ProcedureId]: Procedure;
     System.machines[MachineId]: Machine;
     Machine.vars[VarId]: StateVar;
     Machine.groups[GroupId]: Group;
@@ -48,6 +52,8 @@ pub struct System {
     pub messages: Vec<Message>,
     /// The functions.
     pub functions: Vec<Function>,
+    /// The procedures. Only a system that [updates in place](crate::in_place) has some.
+    pub procedures: Vec<Procedure>,
     /// The machines.
     pub machines: Vec<Machine>,
     /// The machine that is installed at locations.
@@ -58,6 +64,34 @@ pub struct System {
     pub firsts: Vec<(SmolStr, Span)>,
     /// A digest of the texts that determine what it does; 0 if it has no texts.
     pub version: u128,
+}
+
+impl System {
+    /// The constructors of a data type; none for other types.
+    pub fn constructors(&self, name: &str) -> &[(SmolStr, Ty)] {
+        match self.types.iter().find(|def| def.name == name).map(|def| &def.kind) {
+            Some(TypeKind::Data(constructors)) => constructors,
+            _ => &[],
+        }
+    }
+
+    /// Whether a condition holds for a type or for any type in it, including declared ones.
+    pub fn any_type(&self, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
+        let mut seen = BTreeSet::new();
+        let mut left = vec![ty];
+        while let Some(ty) = left.pop() {
+            if holds(ty) {
+                return true;
+            }
+            left.extend(ty.parts());
+            if let Ty::Named(name) = ty
+                && seen.insert(name)
+            {
+                left.extend(self.constructors(name).iter().map(|(_, ty)| ty));
+            }
+        }
+        false
+    }
 }
 
 /// The name by which other versions of a specification know a variable or a group. It is derived
@@ -201,6 +235,31 @@ pub struct Function {
     pub doc: Option<String>,
     /// Where it is declared.
     pub span: Span,
+}
+
+/// A function as statements. Where the function returns the next version of a record, the procedure
+/// changes that record in place. Where it returns instructions, the procedure sends them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Procedure {
+    /// The function, whose name and parameters it has.
+    pub function: FunctionId,
+    /// The record that it changes, if any.
+    pub target: Option<Target>,
+    /// Its local variables.
+    pub locals: Vec<Local>,
+    /// Its statements, which have neither state nor location.
+    pub body: Vec<Stmt>,
+}
+
+/// The parameter that a procedure borrows mutably.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Target {
+    /// The parameter.
+    pub param: LocalId,
+    /// The part of the installed machine's state that all callers pass for it.
+    pub home: Place,
+    /// The parts of the parameter that the procedure may write.
+    pub writes: BTreeSet<Place>,
 }
 
 /// A message automaton.
@@ -405,4 +464,129 @@ pub enum StmtKind {
     },
     /// Halts the machine after this event.
     Stop,
+    /// A statement that only a system that [updates in place](crate::in_place) has.
+    InPlace(InPlace),
+}
+
+/// The statements that change a record in place. Its variable is never [set](StmtKind::Set), and
+/// *after* reads its current value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InPlace {
+    /// Evaluates the operands, and then changes a place.
+    Write {
+        /// The [`Place`], in a state variable or in the target of a procedure.
+        place: Expr,
+        /// The part of its constructor's argument that changes instead, if any.
+        payload: Option<Payload>,
+        /// The change.
+        edit: Edit,
+        /// Its operands.
+        operands: Vec<Expr>,
+        /// How a later fault finds the old value.
+        save: Save,
+    },
+    /// Runs a procedure. The argument for its target is a place.
+    Run(ProcedureId, Vec<Expr>),
+}
+
+/// A part of the argument of the constructor that a place is known to have.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Payload {
+    /// The constructor.
+    pub constructor: SmolStr,
+    /// The type of its argument.
+    pub ty: Ty,
+    /// The field of the argument, unless the part is all of it.
+    pub field: Option<u32>,
+}
+
+impl Payload {
+    /// The type of the part.
+    pub fn part_ty(&self) -> &Ty {
+        self.field.and_then(|at| self.ty.components()?.get(at as usize)).unwrap_or(&self.ty)
+    }
+}
+
+/// A change of a place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Edit {
+    /// Replaces its value by the operand.
+    Assign,
+    /// Gives a key of a map a value.
+    Insert,
+    /// Removes a key of a map.
+    Remove,
+    /// Puts an element before a list.
+    Prepend,
+    /// Puts the elements of a list behind a list.
+    Append,
+}
+
+/// The way in which a write is undone after a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Save {
+    /// No fault can follow it.
+    Needless,
+    /// The place has a [plain](Ty::is_plain) type, and is copied when the event begins.
+    OnEntry,
+    /// It adds what it overwrites to an undo log.
+    Logged,
+}
+
+impl InPlace {
+    /// Its expressions, in order of evaluation.
+    pub fn exprs(&self) -> Vec<&Expr> {
+        match self {
+            Self::Write { place, operands, .. } => operands.iter().chain([place]).collect(),
+            Self::Run(_, args) => args.iter().collect(),
+        }
+    }
+
+    /// Its expressions, mutable.
+    pub fn exprs_mut(&mut self) -> Vec<&mut Expr> {
+        match self {
+            Self::Write { place, operands, .. } => operands.iter_mut().chain([place]).collect(),
+            Self::Run(_, args) => args.iter_mut().collect(),
+        }
+    }
+
+    /// The place that it borrows mutably, if any.
+    pub fn place(&self, procedures: &[Procedure]) -> Option<Place> {
+        let place = match self {
+            Self::Write { place, .. } => place,
+            Self::Run(id, args) => args.get(id.of(procedures).target.as_ref()?.param.index())?,
+        };
+        Some(Place::of(place).expect("only places are changed"))
+    }
+
+    /// That place as a part of the installed machine's state, if the statement is in an action, or
+    /// in the procedure `owner`.
+    pub fn home(&self, system: &System, owner: Option<&Procedure>) -> Option<Place> {
+        let place = self.place(&system.procedures)?;
+        let target = owner.and_then(|owner| owner.target.as_ref());
+        Some(target.map(|target| target.home.join(&place.fields)).unwrap_or(place))
+    }
+
+    /// The parts of that place which it may write.
+    pub fn writes(&self, procedures: &[Procedure]) -> Vec<Place> {
+        let Some(place) = self.place(procedures) else { return Vec::new() };
+        let Self::Run(id, _) = self else { return vec![place] };
+        let parts = id.of(procedures).target.iter().flat_map(|target| &target.writes);
+        parts.map(|part| place.join(&part.fields)).collect()
+    }
+
+    /// The end of a `match` in code that gets systems from lowering.
+    ///
+    /// # Panics
+    /// Always.
+    pub fn unexpected(&self) -> ! {
+        panic!("only the generator of Rust gets a system that updates in place")
+    }
+}
+
+impl ProcedureId {
+    /// Its entry in a table of procedures.
+    pub fn of(self, procedures: &[Procedure]) -> &Procedure {
+        procedures.get(self.index()).expect("an id comes from its own table")
+    }
 }

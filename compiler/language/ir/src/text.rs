@@ -398,6 +398,7 @@ impl<'a> Printer<'a> {
                 format!("{into}step {}{message}", group_name(*group))
             }
             StmtKind::Stop => "stop".to_owned(),
+            StmtKind::InPlace(change) => change.unexpected(),
             StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => String::new(),
         }
     }

@@ -123,6 +123,36 @@ impl Ty {
         !matches!(self, Self::Function(..)) && self.parts().into_iter().all(Self::is_data)
     }
 
+    /// Whether a value of the type has a fixed size, so that a copy of its bits is a copy of it.
+    pub fn is_plain(&self) -> bool {
+        match self {
+            Self::Unit | Self::Bool | Self::Int | Self::Loc => true,
+            Self::Tuple(parts) | Self::Record(_, parts) => parts.iter().all(Self::is_plain),
+            Self::Sum(left, right) => left.is_plain() && right.is_plain(),
+            Self::Str | Self::Tok | Self::List(_) | Self::Bag(_) | Self::Function(..) => false,
+            Self::Real | Self::Msg | Self::Map(..) | Self::Named(_) => false,
+            Self::Signed(_) | Self::Digest => false,
+        }
+    }
+
+    /// Whether it is a record that costs more to copy than its bits.
+    pub fn is_large_record(&self) -> bool {
+        self.fields().is_some() && !self.is_plain()
+    }
+
+    /// Whether it is a list or a bag of instructions.
+    pub fn is_instructions(&self) -> bool {
+        let Some(Self::Tuple(parts)) = self.element() else { return false };
+        **parts == [Self::Int, Self::Loc, Self::Msg]
+    }
+
+    /// The state in the type of a *step*: a pair of a large record and instructions.
+    pub fn state_of_step(&self) -> Option<&Ty> {
+        let Self::Tuple(parts) = self else { return None };
+        let [state, sent] = &parts[..] else { return None };
+        (state.is_large_record() && sent.is_instructions()).then_some(state)
+    }
+
     fn write(&self, f: &mut fmt::Formatter<'_>, at: u8) -> fmt::Result {
         let level = match self {
             Self::Function(..) => 0,

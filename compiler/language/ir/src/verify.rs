@@ -23,12 +23,22 @@
 //!     else, and reads nothing of a message or of spawned machines.
 //!
 //! Lowering and every pass preserve the rules. Tests run [`verify`] after each, and every build of
-//! the compiler runs it on the final system.
+//! the compiler runs it on the final system. A system that [updates in place](crate::in_place) has
+//! three more rules, which [`in_place`] checks whenever Rust is generated:
+//!
+//! 12. Code writes only the places that are declared for it, and runs a procedure only on its home.
+//! 13. Each action and each procedure gives the state, the sends in their order, and the possible
+//!     faults of the code from which it was made. So it reads no place that was overwritten.
+//! 14. Each write that a fault can follow is saved.
 
+mod equivalence;
+mod evaluation;
 mod machine;
 mod path;
 mod stmt;
+mod terms;
 mod types;
+mod writes;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -36,10 +46,13 @@ use std::fmt;
 use smol_str::SmolStr;
 
 use crate::expr::{Expr, Pat, Shape};
+use crate::hazards::Hazards;
+use crate::summaries::Summaries;
 use crate::system::{
-    Function, Header, Local, LocalId, Machine, System, Trigger, TypeDef, TypeKind,
+    Function, Header, Local, LocalId, Machine, Procedure, System, Trigger, TypeDef, TypeKind,
 };
 use crate::ty::Ty;
+use equivalence::Comparison;
 use path::Path;
 
 /// A violated rule.
@@ -79,10 +92,63 @@ pub fn verify(system: &System) -> Result<(), Vec<Violation>> {
     for function in &system.functions {
         check(function.name.to_string(), self::function(system, function));
     }
+    for procedure in &system.procedures {
+        check(system[procedure.function].name.to_string(), self::procedure(system, procedure));
+    }
     for machine in &system.machines {
         machine::check(system, machine, &mut check);
     }
     if violations.is_empty() { Ok(()) } else { Err(violations) }
+}
+
+/// Checks a system that was [transformed](crate::in_place::transform) from `original`.
+///
+/// # Errors
+/// The first violation of each action and procedure.
+pub fn in_place(original: &System, system: &System) -> Result<(), Vec<Violation>> {
+    verify(system)?;
+    let summaries = &Summaries::of(&system.functions);
+    let hazards = Hazards::of(system);
+    let comparison = Comparison { system, summaries };
+    let variables = crate::in_place::variables(original);
+    let mut violations = Vec::new();
+    let mut check = |place: String, body, checked: Result<(), String>| {
+        if let Err(rule) = checked.and_then(|()| writes::are_saved(system, &hazards, body, false)) {
+            violations.push(Violation { place, rule });
+        }
+    };
+    for procedure in &system.procedures {
+        let checked =
+            writes::of_procedure(system, procedure).and_then(|()| comparison.procedure(procedure));
+        check(system[procedure.function].name.to_string(), &procedure.body, checked);
+    }
+    for (before, action) in original[original.root].actions.iter().zip(&system[system.root].actions)
+    {
+        let place = match action.trigger {
+            Trigger::Receive(id) => format!("on {}", system[id].name),
+            Trigger::Offer if action == before => continue,
+            trigger => format!("{trigger:?}"),
+        };
+        let checked = writes::of_action(system, &variables, action)
+            .and_then(|()| comparison.actions(&variables, before, action));
+        check(place, &action.body, checked);
+    }
+    if violations.is_empty() { Ok(()) } else { Err(violations) }
+}
+
+/// Ends the compiler if a check has failed after the step that `after` names. That is an error of
+/// the compiler, and no engine may run the system.
+///
+/// # Panics
+/// In that case.
+pub fn insist(checked: Result<(), Vec<Violation>>, system: &System, after: &str) {
+    let Err(violations) = checked else { return };
+    let violations: String = violations.iter().map(|it| format!("  {it}\n")).collect();
+    panic!(
+        "internal error: evc has compiled {} wrongly. After {after}, the IR breaks these rules:\n\
+         {violations}This is a fault of evc, not of the specification. Please report it.",
+        system.file
+    );
 }
 
 /// Rule 1 for the tables of the system.
@@ -115,6 +181,14 @@ fn function(system: &System, function: &Function) -> Result<(), String> {
     (0..function.params as u32).try_for_each(|param| path.bind(LocalId(param)))?;
     let scope = Checker::new(system, None, &function.locals, Reads::Nothing);
     scope.expr(&function.body, &function.body.ty, &mut path)
+}
+
+fn procedure(system: &System, procedure: &Procedure) -> Result<(), String> {
+    let mut path = Path::default();
+    (0..system[procedure.function].params as u32)
+        .try_for_each(|param| path.bind(LocalId(param)))?;
+    let scope = Checker::new(system, Some(&system[system.root]), &procedure.locals, Reads::Nothing);
+    scope.block(&procedure.body, &mut path)
 }
 
 fn require(holds: bool, rule: &str) -> Result<(), String> {

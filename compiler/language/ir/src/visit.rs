@@ -2,8 +2,10 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+use std::collections::BTreeSet;
+
 use crate::expr::{Expr, ExprKind, Pat, Reason};
-use crate::system::{Action, LocalId, Stmt, StmtKind};
+use crate::system::{Action, InPlace, LocalId, Procedure, Stmt, StmtKind, System};
 
 /// The direct parts of an expression, in order of evaluation.
 pub fn parts(expr: &Expr) -> Vec<&Expr> {
@@ -222,6 +224,7 @@ pub fn exprs(stmt: &Stmt) -> Vec<&Expr> {
         }
         StmtKind::Spawn { group: _, machine: _, at, args } => at.iter().chain(args).collect(),
         StmtKind::Step { group: _, message, into: _ } => message.iter().collect(),
+        StmtKind::InPlace(stmt) => stmt.exprs(),
         StmtKind::Stop => Vec::new(),
     }
 }
@@ -241,6 +244,7 @@ pub fn exprs_mut(stmt: &mut Stmt) -> Vec<&mut Expr> {
         }
         StmtKind::Spawn { group: _, machine: _, at, args } => at.iter_mut().chain(args).collect(),
         StmtKind::Step { group: _, message, into: _ } => message.iter_mut().collect(),
+        StmtKind::InPlace(stmt) => stmt.exprs_mut(),
         StmtKind::Stop => Vec::new(),
     }
 }
@@ -258,6 +262,7 @@ pub fn blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Step { .. }
+        | StmtKind::InPlace(_)
         | StmtKind::Stop => Vec::new(),
     }
 }
@@ -275,6 +280,7 @@ pub fn blocks_mut(stmt: &mut Stmt) -> Vec<&mut Vec<Stmt>> {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Step { .. }
+        | StmtKind::InPlace(_)
         | StmtKind::Stop => Vec::new(),
     }
 }
@@ -292,6 +298,27 @@ pub fn each_stmt_mut(block: &mut [Stmt], f: &mut dyn FnMut(&mut Stmt)) {
     for stmt in block {
         f(stmt);
         blocks_mut(stmt).into_iter().for_each(|block| each_stmt_mut(block, f));
+    }
+}
+
+/// Like [`each_stmt`], also in the procedures that a block runs, each of them once. `f` also gets
+/// the procedure that has the statement.
+pub fn each_stmt_run<'a>(
+    system: &'a System,
+    block: &'a [Stmt],
+    f: &mut dyn FnMut(&'a Stmt, Option<&'a Procedure>),
+) {
+    let mut seen = BTreeSet::new();
+    let mut left = vec![(block, None)];
+    while let Some((block, owner)) = left.pop() {
+        each_stmt(block, &mut |stmt| {
+            f(stmt, owner);
+            if let StmtKind::InPlace(InPlace::Run(id, _)) = stmt.kind
+                && seen.insert(id)
+            {
+                left.push((&system[id].body, Some(&system[id])));
+            }
+        });
     }
 }
 
@@ -406,6 +433,7 @@ pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Step { .. }
+        | StmtKind::InPlace(_)
         | StmtKind::Stop => Vec::new(),
     }
 }
@@ -424,6 +452,7 @@ pub fn stmt_patterns_mut(stmt: &mut Stmt) -> Vec<&mut Pat> {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Step { .. }
+        | StmtKind::InPlace(_)
         | StmtKind::Stop => Vec::new(),
     }
 }

@@ -135,7 +135,30 @@ pub fn lower(hir: &Hir, file: &str) -> Result<System, Vec<Diagnostic>> {
 /// # Errors
 /// As [`lower`].
 pub fn lower_with(hir: &Hir, file: &str, passes: &Passes) -> Result<System, Vec<Diagnostic>> {
-    lower_all(hir, file, passes, &[], &[]).map(|(system, _)| system)
+    lower_all(hir, file, passes, Extras::default()).map(|(system, _)| system)
+}
+
+/// Like [`lower`], but keeps the functions and the definitions that deal with some records, as
+/// [`evc_ir::in_place`] needs them. A record is given by the names of its fields.
+///
+/// # Errors
+/// As [`lower`].
+pub fn lower_as_written(
+    hir: &Hir,
+    file: &str,
+    records: &[Vec<SmolStr>],
+) -> Result<System, Vec<Diagnostic>> {
+    let extras = Extras { kept: records, ..Extras::default() };
+    lower_all(hir, file, &Passes::USUAL, extras).map(|(system, _)| system)
+}
+
+/// The wishes of a caller beside the main class.
+#[derive(Clone, Copy, Default)]
+struct Extras<'a> {
+    observed: &'a [Observation<'a>],
+    functions: &'a [Function],
+    /// The records of [`lower_as_written`].
+    kept: &'a [Vec<SmolStr>],
 }
 
 /// Lowers a specification with observations and further functions, whose ids it also returns.
@@ -143,14 +166,13 @@ fn lower_all(
     hir: &Hir,
     file: &str,
     passes: &Passes,
-    observed: &[Observation<'_>],
-    functions: &[Function],
+    extras: Extras<'_>,
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     // Evaluation nests deeper than the stacks of ordinary threads allow.
     let (most, least) = STACK;
     evc_base::stack::within(most, least, |bytes| {
         let budget = Budget::new((bytes / (most / 100)) as u32);
-        lower_here(hir, file, passes, observed, functions, budget)
+        lower_here(hir, file, passes, extras, budget)
     })
 }
 
@@ -158,20 +180,20 @@ fn lower_here(
     hir: &Hir,
     file: &str,
     passes: &Passes,
-    observed: &[Observation<'_>],
-    functions: &[Function],
+    extras: Extras<'_>,
     budget: Budget,
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     let Some(main) = &hir.main else {
         let start = Span::new(evc_base::FileId(0), 0, 0);
         return Err(vec![no_main(start)]);
     };
-    let mut lowering = Lowering::new(hir, main.span, passes, observed, budget);
+    let mut lowering = Lowering::new(hir, main.span, passes, extras.observed, budget);
+    lowering.kept = extras.kept;
     let root = match (lowering.root(main), lowering.diagnostics.is_empty()) {
         (Ok(root), true) => root,
         (Ok(_) | Err(Abort), _) => return Err(lowering.diagnostics),
     };
-    let Ok(functions) = lowering.further_functions(functions) else {
+    let Ok(functions) = lowering.further_functions(extras.functions) else {
         return Err(lowering.diagnostics);
     };
     let name = hir.name.clone().unwrap_or_else(|| stem(file));
@@ -210,16 +232,9 @@ fn stem(file: &str) -> SmolStr {
     file.split_once('.').map_or(file, |(stem, _)| stem).into()
 }
 
-/// Panics if a system is not well formed. That is an error of the compiler, in the step that
-/// `after` names, and no engine may run the result.
+/// Panics if a system is not well formed after the step that `after` names.
 fn assert_well_formed(system: &System, after: &str) {
-    let Err(violations) = ir::verify::verify(system) else { return };
-    let violations: String = violations.iter().map(|it| format!("  {it}\n")).collect();
-    panic!(
-        "internal error: evc has compiled {} wrongly. After {after}, the IR breaks these rules:\n\
-         {violations}This is a fault of evc, not of the specification. Please report it.",
-        system.file
-    );
+    ir::verify::insist(ir::verify::verify(system), system, after);
 }
 
 /// An error has been reported, and this part of the program cannot be lowered.
@@ -240,6 +255,8 @@ struct Lowering<'a> {
     hir: &'a Hir,
     /// The classes that are observed in addition to the main class.
     observed: &'a [Observation<'a>],
+    /// The records whose functions and definitions stay as they are written.
+    kept: &'a [Vec<SmolStr>],
     passes: Passes,
     diagnostics: Vec<Diagnostic>,
     types: Types,
@@ -286,6 +303,7 @@ impl<'a> Lowering<'a> {
         Self {
             hir,
             observed,
+            kept: &[],
             passes: *passes,
             diagnostics: Vec::new(),
             types: Types::default(),
@@ -351,6 +369,7 @@ impl<'a> Lowering<'a> {
             machines: machines.into_iter().filter_map(|(_, machine)| machine).collect(),
             root,
             carries,
+            procedures: Vec::new(),
             firsts: std::mem::take(&mut self.firsts),
             version: 0,
         })

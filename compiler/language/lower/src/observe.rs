@@ -21,7 +21,7 @@ use crate::classes::{Form, Node, NodeId};
 use crate::conditions::is;
 use crate::program::builder::ActionBuilder;
 use crate::program::value::{Bound, Env, Value};
-use crate::{Block, Lowered, Lowering, Passes, lower_all};
+use crate::{Block, Extras, Lowered, Lowering, Passes, lower_all};
 
 /// The first token of observations' headers. It contains a space, so no specification can use it.
 pub const HEADER: &str = "evc observed";
@@ -49,7 +49,8 @@ pub fn lower_observed(
     file: &str,
     observed: &[Observation<'_>],
 ) -> Result<System, Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::USUAL, observed, &[]).map(|(system, _)| system)
+    lower_all(hir, file, &Passes::USUAL, Extras { observed, ..Extras::default() })
+        .map(|(system, _)| system)
 }
 
 /// An expression that becomes a function of the system, such as a part of a claim.
@@ -74,7 +75,7 @@ pub fn lower_with_functions(
     observed: &[Observation<'_>],
     functions: &[Function],
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::FOR_PROOFS, observed, functions)
+    lower_all(hir, file, &Passes::FOR_PROOFS, Extras { observed, functions, kept: &[] })
 }
 
 impl<'a> Lowering<'a> {

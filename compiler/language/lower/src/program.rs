@@ -3,7 +3,7 @@
 //! `eval` reduces an expression to a `value`, `apply` applies functions to values, `matching`
 //! compiles `case`, and `library` implements the primitives. The rest becomes statements of the
 //! current action (`builder`, `bindings`) or a function of the system (`functions`). `key` says
-//! which classes and functions are lowered only once.
+//! which classes and functions are lowered only once, and `kept` which stay as they are written.
 
 mod apply;
 mod bindings;
@@ -16,6 +16,7 @@ mod equality;
 mod eval;
 pub(crate) mod functions;
 mod generators;
+mod kept;
 pub(crate) mod key;
 mod library;
 pub(crate) mod matching;

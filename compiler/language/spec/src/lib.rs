@@ -5,6 +5,7 @@
 
 mod configuration;
 mod fewer_passes;
+mod in_place;
 mod novelty;
 mod silent;
 mod version;
@@ -20,6 +21,7 @@ pub use configuration::{
     Client, Configuration, Forgotten, Initial, UNRECOGNISED, Value, key, string,
 };
 pub use fewer_passes::FewerPasses;
+pub use in_place::{as_written, in_place};
 pub use novelty::{Novelty, novelties};
 pub use silent::Silent;
 

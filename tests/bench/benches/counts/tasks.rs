@@ -7,6 +7,9 @@ use evc_runtime::Schema;
 use evc_search::{Limit, Model, Network, Options, Outputs, Verdict, explore};
 
 use crate::batching::Batching;
+use crate::cluster::{self, Cluster};
+use crate::our_raft::OurRaft;
+use crate::pbft::Pbft;
 use crate::runs::Run;
 use crate::systems::{Paxos, System, TwoThirds};
 
@@ -25,7 +28,7 @@ const COMMANDS: [i64; 2] = [500, 1_500];
 const FEWER: [i64; 2] = [200, 700];
 
 /// All tasks.
-pub const TASKS: [Task; 9] = [
+pub const TASKS: [Task; 12] = [
     Task {
         name: "2/3, Rust by hand, vectors",
         sizes: COMMANDS,
@@ -57,6 +60,17 @@ pub const TASKS: [Task; 9] = [
         run: |size| decide(&Paxos::new(), "interpreter", size),
     },
     Task { name: "Paxos with batches, generated Rust", sizes: [640, 6_400], run: batch },
+    Task {
+        name: "Raft, 1 outstanding",
+        sizes: COMMANDS,
+        run: |size| order(OurRaft::<i64>::new(), size, 1),
+    },
+    Task {
+        name: "Raft, 64 outstanding",
+        sizes: COMMANDS,
+        run: |size| order(OurRaft::<i64>::new(), size, 64),
+    },
+    Task { name: "PBFT, 1 outstanding", sizes: [16, 80], run: |size| order(Pbft::new(), size, 1) },
     Task { name: "a search of Paxos, 22 steps deep", sizes: [0, 1], run: search },
     Task { name: "`evc check` of Paxos", sizes: [0, 1], run: check },
 ];
@@ -65,6 +79,10 @@ fn decide(protocol: &dyn Run, engine: &str, commands: i64) {
     let engines = protocol.engines();
     let (_, run) = engines.iter().find(|(name, _)| *name == engine).expect("the engine exists");
     assert_eq!(run(commands, &mut |_| {}).decided.len() as i64, commands);
+}
+
+fn order(servers: impl Cluster, commands: i64, outstanding: i64) {
+    assert!(cluster::decide(servers, commands, outstanding).into_iter().eq(1..=commands));
 }
 
 /// Decides commands, of which 64 are outstanding.

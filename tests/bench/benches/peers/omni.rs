@@ -8,7 +8,7 @@ use omnipaxos::util::LogEntry;
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use omnipaxos_storage::memory_storage::MemoryStorage;
 
-use crate::Cluster;
+use crate::cluster::Cluster;
 
 /// A command.
 #[derive(Clone, Debug)]

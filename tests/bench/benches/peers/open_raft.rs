@@ -22,7 +22,7 @@ use openraft::{
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::oneshot;
 
-use crate::Cluster;
+use crate::cluster::Cluster;
 
 openraft::declare_raft_types!(pub Types: D = i64, R = i64);
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use evc_runtime::{Bag, Datum, Effects, Fixed, Function, Loc, Process};
 
-use crate::Cluster;
+use crate::cluster::Cluster;
 use crate::raft_server::{self, Msg, Node, Params};
 
 /// The servers, of which the first leads, with the messages between them.

@@ -2,8 +2,8 @@
 
 use evc_runtime::{Loc, Process, Schema};
 
-use crate::Cluster;
 use crate::batching::Batching;
+use crate::cluster::Cluster;
 use crate::queue::Queue;
 use crate::systems::{Paxos, System};
 

@@ -6,7 +6,7 @@ use raft::eraftpb::{ConfState, Entry, Message};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode, StateRole};
 
-use crate::Cluster;
+use crate::cluster::Cluster;
 
 /// The servers, of which the first leads, with the messages between them.
 pub struct Raft {

@@ -85,6 +85,8 @@ fn compare(path: &Path, configurations: &BTreeSet<PathBuf>) -> Vec<PathBuf> {
             fitting.extend((exercised.steps > 0).then(|| config.clone()));
         }
     }
+    let sites = evc_fixtures::injection::sites();
+    assert!(key != "raft-server" || sites > 20, "faults were injected at {sites} sites of Raft");
     fitting
 }
 

@@ -4,7 +4,8 @@
 //! main class but no configuration. Each gets random parameters and runs on random schedules, with
 //! random messages from outside. The trace is that of the reference evaluator to the byte, but for
 //! which fault is reported where several parts of one event have none but faults; the interpreter,
-//! which runs the same automata, has the same faults and final states too.
+//! which runs the same automata, has the same final states too, and the same faults unless Rust
+//! updates a record in place.
 //!
 //! These are the variants of `evc build`, too: tests are compiled without optimisation, and
 //! random specifications also run without the optional passes. All store the same bytes after each
@@ -59,7 +60,7 @@ struct Runner<'a> {
 }
 
 /// What came of a run.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 struct Ran {
     /// Where no process could be installed, and why.
     uninstalled: Vec<(Loc, Fault)>,
@@ -149,18 +150,21 @@ fn size(states: &[(Loc, Vec<(String, Value)>)]) -> usize {
 }
 
 /// The same with one fault for all.
-fn levelled(ran: Ran) -> (Vec<Loc>, String) {
+fn with_one_fault(trace: &Trace) -> Trace {
     let same = Fault::new(FaultKind::Overflow, Site::UNKNOWN);
     let level = |record: &Record| {
         let [fault, offer_fault] =
             [&record.fault, &record.offer_fault].map(|fault| fault.as_ref().map(|_| same.clone()));
         Record { fault, offer_fault, ..record.clone() }
     };
-    let records = ran.trace.records().iter().map(level).collect();
-    let trace = Trace::new(records, ran.trace.summary());
-    let trace = trace.with_incidents(ran.trace.incidents().to_vec());
+    let records = trace.records().iter().map(level).collect();
+    Trace::new(records, trace.summary()).with_incidents(trace.incidents().to_vec())
+}
+
+/// The part of a run that the definition determines.
+fn levelled(ran: Ran) -> (Vec<Loc>, String) {
     let uninstalled = ran.uninstalled.into_iter().map(|(loc, _)| loc);
-    (uninstalled.collect(), trace.to_json_lines())
+    (uninstalled.collect(), with_one_fault(&ran.trace).to_json_lines())
 }
 
 /// What happened in the runs of all specifications.
@@ -214,10 +218,14 @@ impl Subject {
         let generated = generated::run(self.key, &runner, &self.given(&values));
         let generated = generated.unwrap_or_else(|error| panic!("{}: {error}", self.key));
         let context = format!("{}, run {seed}, parameters {values:?}", self.key);
-        let ours = generated.trace.to_json_lines();
+        let is_in_place = !evc_ir::in_place::variables(&self.system).is_empty();
+        let [seen, interpreted] = [generated.clone(), interpreted].map(|ran| {
+            if is_in_place { Ran { trace: with_one_fault(&ran.trace), ..ran } } else { ran }
+        });
+        let ours = seen.trace.to_json_lines();
         let theirs = interpreted.trace.to_json_lines();
         assert_lines(&ours, &theirs, "interpreted", &context);
-        assert_eq!(generated, interpreted, "as Rust, and interpreted: {context}");
+        assert_eq!(seen, interpreted, "as Rust, and interpreted: {context}");
         let runner = Runner { steps_max: generated.steps, ..runner };
         let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
         let defined = levelled(runner.run(reference.schema(), &at));

@@ -70,7 +70,7 @@ impl<'r> Writer<'r> {
                 [self.constructed("inl", left, depth), self.constructed("inr", right, depth)]
                     .concat()
             }
-            Ty::Declared(data @ (Declared::Shape | Declared::Role | Declared::Tree)) => {
+            Ty::Declared(data) if !data.constructors().is_empty() => {
                 let constructors = data.constructors().into_iter().rev();
                 let arms = constructors.flat_map(|(name, of)| match of {
                     Ty::Unit => vec![Arm::new(&self.constant_constructor(name), &[])],

@@ -1,9 +1,9 @@
 //! The declarations of a specification.
 
-use super::mixture::{ballot, entry, parameters};
+use super::mixture::{entry, parameters};
 use super::{Class, Direction, Message, Origin, Size, Writer};
 use crate::signatures::{Function, Source};
-use crate::types::Ty;
+use crate::types::{Ty, ballot};
 
 impl Writer<'_> {
     /// The whole text.

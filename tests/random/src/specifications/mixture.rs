@@ -4,7 +4,7 @@ use evc_runtime::rng::Rng;
 
 use super::Size;
 use crate::signatures::SIGNATURES;
-use crate::types::{Declared, Ty};
+use crate::types::{Declared, Ty, ballot};
 
 /// The preferences of a specification.
 pub struct Mixture {
@@ -32,12 +32,6 @@ pub struct Mixture {
 /// A small record type. The name of a field is a reserved word, also in Rust.
 pub fn entry() -> Ty {
     Ty::record("Entry", [("epoch", Ty::Int), ("type", Ty::Loc)])
-}
-
-/// A record type with a collection.
-pub fn ballot() -> Ty {
-    let fields = [("epoch", Ty::Int), ("log", Ty::Int.list()), ("next-one", Ty::Int.option())];
-    Ty::record("Ballot", fields)
 }
 
 /// The parameters with their types. Outside classes, they are the only signed values.

@@ -3,7 +3,7 @@
 //! Without them, most values of rare types would have no effect on the messages of a run.
 
 use super::{Origin, Writer};
-use crate::types::{Declared, Ty};
+use crate::types::{Declared, Ty, ballot};
 
 impl Writer<'_> {
     /// A value that depends on a variable.
@@ -45,6 +45,11 @@ impl Writer<'_> {
             }
             Ty::Declared(Declared::Shape) => format!("(if is_Line {value} then 1 else 0)"),
             Ty::Declared(Declared::Role) => format!("(if {value} = Leader then 1 else 0)"),
+            Ty::Declared(Declared::Post) => {
+                let name = self.fresh();
+                let inner = self.measure(&name, &ballot());
+                format!("(case {value} of Held {name} => {inner} of _ => 2)")
+            }
             Ty::Declared(Declared::Tree) => format!("(heaviest {value})"),
             Ty::Declared(Declared::Stamp) => format!("(stamped {value})"),
             _ if ty.has_equality() => self.comparison_with_constant(value, ty),

@@ -113,6 +113,7 @@ impl<'a> Execution<'a> {
             StmtKind::Yield(_) | StmtKind::Spawn { .. } | StmtKind::Step { .. } => {
                 return refuse(stmt.span, "it spawns machines");
             }
+            StmtKind::InPlace(change) => change.unexpected(),
         })
     }
 

@@ -38,7 +38,7 @@ pub fn module(deployment: &Session, options: Options) -> Outcome<String> {
             input(message).help("compute the machine at run time, with `evc_runtime::machine`")
         );
     }
-    let rust = generated::rust(&deployment.system, &deployment.analysis.sources)?;
+    let rust = generated::rust(&deployment.system, &deployment.analysis)?;
     evc_chart::machine::rust(&machines, &rust.module(), &program.schema()).map_err(|value| {
         input(format!("a message contains `{value}`, which cannot be written as Rust"))
     })

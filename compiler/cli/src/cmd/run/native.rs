@@ -11,8 +11,8 @@ use crate::variant::Variant;
 
 /// Builds the node program, and replaces this process by it.
 pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>) -> Outcome {
-    let rust = generated::rust(&deployment.system, &deployment.analysis.sources)?;
-    let before = old.map(|old| generated::rust(&old.system, &old.analysis.sources)).transpose()?;
+    let rust = generated::rust(&deployment.system, &deployment.analysis)?;
+    let before = old.map(|old| generated::rust(&old.system, &old.analysis)).transpose()?;
     let modules = Modules {
         system: &deployment.system,
         rust: &rust,

@@ -10,7 +10,7 @@ use proc_macro2::{Ident, Literal, TokenStream};
 use quote::{format_ident, quote};
 
 use super::changes::Changes;
-use super::exprs::{self, Level};
+use super::exprs::Level;
 use super::machine_context::{MachineContext, reads};
 use super::order::Next;
 use super::scope::Scope;
@@ -72,7 +72,7 @@ impl MachineContext<'_> {
             return None;
         }
         let mut taken = self.context.names.locals(&[]);
-        let scope = Scope::method(self, &action.locals, &mut taken, &[]);
+        let scope = Scope::method(self, action, &mut taken);
         Some(self.stmt(&scope, &Parts::new(action), last).to_string())
     }
 
@@ -108,7 +108,7 @@ impl MachineContext<'_> {
     pub fn offer(self) -> Option<TokenStream> {
         let action = self.machine.action(Trigger::Offer)?;
         let mut taken = self.context.names.locals(&[]);
-        let mut scope = Scope::method(self, &action.locals, &mut taken, &action.body);
+        let mut scope = Scope::method(self, action, &mut taken);
         scope.trigger = Trigger::Offer;
         for (local, (var, index)) in Changes::of(self, action).parts {
             scope.is_part(local, var, index);
@@ -162,7 +162,7 @@ impl MachineContext<'_> {
             Trigger::Other | Trigger::Offer => None,
         };
         let mut taken = self.context.names.locals(&["ahead"]);
-        let mut scope = Scope::method(self, &action.locals, &mut taken, &action.body);
+        let mut scope = Scope::method(self, action, &mut taken);
         scope.trigger = action.trigger;
         // At its first event, a machine may have an effect whatever its key is.
         if !reads(action, &|kind| *kind == ExprKind::First) {
@@ -257,7 +257,7 @@ impl MachineContext<'_> {
         quote!(#guard if #differs { return Ok(()); })
     }
 
-    fn block(self, scope: &Scope<'_>, parts: &Parts, block: &[Stmt]) -> TokenStream {
+    pub fn block(self, scope: &Scope<'_>, parts: &Parts, block: &[Stmt]) -> TokenStream {
         // Generate only one halt.
         let mut halts = false;
         let order = self.in_order(block, scope.trigger).into_iter().filter(|next| match next {
@@ -343,6 +343,7 @@ impl MachineContext<'_> {
                 self.step(scope, *group, message.as_ref(), *into)
             }
             StmtKind::Stop => quote!(self.halted = true;),
+            StmtKind::InPlace(change) => scope.in_place(change, stmt.span),
         }
     }
 
@@ -359,7 +360,7 @@ impl MachineContext<'_> {
             return None;
         };
         let is_each = |kind: &ExprKind| *kind == ExprKind::Local(*each);
-        let to = exprs::bare(to);
+        let to = to.bare();
         let facts = &self.context.facts;
         if !scope.is_place(to)
             || !is_each(&one.kind)
@@ -369,8 +370,8 @@ impl MachineContext<'_> {
             return None;
         }
         let msg = scope.message(*message, body, *signed);
-        let to = scope.list(to);
-        Some(quote!(fx.broadcast(&#to, #msg);))
+        let to = scope.elements_of(to);
+        Some(quote!(fx.broadcast(#to, #msg);))
     }
 
     fn conditional(
@@ -386,6 +387,11 @@ impl MachineContext<'_> {
             let rest = self.conditional(scope, parts, body, yes, no);
             let definition = scope.definition(pat, value);
             return quote!(#definition #rest);
+        }
+        if yes.is_empty() && !no.is_empty() && scope.keys.is_empty() {
+            let no = self.block(scope, parts, no);
+            let (condition, _) = scope.negation(condition);
+            return quote!(if #condition { #no });
         }
         let condition = match scope.asked(condition) {
             None => return self.block(scope, parts, yes),
@@ -455,6 +461,7 @@ impl MachineContext<'_> {
 }
 
 /// The locals that hold the components of state variables before the event.
+#[derive(Default)]
 pub struct Parts(Vec<(VarId, Vec<Pat>)>);
 
 impl Parts {

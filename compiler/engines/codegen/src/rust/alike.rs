@@ -18,6 +18,9 @@ use syn::{
 /// gets the first name.
 const NAMES_MAX: usize = 3;
 
+/// The names of a machine: in a method, and in the closure of an event that can be undone.
+const RECEIVERS: [&str; 2] = ["self", "this"];
+
 /// Merges methods with the same behaviour, and the match arms that call them.
 pub fn merge(file: &mut File) {
     let mut renamed: BTreeMap<String, Renamed> = BTreeMap::new();
@@ -93,7 +96,8 @@ struct Renamed {
 impl VisitMut for Renamed {
     fn visit_expr_method_call_mut(&mut self, call: &mut ExprMethodCall) {
         visit_mut::visit_expr_method_call_mut(self, call);
-        if matches!(&*call.receiver, Expr::Path(path) if path.path.is_ident("self"))
+        if let Expr::Path(receiver) = &*call.receiver
+            && RECEIVERS.iter().any(|name| receiver.path.is_ident(name))
             && let Some(name) = self.names.get(&call.method.to_string())
         {
             call.method = name.clone();
@@ -105,7 +109,9 @@ impl VisitMut for Renamed {
         let mut arms: Vec<syn::Arm> = Vec::new();
         for arm in std::mem::take(&mut choice.arms) {
             let body = arm.body.to_token_stream().to_string();
-            let calls = self.names.values().any(|name| body.contains(&format!("self . {name} (")));
+            let is_called =
+                |name| RECEIVERS.iter().any(|it| body.contains(&format!("{it} . {name} (")));
+            let calls = self.names.values().any(is_called);
             let calls = calls && !reads_record(&arm.body);
             let same = arms
                 .iter()

@@ -3,13 +3,13 @@
 //! A place expression is matched without moving it, and each arm copies only the parts that it
 //! reads. A computed value is matched by value.
 
-use evc_ir::{Expr, ExprKind, LocalId, Pat, Shape, Ty, visit};
+use evc_ir::{Expr, ExprKind, LocalId, Pat, Primitive, Shape, Ty, visit};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::quote;
 
 use super::exprs::{Level, tight};
 use super::scope::Scope;
-use super::{facts, types};
+use super::types;
 
 /// An arm whose body has been generated.
 struct Arm<'e> {
@@ -96,8 +96,8 @@ impl Scope<'_> {
         if self.fits_macro(value, &tokens) {
             return tight(quote!(matches!(#tokens, #pattern)));
         }
-        let clone = self.is_place(value).then(|| quote!(.clone()));
-        (quote!({ let matched = #tokens #clone; matches!(matched, #pattern) }), Level::Block)
+        let tokens = if self.is_place(value) { self.looked_at(value) } else { tokens };
+        (quote!({ let matched = #tokens; matches!(matched, #pattern) }), Level::Block)
     }
 
     /// Whether the code of a value can be the argument of a macro. The sections that finish and
@@ -196,7 +196,23 @@ impl Scope<'_> {
     /// The expression that is matched, and how patterns bind its parts. If the parts are `Copy`, no
     /// reference is needed.
     fn scrutinee(&self, value: &Expr, arms: &[Arm<'_>]) -> (TokenStream, Binding) {
-        if !self.is_place(value) || self.is_last(value) {
+        let mut binds_reference = false;
+        for pat in arms.iter().flat_map(|arm| arm.shape.pats()) {
+            visit::bound(pat, &mut |id| {
+                binds_reference |= self.reads(id) && self.borrows.is_reference(id)
+            });
+        }
+        if let ExprKind::Primitive(Primitive::MapFind, args) = &value.kind
+            && let [key, map] = &args[..]
+            && self.is_option(value)
+            && !types::is_copy(&value.ty)
+            && self.is_place(map)
+        {
+            let map = self.at(map, Level::Postfix);
+            let key = self.looked_at(key);
+            return (quote!(#map.get(#key)), Binding::Borrowed);
+        }
+        if !binds_reference && (!self.is_place(value) || self.is_last(value)) {
             return (self.told(value), Binding::Owned);
         }
         let copies = arms.iter().all(|arm| {
@@ -208,10 +224,10 @@ impl Scope<'_> {
                 .into_iter()
                 .all(|(pat, ty)| self.read_parts(pat, ty).iter().all(|(_, ty)| types::is_copy(ty)))
         });
-        let place = self.place(value);
-        match copies {
-            true => (place, Binding::Owned),
-            false => (quote!(&#place), Binding::Borrowed),
+        if copies {
+            (self.place(value), Binding::Owned)
+        } else {
+            (self.looked_at(value), Binding::Borrowed)
         }
     }
 
@@ -325,7 +341,7 @@ impl Scope<'_> {
             }
             (Shape::Cons(head, tail), Ty::List(element)) => vec![(head, element), (tail, ty)],
             (Shape::Data(name, pat), Ty::Named(owner)) => {
-                let all = facts::constructors(self.context.system, owner);
+                let all = self.context.system.constructors(owner);
                 let found = all.iter().find(|(known, _)| known == name);
                 found.map(|(_, ty)| (pat, ty)).into_iter().collect()
             }

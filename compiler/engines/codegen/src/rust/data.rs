@@ -5,8 +5,9 @@ use proc_macro2::{Ident, TokenStream};
 use quote::{ToTokens, format_ident, quote};
 use smol_str::SmolStr;
 
+use super::exprs::Level;
 use super::scope::Scope;
-use super::{Context, docs, facts, imports, options, types};
+use super::{Context, docs, imports, options, types};
 
 impl Context<'_> {
     /// The type parameters of the specification, with their Rust names.
@@ -120,7 +121,7 @@ impl Context<'_> {
     /// argument).
     pub(super) fn variant(&self, ty: &Ty, constructor: &str) -> (TokenStream, Option<bool>) {
         let Ty::Named(name) = ty else { panic!("only values of data types have constructors") };
-        let all = facts::constructors(self.system, name).iter().enumerate();
+        let all = self.system.constructors(name).iter().enumerate();
         let mut matching = all.filter(|(_, (name, _))| name == constructor);
         let (index, (_, argument)) =
             matching.next().expect("verified IR names constructors of the type");
@@ -144,7 +145,7 @@ impl Context<'_> {
                 Ty::Msg => left.extend(self.system.messages.iter().map(|message| &message.ty)),
                 Ty::Named(name) if !seen.contains(&name) => {
                     seen.push(name);
-                    let constructors = facts::constructors(self.system, name);
+                    let constructors = self.system.constructors(name);
                     left.extend(constructors.iter().map(|(_, ty)| ty));
                 }
                 _ => {}
@@ -158,7 +159,7 @@ impl Context<'_> {
         let types = self.system.types.iter().filter(|def| self.facts.needs_type(&def.name));
         let types = types.filter_map(|def| {
             let (name, variants) = self.data(&def.name)?;
-            let constructors = facts::constructors(self.system, &def.name);
+            let constructors = self.system.constructors(&def.name);
             let rows: Vec<_> = constructors
                 .iter()
                 .zip(variants)
@@ -205,7 +206,7 @@ impl Context<'_> {
             {
                 seen.push(name);
                 text.push_str(&format!("; {name} ="));
-                for (constructor, ty) in facts::constructors(self.system, name) {
+                for (constructor, ty) in self.system.constructors(name) {
                     text.push_str(&format!(" {constructor} of {ty}"));
                     next.push(ty);
                 }
@@ -405,6 +406,6 @@ impl Scope<'_> {
     /// The place expression of a tuple that is a local.
     fn whole(&self, expr: &Expr) -> Option<TokenStream> {
         let ExprKind::Local(id) = expr.kind else { return None };
-        (!self.is_lazy(id)).then(|| self.place(expr))
+        (!self.is_lazy(id)).then(|| self.at(expr, Level::Postfix))
     }
 }

@@ -65,7 +65,8 @@ impl<'a> Scope<'a> {
             return definition;
         }
         let pat = self.pat_of(pat, &value.ty);
-        let ty = literals::needs_type(value).then(|| self.context.ty_of(value));
+        let is_reference = value.results().iter().any(|result| self.borrows.is_lent(result));
+        let ty = (literals::needs_type(value) && !is_reference).then(|| self.context.ty_of(value));
         let ty = ty.map(|ty| quote!(: #ty));
         let value = self.value(value);
         quote!(let #pat #ty = #value;)
@@ -81,11 +82,20 @@ impl<'a> Scope<'a> {
         self.owned(expr).0
     }
 
-    /// An owned value with its precedence.
+    /// An owned value, or a reference if the expression is lent, with its precedence.
     fn owned(&self, expr: &Expr) -> (TokenStream, Level) {
-        let (tokens, level) = self.tokens(expr);
-        let clones = self.is_place(expr) && !types::is_copy(&expr.ty) && !self.is_last(expr);
-        if clones { tight(quote!(#tokens.clone())) } else { (tokens, level) }
+        if self.borrows.is_lent(expr) && !matches!(expr.kind, ExprKind::Fault(_)) {
+            if let Some(shared) = self.reborrowed(expr) {
+                return (shared, Level::Unary);
+            }
+            let level = if self.is_reference(expr) { Level::Postfix } else { Level::Unary };
+            return (self.looked_at(expr), level);
+        }
+        if !self.is_place(expr) || types::is_copy(&expr.ty) || self.is_last(expr) {
+            return self.tokens(expr);
+        }
+        let place = self.at(expr, Level::Postfix);
+        tight(quote!(#place.clone()))
     }
 
     /// A condition as it is written, after a `!`.
@@ -189,13 +199,12 @@ impl<'a> Scope<'a> {
     /// Whether the generated code is a place expression, rather than a new value.
     pub fn is_place(&self, expr: &Expr) -> bool {
         match &expr.kind {
+            _ if self.is_reference(expr) => true,
             ExprKind::Local(id) => !self.slices.has(*id),
             ExprKind::Param(_) | ExprKind::SelfLoc => true,
             ExprKind::Lazy(id) => !self.is_lazy(*id),
             ExprKind::When(id) | ExprKind::After(id) => !self.machine().has_own_struct(*id),
-            ExprKind::Unary(Unary::Field(_), record) => {
-                self.is_place(record) || signed(record).is_some()
-            }
+            ExprKind::Unary(Unary::Field(_), record) => self.is_place(record),
             _ => false,
         }
     }
@@ -206,7 +215,12 @@ impl<'a> Scope<'a> {
         self.is_last(expr) && !is_rest
     }
 
+    /// An operand with at least this precedence. Before a method or a field, a reference stands for
+    /// its value.
     pub fn at(&self, expr: &Expr, level: Level) -> TokenStream {
+        if level == Level::Postfix && self.is_reference(expr) {
+            return self.looked_at(expr);
+        }
         let (tokens, actual) = self.tokens(expr);
         if actual < level { quote!((#tokens)) } else { tokens }
     }
@@ -231,6 +245,10 @@ impl<'a> Scope<'a> {
     fn form(&self, expr: &Expr) -> (TokenStream, Level) {
         match &expr.kind {
             _ if let Some(slice) = self.slice(expr) => tight(quote!(#slice.to_vec())),
+            _ if self.is_reference(expr) => {
+                let reference = self.looked_at(expr);
+                (quote!(*#reference), Level::Unary)
+            }
             ExprKind::Inl(part) if self.is_option(expr) => {
                 let part = self.value(part);
                 tight(quote!(Some(#part)))
@@ -341,6 +359,7 @@ impl<'a> Scope<'a> {
     pub fn negation(&self, a: &Expr) -> (TokenStream, Level) {
         match &a.kind {
             ExprKind::First => tight(quote!(self.begun)),
+            ExprKind::Unary(Unary::Not, a) => self.tokens(a),
             ExprKind::Binary(op, a, b) if let Some(opposite) = opposite(*op) => {
                 self.comparison(opposite, a, b)
             }
@@ -381,7 +400,7 @@ impl<'a> Scope<'a> {
                 self.matches(a, &quote!(Sum::Inl(_)))
             }
             Unary::IsEmpty => {
-                let a = self.list(bare(a));
+                let a = self.list(a.bare());
                 tight(quote!(#a.is_empty()))
             }
             Unary::ToList => {
@@ -487,9 +506,18 @@ impl<'a> Scope<'a> {
             let signed = self.typed(signed, Level::Postfix, true);
             return quote!(#signed.content());
         }
-        let value = self.typed(expr, Level::Unary, true);
-        let is_one = matches!(expr.kind, ExprKind::Local(id) if self.borrowed.contains(&id));
-        if is_one { value } else { quote!(&#value) }
+        match &expr.kind {
+            ExprKind::Primitive(Primitive::Signer, args) if let [signed] = &args[..] => {
+                let signed = self.typed(signed, Level::Postfix, true);
+                quote!(#signed.signer())
+            }
+            _ if !self.is_reference(expr) => {
+                let value = self.typed(expr, Level::Unary, true);
+                quote!(&#value)
+            }
+            ExprKind::Invoke(id, args) => self.invocation(*id, args, expr.span),
+            _ => self.read(expr).0,
+        }
     }
 
     /// A reference to the elements of a list.
@@ -521,10 +549,11 @@ impl<'a> Scope<'a> {
                 {
                     return tight(membership);
                 }
+                let a = a.bare();
                 let alone = literals::is_open(b);
                 let bag = self.slice(a).unwrap_or_else(|| self.typed(a, Level::Postfix, alone));
-                let element = self.at(b, Level::Postfix);
-                return (quote!(#bag.contains(&#element)), Level::Postfix);
+                let element = self.looked_at(b);
+                return (quote!(#bag.contains(#element)), Level::Postfix);
             }
             _ => return self.comparison(op, a, b),
         };
@@ -647,15 +676,6 @@ fn opposite(op: Binary) -> Option<Binary> {
         | Binary::Cons
         | Binary::Append => return None,
     })
-}
-
-/// An expression without its outer conversions between list and bag. These conversions keep the
-/// order.
-pub fn bare(expr: &Expr) -> &Expr {
-    match &expr.kind {
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => bare(inner),
-        _ => expr,
-    }
 }
 
 /// If an expression takes the content of a signed value, returns the signed value.

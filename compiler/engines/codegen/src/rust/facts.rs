@@ -4,15 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{SourceMap, Span};
+use evc_ir::borrows::{Setting, borrowed_params};
+use evc_ir::moves::Moves;
 use evc_ir::ranges::Ranges;
 use evc_ir::recursion::{Recursion, TailCalls};
 use evc_ir::{
-    Action, Binary, Expr, ExprKind, Function, FunctionId, Header, LocalId, Machine, Message,
-    ParamId, Primitive, System, Ty, TypeKind, Unary, visit,
+    Action, Expr, ExprKind, Function, FunctionId, Header, InPlace, LocalId, Machine, Message,
+    ParamId, Primitive, ProcedureId, Save, StmtKind, System, Ty, TypeKind, Unary, visit,
 };
 use smol_str::SmolStr;
 
-use super::borrowed::Borrowed;
 use super::options::Options;
 use super::slices::Slices;
 
@@ -33,11 +34,25 @@ pub struct Known {
     pub reads_params: bool,
 }
 
+/// Properties of a procedure, with all that it runs.
+#[derive(Clone, Copy, Default)]
+pub struct Needs {
+    pub faults: bool,
+    pub reads_params: bool,
+    pub sends: bool,
+    /// Whether it writes to the undo log.
+    pub logs: bool,
+}
+
 /// Properties of a system.
 pub struct Facts {
     functions: Vec<Known>,
     /// The parameters that functions take by reference.
-    borrowed: Borrowed,
+    borrowed: Vec<BTreeSet<LocalId>>,
+    /// The functions that return a reference, each with the parameter into which it points.
+    pub accessors: BTreeMap<FunctionId, LocalId>,
+    /// The procedures that are used.
+    procedures: BTreeMap<ProcedureId, Needs>,
     /// The lists that each function borrows.
     slices: Vec<Slices>,
     /// The values that are options.
@@ -63,11 +78,19 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Analyses a system whose module also applies the functions `carries`.
-    pub fn new(system: &System, sources: &SourceMap, carries: &[FunctionId]) -> Self {
+    /// Analyses a system whose module also applies the functions `carries`, and has the types of
+    /// `usual`.
+    pub fn new(
+        system: &System,
+        sources: &SourceMap,
+        carries: &[FunctionId],
+        usual: Option<&Self>,
+    ) -> Self {
         let mut facts = Self {
             functions: vec![Known::default(); system.functions.len()],
-            borrowed: Borrowed::default(),
+            borrowed: borrowed_params(system),
+            accessors: BTreeMap::new(),
+            procedures: BTreeMap::new(),
             slices: Vec::new(),
             options: Options::default(),
             ranges: Ranges::of(system),
@@ -88,7 +111,6 @@ impl Facts {
                 known.loops = TailCalls::of(id, function).may_end(&function.body);
             }
         }
-        facts.borrowed = Borrowed::new(&system.functions, |id| facts.function(id).loops);
         let ids = (0..).map(FunctionId).take(system.functions.len());
         let slices = ids.clone().map(|id| Slices::of(id, &system[id], facts.function(id).loops));
         facts.slices = slices.collect();
@@ -107,14 +129,82 @@ impl Facts {
         while facts.learns(&system.functions, &is_library) {}
         let used: Vec<_> = ids.filter(|id| facts.function(*id).is_used).collect();
         let pinned = applied_outside_bodies(system).chain(carries.iter().copied()).collect();
-        facts.options = Options::new(system, &used, &pinned, &|expr| facts.may_fault(expr));
-        let see = |ty: &Ty| each_type(system, ty, &mut |part| *part == Ty::Msg);
+        while facts.finds_accessor(system, &pinned) {}
+        facts.procedures =
+            procedures(system).into_iter().map(|id| (id, facts.needs_of(system, id))).collect();
+        facts.options = Options::new(system, &used, &procedures(system), &pinned, &|expr| {
+            facts.may_fault(expr)
+        });
+        let see = |ty: &Ty| system.any_type(ty, &mut |part| *part == Ty::Msg);
         facts.has_foreign = system.messages.iter().any(|message| see(&message.ty))
             || system.params.iter().any(|param| see(&param.ty));
         facts.has_messages = facts.has_foreign
             || system.machines.iter().flat_map(|machine| &machine.vars).any(|var| see(&var.ty));
+        if let Some(usual) = usual {
+            facts.types.clone_from(&usual.types);
+            facts.keys.clone_from(&usual.keys);
+            facts.records.clone_from(&usual.records);
+        }
         facts.look_around(system);
         facts
+    }
+
+    /// Looks for further functions that can return a reference into their only borrowed parameter.
+    fn finds_accessor(&mut self, system: &System, pinned: &BTreeSet<FunctionId>) -> bool {
+        let count = self.accessors.len();
+        for (function, id) in system.functions.iter().zip((0..).map(FunctionId)) {
+            let Known { is_used, reads_params, counts, .. } = self.function(id);
+            let params = self.borrowed(id);
+            let is_alone = params.len() == 1 && !reads_params && self.slices(id).locals.is_empty();
+            if !is_used || !is_alone || counts || pinned.contains(&id) {
+                continue;
+            }
+            let lender = params.first().copied();
+            let setting = Setting {
+                system,
+                accessors: &self.accessors,
+                locals: &function.locals,
+                moves: &Moves::in_exprs(&[&function.body]),
+                params,
+                slices: BTreeSet::new(),
+            };
+            let borrows = setting.in_function(&function.body, lender);
+            if function.body.results().iter().all(|result| borrows.is_lent(result)) {
+                self.accessors.extend(lender.map(|lender| (id, lender)));
+            }
+        }
+        self.accessors.len() > count
+    }
+
+    fn needs_of(&self, system: &System, id: ProcedureId) -> Needs {
+        let mut needs = Needs::default();
+        visit::each_stmt_run(system, &system[id].body, &mut |stmt, _| {
+            for expr in visit::exprs(stmt) {
+                needs.faults |= self.may_fault(expr);
+                needs.reads_params |= self.reads_params(expr);
+            }
+            needs.sends |= matches!(stmt.kind, StmtKind::Send { .. } | StmtKind::Perform(_));
+            needs.logs |=
+                matches!(stmt.kind, StmtKind::InPlace(InPlace::Write { save: Save::Logged, .. }));
+            needs.faults |= match &stmt.kind {
+                StmtKind::Send { delay, .. } => delay.as_ref().is_some_and(|it| !self.waits(it)),
+                StmtKind::InPlace(InPlace::Run(id, _)) => {
+                    self.function(system[*id].function).counts
+                }
+                kind => matches!(kind, StmtKind::Perform(_)),
+            };
+        });
+        needs
+    }
+
+    /// The procedures that are used.
+    pub fn procedures(&self) -> impl Iterator<Item = ProcedureId> {
+        self.procedures.keys().copied()
+    }
+
+    /// The properties of one of them.
+    pub fn procedure(&self, id: ProcedureId) -> Needs {
+        *self.procedures.get(&id).expect("a procedure that is run is used")
     }
 
     /// Finds the parameters and types that are needed.
@@ -143,7 +233,7 @@ impl Facts {
         // A machine that yields nothing may still declare a type for its results.
         types.extend(system.machines.iter().filter_map(|machine| machine.yields.clone()));
         let named = |ty: &Ty, into: &mut BTreeSet<SmolStr>| {
-            each_type(system, ty, &mut |part| {
+            system.any_type(ty, &mut |part| {
                 if let Ty::Named(name) = part {
                     into.insert(name.clone());
                 }
@@ -152,7 +242,7 @@ impl Facts {
         };
         for ty in types.iter().collect::<BTreeSet<_>>() {
             named(ty, &mut self.types);
-            each_type(system, ty, &mut |part| {
+            system.any_type(ty, &mut |part| {
                 if let Ty::Map(key, _) = part {
                     named(key, &mut self.keys);
                 }
@@ -162,7 +252,7 @@ impl Facts {
         system.params.iter().for_each(|param| named(&param.ty, &mut self.given));
         let needed = types.iter().collect::<BTreeSet<_>>().into_iter().map(|ty| (ty, false));
         for (ty, is_given) in needed.chain(system.params.iter().map(|param| (&param.ty, true))) {
-            each_type(system, ty, &mut |part| {
+            system.any_type(ty, &mut |part| {
                 self.records.extend(part.fields().map(|_| (part.clone(), is_given)));
                 false
             });
@@ -223,7 +313,7 @@ impl Facts {
 
     /// The parameters that a function takes by reference.
     pub fn borrowed(&self, id: FunctionId) -> BTreeSet<LocalId> {
-        self.borrowed.of(id)
+        self.borrowed.get(id.index()).expect("each function was analysed").clone()
     }
 
     /// The locals of a function that are slices.
@@ -234,14 +324,7 @@ impl Facts {
     /// Whether an expression is a calculation that cannot fault itself, and that clippy does not
     /// warn about.
     pub fn fits(&self, expr: &Expr) -> bool {
-        let ExprKind::Binary(op, a, b) = &expr.kind else { return false };
-        let idle = |part: &Expr| match part.kind {
-            ExprKind::Int(0) => true,
-            ExprKind::Int(1) => matches!(op, Binary::Multiply | Binary::Divide),
-            _ => false,
-        };
-        let is_odd = idle(a) || idle(b) || a.is_same(b);
-        self.ranges.fits(expr) && !is_odd
+        self.ranges.is_unchecked(expr)
     }
 
     /// Whether a delay is known not to be negative.
@@ -344,9 +427,24 @@ fn conditions(action: &Action) -> impl Iterator<Item = &Expr> {
     action.guard.iter().chain(action.key.iter().map(|(_, value)| value))
 }
 
-/// Calls `f` on every expression of the machines and headers of a system, outermost first.
+/// The procedures that actions run, directly or indirectly.
+pub fn procedures(system: &System) -> BTreeSet<ProcedureId> {
+    let mut found = BTreeSet::new();
+    for action in &system[system.root].actions {
+        visit::each_stmt_run(system, &action.body, &mut |stmt, _| {
+            if let StmtKind::InPlace(InPlace::Run(id, _)) = stmt.kind {
+                found.insert(id);
+            }
+        });
+    }
+    found
+}
+
+/// Calls `f` on every expression of the machines, procedures and headers of a system, outermost
+/// first.
 pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
     system.messages.iter().filter_map(computed_header).for_each(|header| visit::each(header, f));
+    procedures(system).into_iter().for_each(|id| visit::each_expr(&system[id].body, f));
     for machine in &system.machines {
         start(machine).for_each(|expr| visit::each(expr, f));
         for action in &machine.actions {
@@ -356,24 +454,6 @@ pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
     }
 }
 
-/// Whether a condition holds for a type or for any type in it, including declared ones.
-pub fn each_type(system: &System, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
-    let mut seen = BTreeSet::new();
-    let mut left = vec![ty];
-    while let Some(ty) = left.pop() {
-        if holds(ty) {
-            return true;
-        }
-        left.extend(ty.parts());
-        if let Ty::Named(name) = ty
-            && seen.insert(name)
-        {
-            left.extend(constructors(system, name).iter().map(|(_, ty)| ty));
-        }
-    }
-    false
-}
-
 /// The names of the constructors of all data types.
 pub fn all_constructors(system: &System) -> Vec<&str> {
     let types = system.types.iter().filter_map(|def| match &def.kind {
@@ -381,12 +461,4 @@ pub fn all_constructors(system: &System) -> Vec<&str> {
         _ => None,
     });
     types.flatten().map(|(name, _)| name.as_str()).collect()
-}
-
-/// The constructors of a data type; empty for other types.
-pub fn constructors<'a>(system: &'a System, name: &str) -> &'a [(SmolStr, Ty)] {
-    match system.types.iter().find(|def| def.name == name).map(|def| &def.kind) {
-        Some(TypeKind::Data(constructors)) => constructors,
-        _ => &[],
-    }
 }

@@ -7,26 +7,30 @@ use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Pat, Reason, Ty, Una
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
 
-use super::exprs::{Level, signed, tight};
+use super::exprs::{Level, tight};
 use super::scope::Scope;
 use super::{Context, documentation, shapes, types};
 
 impl Context<'_> {
-    /// The functions of the system that are used.
+    /// The functions and procedures that are used, in the order of the text.
     pub(super) fn functions(&self) -> TokenStream {
-        let functions = self.system.functions.iter().enumerate();
-        let functions = functions.map(|(index, it)| (FunctionId(index as u32), it));
-        let used = functions.filter(|(id, _)| self.facts.function(*id).is_used);
-        let functions = used.map(|(id, function)| self.system_function(id, function));
-        quote!(#(#functions)*)
+        let mut items = Vec::new();
+        for (function, id) in self.system.functions.iter().zip((0..).map(FunctionId)) {
+            let procedures = self.facts.procedures().filter(|it| self.system[*it].function == id);
+            items.extend(procedures.map(|it| (function.span, self.procedure(it))));
+            if self.facts.function(id).is_used {
+                items.push((function.span, self.system_function(id, function)));
+            }
+        }
+        items.sort_by_key(|(span, _)| *span);
+        items.into_iter().map(|(_, item)| item).collect()
     }
 
     fn system_function(&self, id: FunctionId, function: &Function) -> TokenStream {
         let known = self.facts.function(id);
-        let mut scope = Scope::outside(self, &function.locals, &function.body);
-        scope.borrowed = self.facts.borrowed(id);
-        scope.slices = self.facts.slices(id).clone();
+        let scope = Scope::of_function(self, id);
         let result = self.ty_of(&function.body);
+        let result = if self.facts.accessors.contains_key(&id) { quote!(&#result) } else { result };
         let (opened, body) = if known.loops { Default::default() } else { opened(function) };
         let body = body.unwrap_or(&function.body);
         let mut changed = BTreeSet::new();
@@ -57,11 +61,19 @@ impl Context<'_> {
                     ty => self.ty(ty),
                 };
                 let changes = changed.contains(&index).then(|| quote!(mut));
-                let borrows = scope.borrowed.contains(&id).then(|| quote!(&));
+                let borrows = scope.borrows.is_reference(id).then(|| quote!(&));
                 quote!(#changes #name: #borrows #ty)
             });
         let args: Vec<_> = params.into_iter().chain(declared).collect();
-        let many = (args.len() > 7).then(|| {
+        let attributes = self.attributes(function, args.len());
+        let shapes = shapes::in_expr(&function.body);
+        let name = self.names.functions.get(id.index());
+        quote!(#attributes #shapes fn #name(#(#args),*) -> #result { #body })
+    }
+
+    /// The documentation of a function with so many arguments, and the lints that its types need.
+    pub(super) fn attributes(&self, function: &Function, args: usize) -> TokenStream {
+        let many = (args > 7).then(|| {
             let reason = "one for each part of what the specification gives";
             quote!(#[allow(clippy::too_many_arguments, reason = #reason)])
         });
@@ -70,17 +82,9 @@ impl Context<'_> {
             // The result type is nested in `Result`, so clippy counts it as more complex.
             || self.is_complex(&Ty::List(function.body.ty.clone().into()));
         let complex = complex.then(types::complex);
-        let shapes = shapes::in_expr(&function.body);
         let otherwise = format!("The function `{}`.", function.name);
         let doc = documentation(function.doc.as_deref(), &otherwise, &self.cite(function.span));
-        let name = self.names.functions.get(id.index());
-        quote! {
-            #doc
-            #many
-            #complex
-            #shapes
-            fn #name(#(#args),*) -> #result { #body }
-        }
+        quote!(#doc #many #complex)
     }
 }
 
@@ -187,16 +191,23 @@ impl Scope<'_> {
     }
 
     /// The arguments of an application. A borrowed argument lives until the application, so later
-    /// ones do not move it.
-    fn arguments(&self, id: FunctionId, args: &[Expr]) -> Vec<TokenStream> {
+    /// ones do not move it. If they `are_defined` first, none may point into a temporary value.
+    fn arguments(&self, id: FunctionId, args: &[Expr], are_defined: bool) -> Vec<TokenStream> {
         let borrowed = self.context.facts.borrowed(id);
         let mut lent = Vec::new();
         let args = args.iter().zip((0..).map(LocalId)).map(|(arg, param)| {
             if !borrowed.contains(&param) && !self.context.facts.slices(id).has(param) {
                 return self.before(&lent, || self.argument(arg));
             }
+            if are_defined && let Some(shared) = self.reborrowed(arg) {
+                return shared;
+            }
+            if are_defined && self.is_place(arg) && !arg.is_path() {
+                let copy = self.before(&lent, || self.value(arg));
+                return quote!(&#copy);
+            }
             let reference = self.before(&lent, || self.elements_of(arg));
-            lent.extend((self.is_place(arg) || signed(arg).is_some()).then_some(arg));
+            lent.extend(self.is_place(arg).then_some(arg));
             reference
         });
         args.collect()
@@ -210,7 +221,7 @@ impl Scope<'_> {
         let is_deeper = known.counts;
         let (early, values) = match is_deeper && args.iter().any(|arg| self.is_early(arg)) {
             true => self.defined_arguments(id, args),
-            false => (TokenStream::new(), self.arguments(id, args)),
+            false => (TokenStream::new(), self.arguments(id, args, false)),
         };
         let values = params.into_iter().chain(values);
         let call = quote!(#name(#(#values),*));
@@ -257,11 +268,7 @@ impl Scope<'_> {
     fn defined_arguments(&self, id: FunctionId, args: &[Expr]) -> (TokenStream, Vec<TokenStream>) {
         let function = self.context.names.functions.get(id.index()).expect("it has a name");
         let names: Vec<_> = (1..=args.len()).map(|n| format_ident!("{function}_{n}")).collect();
-        let slices = self.context.facts.slices(id);
-        let params = || args.iter().zip((0..).map(LocalId));
-        let passed = |arg: &Expr, param| slices.has(param).then(|| self.slice(arg)).flatten();
-        let values =
-            params().map(|(arg, param)| passed(arg, param).unwrap_or_else(|| self.argument(arg)));
+        let values = self.arguments(id, args, true);
         let definition = match &names[..] {
             [only] => quote!(let #only = #(#values)*;),
             // All values come first, because one of these names may hide a local.
@@ -270,12 +277,7 @@ impl Scope<'_> {
                 quote!(let (#(#names),*) = #values;)
             }
         };
-        let borrowed = self.context.facts.borrowed(id);
-        let read = names.iter().zip(params()).map(|(name, (arg, param))| {
-            let is_lent = borrowed.contains(&param) || slices.has(param);
-            if is_lent && passed(arg, param).is_none() { quote!(&#name) } else { quote!(#name) }
-        });
-        (definition, read.collect())
+        (definition, names.iter().map(|name| quote!(#name)).collect())
     }
 
     /// The definition of a function value that is only applied.
@@ -350,7 +352,8 @@ impl Scope<'_> {
         let site = self.context.site(expr.span);
         let ty = is_typed.then(|| {
             let ty = self.context.ty_of(expr);
-            quote!(::<#ty>)
+            let lent = self.borrows.is_lent(expr).then(|| quote!(&));
+            quote!(::<#lent #ty>)
         });
         let kind = match reason {
             Reason::Raised(text) => {

@@ -5,9 +5,9 @@ use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty, visit};
 use proc_macro2::{Ident, TokenStream};
 use quote::{format_ident, quote};
 
-use super::exprs::{Level, bare, tight};
+use super::exprs::{Level, tight};
 use super::scope::Scope;
-use super::{facts, types};
+use super::types;
 
 impl Scope<'_> {
     /// The application of a library function.
@@ -20,7 +20,7 @@ impl Scope<'_> {
         match (primitive, args) {
             (Primitive::Length, [of]) if let Some(count) = self.counted(of) => count,
             (Primitive::Length | Primitive::MapSize, [of]) => {
-                let of = self.list(bare(of));
+                let of = self.list(of.bare());
                 (quote!(#of.len() as i64), Level::Compare)
             }
             (Primitive::Nth, [index, list]) => {
@@ -82,13 +82,6 @@ impl Scope<'_> {
                 let signed = self.typed(signed, Level::Postfix, true);
                 (quote!(*#signed.signer()), Level::Unary)
             }
-            (Primitive::Content, [signed]) => {
-                let signed = self.typed(signed, Level::Postfix, true);
-                match types::is_copy(&expr.ty) {
-                    true => (quote!(*#signed.content()), Level::Unary),
-                    false => tight(quote!(#signed.content().clone())),
-                }
-            }
             (Primitive::Digest, [of]) => {
                 let of = self.looked_at(of);
                 tight(quote!(Digest::of(#of)))
@@ -100,9 +93,9 @@ impl Scope<'_> {
     /// The number of elements that equal a value according to a decider:
     /// `length (filter (\x. eqof d x y) xs)`.
     fn counted(&self, of: &Expr) -> Option<(TokenStream, Level)> {
-        let ExprKind::Each(Pat::Local(id), source, body) = &bare(of).kind else { return None };
-        let ExprKind::If(test, yes, no) = &bare(body).kind else { return None };
-        let count = |part: &Expr| match &bare(part).kind {
+        let ExprKind::Each(Pat::Local(id), source, body) = &of.bare().kind else { return None };
+        let ExprKind::If(test, yes, no) = &body.bare().kind else { return None };
+        let count = |part: &Expr| match &part.bare().kind {
             ExprKind::List(parts) | ExprKind::Bag(parts) => Some(parts.len()),
             _ => None,
         };
@@ -110,7 +103,7 @@ impl Scope<'_> {
         let ExprKind::Call(decider, a) = &first.kind else { return None };
         let is = |part: &Expr| part.kind == ExprKind::Local(*id);
         let reads = |part: &Expr| visit::any(part, &|kind| *kind == ExprKind::Local(*id));
-        let source = bare(source);
+        let source = source.bare();
         let other = if is(a) { b } else { a };
         if (count(yes), count(no)) != (Some(1), Some(0))
             || !matches!(decider.kind, ExprKind::Param(_))
@@ -128,9 +121,9 @@ impl Scope<'_> {
         let decider = self.at(decider, Level::Postfix);
         let other = self.looked_at(other);
         let (a, b) = if is(a) { (quote!(#name), other) } else { (other, quote!(#name)) };
-        let source = self.list(source);
+        let source = self.elements_of(source);
         let test = quote!(#decider.decide(#a, #b, #site));
-        Some(tight(quote!(list::count(&#source, |#name| #test)?)))
+        Some(tight(quote!(list::count(#source, |#name| #test)?)))
     }
 
     /// Whether two values have the same structure.
@@ -138,7 +131,7 @@ impl Scope<'_> {
         // A type parameter may be `Value`, whose `==` depends on the order of bags.
         let mut is_open =
             |ty: &Ty| matches!(ty, Ty::Named(name) if self.context.data(name).is_none());
-        if facts::each_type(self.context.system, &a.ty, &mut is_open) {
+        if self.context.system.any_type(&a.ty, &mut is_open) {
             let a = self.typed(a, Level::Postfix, true);
             let b = self.typed(b, Level::Postfix, true);
             return (quote!(#a.to_value().equals(&#b.to_value()) == Some(true)), Level::Compare);
@@ -150,11 +143,12 @@ impl Scope<'_> {
 
     /// The entries of a map, as a list of type `ty`.
     fn entries(&self, map: &Expr, ty: &Ty) -> TokenStream {
-        let map = self.typed(map, Level::Postfix, true);
         let flat = ty.element().filter(|entry| types::is_flat_entry(entry));
         let Some([key, parts @ ..]) = flat.map(types::components) else {
-            return quote!(map::entries(&#map));
+            let map = self.looked_at(map);
+            return quote!(map::entries(#map));
         };
+        let map = self.typed(map, Level::Postfix, true);
         let copy = |name: &Ident, ty: &Ty| match types::is_copy(ty) {
             true => quote!(*#name),
             false => quote!(#name.clone()),

@@ -7,24 +7,14 @@ use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Ty, Unary, 
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
-use super::exprs::{Level, bare, tight};
+use super::exprs::{Level, tight};
 use super::scope::Scope;
 use super::types;
 use super::updates::Target;
 
-/// The expressions that may give an expression its value, after definitions and in all branches.
-fn results(expr: &Expr) -> Vec<&Expr> {
-    match &expr.kind {
-        ExprKind::Let(_, _, body) => results(body),
-        ExprKind::If(_, yes, no) => [results(yes), results(no)].concat(),
-        ExprKind::Case(_, arms) => arms.iter().flat_map(|(_, arm)| results(arm)).collect(),
-        _ => vec![expr],
-    }
-}
-
 /// Whether the statements that build a list or bag add an element anywhere.
 fn adds(expr: &Expr) -> bool {
-    results(expr).into_iter().any(|result| match &result.kind {
+    expr.results().into_iter().any(|result| match &result.kind {
         ExprKind::List(parts) | ExprKind::Bag(parts) => !parts.is_empty(),
         ExprKind::Each(_, _, inner) | ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
             adds(inner)
@@ -32,6 +22,14 @@ fn adds(expr: &Expr) -> bool {
         ExprKind::Binary(Binary::Append, a, b) => adds(a) || adds(b),
         _ => true,
     })
+}
+
+/// The element of a list or bag that is written with exactly one.
+fn single(list: &Expr) -> Option<&Expr> {
+    match &list.bare().kind {
+        ExprKind::List(parts) | ExprKind::Bag(parts) if let [only] = &parts[..] => Some(only),
+        _ => None,
+    }
 }
 
 impl Scope<'_> {
@@ -42,13 +40,16 @@ impl Scope<'_> {
 
     /// The source of a loop: the elements of a list or bag, by value.
     pub fn source(&self, expr: &Expr) -> TokenStream {
-        let expr = bare(expr);
+        let expr = expr.bare();
         if let ExprKind::Primitive(Primitive::FromUpto, args) = &expr.kind
             && let [from, to] = &args[..]
         {
             let from = self.typed(from, Level::Unary, true);
             let to = self.at(to, Level::Unary);
             return quote!(#from..#to);
+        }
+        if let Some(items) = self.fused(expr) {
+            return items;
         }
         if !self.is_lent(expr) {
             return self.told(expr);
@@ -60,9 +61,40 @@ impl Scope<'_> {
         }
     }
 
+    /// An iterator that computes the elements of a list one by one, if its loop allows that.
+    fn fused(&self, list: &Expr) -> Option<TokenStream> {
+        match &list.kind {
+            _ if !self.borrows.is_fused(list) || self.slices.slice(list).is_some() => None,
+            ExprKind::Binary(Binary::Cons, first, rest) => {
+                let first = self.told(first);
+                let rest = self.source(rest);
+                Some(quote!(std::iter::once(#first).chain(#rest)))
+            }
+            ExprKind::Each(pat, source, body) if !self.may_fault(body) => {
+                let only = single(body)?;
+                if matches!(only.kind, ExprKind::Local(id) if *pat == Pat::Local(id)) {
+                    return Some(self.items(source));
+                }
+                let only = self.told(only);
+                let (pat, items) = self.through_items(pat, source);
+                Some(quote!(#items.map(|#pat| #only)))
+            }
+            _ => None,
+        }
+    }
+
     /// The pattern of a loop, and what it iterates over. To iterate over the entries of a map, no
     /// list is built. The code that reads the elements must be generated first.
     pub fn through(&self, pat: &Pat, list: &Expr) -> (TokenStream, TokenStream) {
+        if self.borrows.is_iterated(list) {
+            let (pat, source) =
+                self.entry(pat, list).unwrap_or_else(|| (self.pat(pat), list.bare()));
+            if let Ty::Bag(_) = source.ty {
+                let source = self.list(source);
+                return (pat, quote!(#source.iter()));
+            }
+            return (pat, self.elements_of(source));
+        }
         if let Some((pat, map)) = self.entry(pat, list) {
             return (pat, self.value(map));
         }
@@ -71,6 +103,12 @@ impl Scope<'_> {
 
     /// Like [`Self::through`], with an iterator.
     fn through_items(&self, pat: &Pat, list: &Expr) -> (TokenStream, TokenStream) {
+        if self.borrows.is_iterated(list) {
+            let (pat, source) =
+                self.entry(pat, list).unwrap_or_else(|| (self.pat(pat), list.bare()));
+            let source = self.list(source);
+            return (pat, quote!(#source.iter()));
+        }
         if let Some((pat, map)) = self.entry(pat, list) {
             let clone = (self.is_place(map) && !self.is_spent(map)).then(|| quote!(.clone()));
             let map = self.at(map, Level::Postfix);
@@ -83,13 +121,13 @@ impl Scope<'_> {
     /// The map has pairs of key and value, while in the list the components of the value follow the
     /// key directly. `None` if the pattern binds a whole entry and this makes a difference.
     fn entry<'e>(&self, pat: &Pat, list: &'e Expr) -> Option<(TokenStream, &'e Expr)> {
-        let ExprKind::Primitive(Primitive::MapEntries, args) = &bare(list).kind else {
+        let ExprKind::Primitive(Primitive::MapEntries, args) = &list.bare().kind else {
             return None;
         };
         let [map] = &args[..] else { return None };
         let Ty::Map(_, value) = &map.ty else { return None };
         let pat = match (pat, &**value) {
-            _ if !types::is_flat_entry(bare(list).ty.element()?) => self.pat(pat),
+            _ if !types::is_flat_entry(list.bare().ty.element()?) => self.pat(pat),
             (Pat::Tuple(pats), Ty::Tuple(_)) => {
                 let (key, value) = pats.split_first()?;
                 let key = self.pat(key);
@@ -104,10 +142,13 @@ impl Scope<'_> {
 
     /// An iterator over the elements of a list or bag, by value.
     fn items(&self, expr: &Expr) -> TokenStream {
-        let expr = bare(expr);
+        let expr = expr.bare();
         if matches!(expr.kind, ExprKind::Primitive(Primitive::FromUpto, _)) {
             let source = self.source(expr);
             return quote!((#source));
+        }
+        if let Some(items) = self.fused(expr) {
+            return items;
         }
         if self.is_lent(expr) {
             return self.source(expr);
@@ -119,10 +160,6 @@ impl Scope<'_> {
     /// A list or bag that joins the results of a loop body for each element of a source.
     pub fn each(&self, pat: &Pat, source: &Expr, body: &Expr, expr: &Expr) -> (TokenStream, Level) {
         let ty = self.ty(&expr.ty);
-        let only = match &bare(body).kind {
-            ExprKind::List(parts) | ExprKind::Bag(parts) => <&[Expr; 1]>::try_from(&parts[..]).ok(),
-            _ => None,
-        };
         if self.may_fault(body) {
             return self.joined(expr);
         }
@@ -130,12 +167,12 @@ impl Scope<'_> {
             (Pat::Local(a), ExprKind::Local(b)) => a == b,
             _ => false,
         };
-        match only {
-            Some([only]) if same(only) => {
+        match single(body) {
+            Some(only) if same(only) => {
                 let items = self.items(source);
                 tight(quote!(#items.collect::<#ty>()))
             }
-            Some([only]) => {
+            Some(only) => {
                 if let Some(parts) = self.parts_of_entries(pat, source, only) {
                     return tight(quote!(#parts.collect::<#ty>()));
                 }
@@ -143,7 +180,7 @@ impl Scope<'_> {
                 let (pat, items) = self.through_items(pat, source);
                 tight(quote!(#items.map(|#pat| #only).collect::<#ty>()))
             }
-            None if same(bare(body)) => {
+            None if same(body.bare()) => {
                 let items = self.items(source);
                 tight(quote!(#items.flatten().collect::<#ty>()))
             }
@@ -155,7 +192,7 @@ impl Scope<'_> {
     fn parts_of_entries(&self, pat: &Pat, list: &Expr, only: &Expr) -> Option<TokenStream> {
         let (Pat::Tuple(pats), ExprKind::Local(id)) = (pat, &only.kind) else { return None };
         let (ExprKind::Primitive(Primitive::MapEntries, args), [key, value]) =
-            (&bare(list).kind, &pats[..])
+            (&list.bare().kind, &pats[..])
         else {
             return None;
         };
@@ -245,7 +282,11 @@ impl Scope<'_> {
                     let map = self.value(&fold.start);
                     return tight(quote!(map::retained(#map, #keeps)));
                 }
-                let known = if plain { self.quantified(fold) } else { None };
+                let known = if plain {
+                    self.quantified(fold).or_else(|| self.counting(fold))
+                } else {
+                    None
+                };
                 known.or_else(|| self.changing(fold)).unwrap_or_else(|| match plain {
                     true => {
                         let step = self.value(&fold.step);
@@ -274,7 +315,7 @@ impl Scope<'_> {
             return None;
         };
         let (Pat::Tuple(pats), ExprKind::Primitive(Primitive::MapEntries, of)) =
-            (&fold.element, &bare(&fold.list).kind)
+            (&fold.element, &fold.list.bare().kind)
         else {
             return None;
         };
@@ -295,6 +336,7 @@ impl Scope<'_> {
             _ => return None,
         };
         if !map.is_same(&fold.start)
+            || self.borrows.is_iterated(&fold.list)
             || self.may_fault(condition)
             || visit::any(condition, &|kind| *kind == ExprKind::Local(*rest))
         {
@@ -350,7 +392,7 @@ impl Scope<'_> {
     fn changes(&self, fold: &Fold, place: &TokenStream) -> Option<TokenStream> {
         let Pat::Local(id) = fold.state else { return None };
         let is_state = |part: &Expr| part.kind == ExprKind::Local(id);
-        if results(&fold.step).into_iter().all(is_state) {
+        if fold.step.results().into_iter().all(is_state) {
             return None;
         }
         let step = self.changed(&Target::new(place, &is_state), &fold.step)?;
@@ -374,6 +416,27 @@ impl Scope<'_> {
         let test = self.value(test);
         let (element, items) = self.through_items(&fold.element, &fold.list);
         Some(tight(quote!(#items.#method(|#element| #test))))
+    }
+
+    /// A fold that counts the elements that satisfy a condition:
+    /// `list_accum (\count. \x. if p x then count + 1 else count) 0 xs`
+    fn counting(&self, fold: &Fold) -> Option<(TokenStream, Level)> {
+        let (Pat::Local(state), ExprKind::If(test, yes, no)) = (&fold.state, &fold.step.kind)
+        else {
+            return None;
+        };
+        let ExprKind::Binary(Binary::Add, count, one) = &yes.kind else { return None };
+        let is_state = |kind: &ExprKind| *kind == ExprKind::Local(*state);
+        let counts = is_state(&count.kind) && is_state(&no.kind) && !visit::any(test, &is_state);
+        let is_from_zero = fold.start.kind == ExprKind::Int(0) && one.kind == ExprKind::Int(1);
+        // The closure gets a reference to an item, and has to copy it.
+        let are_copied = self.borrows.is_iterated(&fold.list) || fold.list.ty.element()?.is_plain();
+        if !counts || !is_from_zero || !are_copied {
+            return None;
+        }
+        let test = self.value(test);
+        let (element, items) = self.through_items(&fold.element, &fold.list);
+        Some((quote!(#items.filter(|&#element| #test).count() as i64), Level::Compare))
     }
 
     /// A fold that cannot fault, over the elements of an iterator.

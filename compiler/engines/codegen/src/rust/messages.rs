@@ -6,7 +6,7 @@ use quote::{format_ident, quote};
 
 use super::params::{named, tokens};
 use super::scope::Scope;
-use super::{Context, documentation, facts, print, types};
+use super::{Context, documentation, print, types};
 
 impl Context<'_> {
     /// The enum of messages. `opens` says whether other code uses a method named `opened`, the name
@@ -244,7 +244,7 @@ impl Context<'_> {
         let parts: Vec<_> = parts.collect();
         let has = |name: &str| {
             let is_it = |part: &Ty| matches!(part, Ty::Named(other) if *other == *name);
-            parts.iter().any(|ty| facts::each_type(self.system, ty, &mut |part| is_it(part)))
+            parts.iter().any(|ty| self.system.any_type(ty, &mut |part| is_it(part)))
         };
         self.type_params().filter(|(open, _)| has(open.as_str())).map(|(_, name)| name).collect()
     }

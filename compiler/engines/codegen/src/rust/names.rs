@@ -2,11 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_ir::{ExprKind, Machine, Param, StateVar, System, Ty, TypeKind, visit};
+use evc_ir::{
+    ExprKind, Function, FunctionId, Machine, Param, ProcedureId, StateVar, System, Ty, TypeKind,
+    visit,
+};
 use proc_macro2::{Ident, Span};
 use quote::format_ident;
 use syn::ext::IdentExt;
 
+use super::facts::Facts;
 use super::imports;
 
 /// Type names that modules use, besides [`imports::TYPES`].
@@ -54,7 +58,8 @@ const TAKEN_MEMBERS: &[&str] = &[
 ];
 
 /// Function names that modules or their imports use.
-const TAKEN_FUNCTIONS: &[&str] = &["at", "fingerprint", "site"];
+const TAKEN_FUNCTIONS: &[&str] =
+    &["ahead", "at", "fingerprint", "loc", "params", "site", "turns", "undo"];
 
 /// Variable names that generated code uses itself.
 const TAKEN_LOCALS: &[&str] = &[
@@ -69,8 +74,11 @@ const TAKEN_LOCALS: &[&str] = &[
     "msg",
     "num",
     "out",
+    "payload",
+    "replaced",
     "self",
     "site",
+    "this",
     "written",
 ];
 
@@ -88,8 +96,12 @@ pub struct Names {
     pub records: BTreeMap<Ty, RecordNames>,
     /// The functions.
     pub functions: Vec<Ident>,
+    /// The procedures that are used.
+    pub procedures: BTreeMap<ProcedureId, Ident>,
     /// The machines.
     pub machines: Vec<MachineNames>,
+    /// The type of the entries of the undo log.
+    pub undo: Ident,
 }
 
 /// The Rust names of a record type.
@@ -143,23 +155,39 @@ pub struct MachineNames {
     pub memberships: Vec<Ident>,
     /// For each state variable, the method that gives its value.
     pub accessors: Vec<Ident>,
+    /// The field with the undo log, and the method that uses it after a fault.
+    pub undo: Ident,
+    pub atomically: Ident,
 }
 
 impl Names {
-    pub fn new<'s, 't>(system: &'s System, records: impl Iterator<Item = &'t Ty>) -> Self {
+    /// Names the items of a system. The records of `usual` come first, because programs know them.
+    pub fn new<'s>(system: &'s System, facts: &Facts, usual: &Facts) -> Self {
         let mut params = Set::new(&[]);
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
         let mut types = Set::new(TAKEN_TYPES);
         types.take(imports::TYPES.iter().map(|name| (*name).to_owned()));
-        let mut functions = Set::new(TAKEN_FUNCTIONS);
-        let functions: Vec<_> = system.functions.iter().map(|f| functions.snake(&f.name)).collect();
+        let mut functions = Set::new(&[TAKEN_FUNCTIONS, TAKEN_LOCALS].concat());
+        let procedure = |id: ProcedureId| (id, functions.snake(&system[system[id].function].name));
+        let procedures = facts.procedures().map(procedure).collect();
+        let function = |(function, id): (&Function, FunctionId)| {
+            let has_procedure = facts.procedures().any(|it| system[it].function == id);
+            functions.snake(&format!(
+                "{}{}",
+                function.name,
+                if has_procedure { "_copy" } else { "" }
+            ))
+        };
+        let functions: Vec<_> =
+            system.functions.iter().zip((0..).map(FunctionId)).map(function).collect();
         let params = system.params.iter().map(|p| params.snake(&p.name)).collect();
         let messages = system.messages.iter();
         let variants = messages.map(|m| variants.variant(&m.name, &m.ty)).collect();
         let methods = system.messages.iter().map(|m| members.method(&m.name)).collect();
-        let records = records.map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
-        let records = records.collect();
+        let records =
+            usual.records().map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
+        let mut records: BTreeMap<_, _> = records.collect();
         let mut states = Vec::new();
         let mut named = |machine: &'s Machine, ty, types: &mut Set| {
             let mut members = members.clone();
@@ -203,7 +231,11 @@ impl Names {
         let others = others.into_iter().map(|(machine, ty)| named(machine, ty, &mut types));
         let mut machines: Vec<_> = others.collect();
         machines.insert(root.min(machines.len()), node);
-        Self { params, variants, methods, data, records, functions, machines }
+        for ty in facts.records() {
+            records.entry(ty.clone()).or_insert_with(|| RecordNames::new(system, ty, &mut types));
+        }
+        let undo = types.camel("Undo");
+        Self { params, variants, methods, data, records, functions, procedures, machines, undo }
     }
 
     /// The names of a record type.
@@ -215,7 +247,6 @@ impl Names {
     pub fn locals(&self, taken: &[&str]) -> Set {
         let mut names = Set::new(TAKEN_LOCALS);
         names.take(taken.iter().map(|name| (*name).to_owned()));
-        names.take(self.functions.iter().map(|name| name.unraw().to_string()));
         names
     }
 }
@@ -285,6 +316,8 @@ impl MachineNames {
             constants: Vec::new(),
             memberships: Vec::new(),
             accessors: Vec::new(),
+            undo: members.snake("undo"),
+            atomically: members.snake("atomically"),
         }
     }
 }

@@ -11,7 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Binary, Expr, ExprKind, FunctionId, LocalId, Pat, Primitive, StmtKind, System, Ty, Unary, visit,
+    Binary, Expr, ExprKind, FunctionId, LocalId, Pat, Primitive, ProcedureId, StmtKind, System, Ty,
+    Unary, visit,
 };
 
 /// The expressions and parameters that are options.
@@ -22,7 +23,8 @@ pub struct Options(BTreeSet<Place>);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Owner {
     Function(FunctionId),
-    Action { machine: usize, action: usize },
+    /// An action or a procedure.
+    Block(usize),
 }
 
 /// A place that holds a value.
@@ -47,11 +49,12 @@ pub fn content(ty: &Ty) -> Option<&Ty> {
 }
 
 impl Options {
-    /// Analyses the actions of a system and its `functions`, which include those that the actions
-    /// apply. Other code applies the functions `pinned`.
+    /// Analyses the actions of a system with the `functions` and `procedures` that they use.
+    /// Other code applies the functions `pinned`.
     pub fn new(
         system: &System,
         functions: &[FunctionId],
+        procedures: &BTreeSet<ProcedureId>,
         pinned: &BTreeSet<FunctionId>,
         may_fault: &dyn Fn(&Expr) -> bool,
     ) -> Self {
@@ -72,16 +75,17 @@ impl Options {
                 params.for_each(|param| flows.declare(Place::Local(owner, param)));
             }
         }
-        for (machine, actions) in system.machines.iter().map(|it| &it.actions).enumerate() {
-            for (action, body) in actions.iter().map(|it| &it.body).enumerate() {
-                let owner = Owner::Action { machine, action };
-                visit::each_expr(body, &mut |part| flows.see(owner, part));
-                visit::each_stmt(body, &mut |stmt| match &stmt.kind {
-                    StmtKind::Let(pat, value) => flows.define(owner, pat, value),
-                    StmtKind::Case(value, _) => flows.use_up(value),
-                    _ => {}
-                });
-            }
+        let actions = system.machines.iter().flat_map(|it| &it.actions).map(|it| &it.body);
+        for (number, body) in
+            actions.chain(procedures.iter().map(|id| &system[*id].body)).enumerate()
+        {
+            let owner = Owner::Block(number);
+            visit::each_expr(body, &mut |part| flows.see(owner, part));
+            visit::each_stmt(body, &mut |stmt| match &stmt.kind {
+                StmtKind::Let(pat, value) => flows.define(owner, pat, value),
+                StmtKind::Case(value, _) => flows.use_up(value),
+                _ => {}
+            });
         }
         Self(flows.unpinned())
     }

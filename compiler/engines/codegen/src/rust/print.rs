@@ -39,6 +39,9 @@ pub fn expression(tokens: TokenStream) -> String {
 /// Joins lists of arguments and elements on one line if they fit, because the formatter has a
 /// shorter maximum length.
 fn filled(mut lines: Vec<String>) -> Vec<String> {
+    for start in (0..lines.len()).rev() {
+        attach(&mut lines, start);
+    }
     // Go backward, so that inner lists are joined first.
     for start in (0..lines.len()).rev() {
         for join in [listed, chained, continued, chosen, answered, stated] {
@@ -54,6 +57,23 @@ fn filled(mut lines: Vec<String>) -> Vec<String> {
         open(&mut lines, start);
     }
     lines
+}
+
+/// Puts the only method of a chain behind its receiver, if its arguments have lines of their own.
+fn attach(lines: &mut Vec<String>, start: usize) {
+    let Some((first, rest)) = lines.get(start..).and_then(<[_]>::split_first) else { return };
+    let count = rest.iter().take_while(|line| inside(line).starts_with('.')).count();
+    let (links @ [.., method], rest) = rest.split_at(count) else { return };
+    let head = links.iter().fold(first.clone(), |head, link| head + inside(link));
+    if inside(first).starts_with(['.', '/', ')']) || !method.ends_with('(') || head.len() > WIDTH {
+        return;
+    }
+    let Some(end) = rest.iter().position(|line| indent(line) <= indent(method)) else { return };
+    if rest.get(end + 1).is_none_or(|next| !inside(next).starts_with('.')) {
+        let arguments = rest.iter().take(end + 1).map(|line| line.replacen("    ", "", 1));
+        let attached: Vec<_> = std::iter::once(head).chain(arguments).collect();
+        lines.splice(start..start + count + end + 2, attached);
+    }
 }
 
 /// Joins a chain of calls, for which the formatter uses a line each.
@@ -142,11 +162,14 @@ fn listed(lines: &[String]) -> Option<(usize, String)> {
     (line.len() <= WIDTH).then_some((parts.len() + 2, line))
 }
 
-/// Fills the parameters of a function into as few lines as possible, if they need more than one.
+/// Fills parameters, or more than three arguments, into as few lines as possible.
 fn declared(lines: &[String]) -> Option<(usize, Vec<String>)> {
     let List { first, parts, blank: "", .. } = List::of(lines)? else { return None };
     let declares = ["fn ", "pub fn "].into_iter().any(|word| inside(first).starts_with(word));
-    let (true, [part, _, ..]) = (declares, parts) else { return None };
+    let are_short = parts.len() > 3
+        && first.ends_with('(')
+        && parts.iter().all(|part| part.ends_with(',') && indent(part) == indent(first) + 4);
+    let (true, [part, _, ..]) = (declares || are_short, parts) else { return None };
     let margin = " ".repeat(indent(part));
     let mut filled: Vec<String> = Vec::new();
     for part in parts.iter().map(|part| part.trim()) {
@@ -205,7 +228,7 @@ impl<'l> List<'l> {
         let parts = rest.get(..end)?;
         let plain = |line: &String| {
             !inside(line).starts_with(['/', '#'])
-                && (blank.is_empty() || line.ends_with(','))
+                && (blank.is_empty() || line.ends_with(',') || inside(line).starts_with(".."))
                 && !line.ends_with('{')
         };
         parts.iter().all(plain).then_some(Self { first, parts, last, blank })

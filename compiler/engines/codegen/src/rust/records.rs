@@ -5,10 +5,10 @@ use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 use syn::visit_mut::{self, VisitMut};
 
-use super::exprs::{Level, signed};
+use super::exprs::Level;
 use super::params::{named, tokens};
 use super::scope::Scope;
-use super::{Context, docs, facts, literals, printable, types};
+use super::{Context, docs, literals, printable, types};
 
 impl Context<'_> {
     /// The structs of all records that are needed.
@@ -25,7 +25,7 @@ impl Context<'_> {
             let ty = self.ty(ty);
             quote!(pub #name: #ty)
         });
-        let has = |is_it: fn(&Ty) -> bool| facts::each_type(self.system, ty, &mut |it| is_it(it));
+        let has = |is_it: fn(&Ty) -> bool| self.system.any_type(ty, &mut |it| is_it(it));
         let has_functions = has(|part| matches!(part, Ty::Function(..)));
         let is_datum = !has_functions && (self.facts.has_messages || !has(|it| *it == Ty::Msg));
         let copy = types::is_copy(ty).then(|| quote!(Copy,));
@@ -97,7 +97,7 @@ impl Scope<'_> {
         let is_base = shared.len() > 1
             && shared.iter().all(|(_, value)| is_free(value))
             && !values.iter().any(|value| self.moves_whole(id, value))
-            && !self.borrowed.contains(&id)
+            && !self.borrows.is_reference(id)
             && !self.is_lazy(id);
         is_base.then_some(base)
     }
@@ -114,10 +114,7 @@ impl Scope<'_> {
     /// The field of a record at a place.
     pub fn field(&self, record: &Expr, at: u32) -> TokenStream {
         let field = self.context.names.record(&record.ty).field(at as usize);
-        let record = match signed(record) {
-            Some(_) => self.looked_at(record),
-            None => self.typed(record, Level::Postfix, true),
-        };
+        let record = self.typed(record, Level::Postfix, true);
         quote!(#record.#field)
     }
 

@@ -8,8 +8,6 @@ use std::collections::BTreeSet;
 use evc_base::{Diagnostic, Span, codes};
 use evc_ir::{Binary, Expr, ExprKind, Primitive, Stmt, System, Ty, TypeKind, visit};
 
-use super::facts;
-
 /// The maximum number of tuple components for which Rust implements comparison and printing.
 const COMPONENTS_MAX: usize = 12;
 
@@ -65,7 +63,7 @@ impl Found<'_> {
 
     /// Whether a condition holds for a type or for any type in it.
     fn has(&self, ty: &Ty, holds: &dyn Fn(&Ty) -> bool) -> bool {
-        facts::each_type(self.system, ty, &mut |part| holds(part))
+        self.system.any_type(ty, &mut |part| holds(part))
     }
 
     /// Whether a configuration can set values of a type.

@@ -17,7 +17,7 @@ use super::actions::Parts;
 use super::changes::HALTED;
 use super::machine_context::MachineContext;
 use super::messages::letters;
-use super::{facts, types};
+use super::types;
 
 /// How an action changes a value.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -161,7 +161,7 @@ impl MachineContext<'_> {
         // A unit has no name. An equal key with bags in another order would replace the old key.
         let key = &action[local].ty;
         let mut is_loose = |ty: &Ty| matches!(ty, Ty::Bag(_));
-        if *key == Ty::Unit || facts::each_type(self.context.system, key, &mut is_loose) {
+        if *key == Ty::Unit || self.context.system.any_type(key, &mut is_loose) {
             return None;
         }
         let Trigger::Receive(message) = action.trigger else { return None };

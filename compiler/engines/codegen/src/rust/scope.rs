@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Binary, Expr, ExprKind, Local, LocalId, ParamId, Pat, Stmt, StmtKind, Trigger, Ty, Unary,
-    VarId, visit,
+    Action, Binary, Expr, ExprKind, FunctionId, Local, LocalId, ParamId, Pat, Primitive, Procedure,
+    Stmt, StmtKind, Trigger, Ty, Unary, VarId, visit,
 };
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
@@ -15,6 +15,7 @@ use super::machine_context::MachineContext;
 use super::names::Set;
 use super::slices::Slices;
 use super::{Context, locals, types};
+use evc_ir::borrows::{Borrows, Setting};
 use evc_ir::moves::{Moves, Reads};
 
 /// How code accesses location, parameters and state.
@@ -51,7 +52,9 @@ pub struct Scope<'a> {
     /// their value.
     taken: RefCell<BTreeSet<LocalId>>,
     /// The locals that are references.
-    pub borrowed: BTreeSet<LocalId>,
+    pub borrows: Borrows,
+    /// The procedure that is being generated.
+    pub procedure: Option<&'a Procedure>,
     /// The locals that are slices.
     pub slices: Slices,
     /// Whether integers need a type suffix, because the context does not determine their type.
@@ -76,6 +79,41 @@ impl<'a> Scope<'a> {
         scope
     }
 
+    /// The scope of a function of the system.
+    pub fn of_function(context: &'a Context<'a>, id: FunctionId) -> Self {
+        let function = &context.system[id];
+        let mut scope = Self::outside(context, &function.locals, &function.body);
+        scope.slices = context.facts.slices(id).clone();
+        let lender = context.facts.accessors.get(&id).copied();
+        scope.borrows = scope
+            .setting(&function.locals, context.facts.borrowed(id))
+            .in_function(&function.body, lender);
+        scope
+    }
+
+    /// The scope of a procedure.
+    pub fn of_procedure(context: &'a Context<'a>, procedure: &'a Procedure) -> Self {
+        let mut taken = context.names.locals(&["params", "undo"]);
+        let Procedure { locals, body, .. } = procedure;
+        let mut scope = Self::of_block(context.root(), locals, &mut taken, body);
+        let mut params = context.facts.borrowed(procedure.function);
+        params.extend(procedure.target.as_ref().map(|target| target.param));
+        scope.borrows = scope.setting(locals, params).in_block(body);
+        scope.procedure = Some(procedure);
+        scope
+    }
+
+    fn setting<'s>(&'s self, locals: &'s [Local], params: BTreeSet<LocalId>) -> Setting<'s> {
+        Setting {
+            system: self.context.system,
+            accessors: &self.context.facts.accessors,
+            locals,
+            moves: &self.moves,
+            params,
+            slices: self.slices.locals.clone(),
+        }
+    }
+
     /// The scope in which a machine is constructed: its variables are still locals.
     pub fn start(context: MachineContext<'a>) -> Self {
         let mut taken = context.context.names.locals(&["loc", "params"]);
@@ -90,7 +128,19 @@ impl<'a> Scope<'a> {
     }
 
     /// The scope of a machine's method.
-    pub fn method(
+    pub fn method(machine: MachineContext<'a>, action: &Action, taken: &mut Set) -> Self {
+        let Action { locals, body, .. } = action;
+        // The guard and the key may call any function.
+        if action.guard.is_some() || !action.key.is_empty() {
+            taken.take(machine.context.names.functions.iter().map(|name| name.unraw().to_string()));
+        }
+        let mut scope = Self::of_block(machine, locals, taken, body);
+        scope.borrows = scope.setting(locals, BTreeSet::new()).in_block(body);
+        scope.view.set(View::Method);
+        scope
+    }
+
+    fn of_block(
         machine: MachineContext<'a>,
         locals: &[Local],
         taken: &mut Set,
@@ -100,7 +150,6 @@ impl<'a> Scope<'a> {
         visit::each_stmt(body, &mut |stmt| exprs.extend(visit::exprs(stmt)));
         let mut scope = Self::new(machine.context, Some(machine), locals, taken, body, &exprs);
         scope.moves = Moves::in_block(body);
-        scope.view.set(View::Method);
         scope
     }
 
@@ -112,12 +161,7 @@ impl<'a> Scope<'a> {
         body: &[Stmt],
         exprs: &[&Expr],
     ) -> Self {
-        let names = locals::names(context.system, locals, body, exprs);
-        // The names of the specification have priority.
-        let mut order: Vec<_> = locals.iter().zip(&names).enumerate().collect();
-        order.sort_by_key(|(_, (local, name))| local.name != **name);
-        let named = order.into_iter().map(|(index, (_, name))| (index, taken.snake(name)));
-        let locals = BTreeMap::from_iter(named).into_values().collect();
+        let locals = locals::identifiers(context, locals, taken, body, exprs);
         // Only function values capture variables. Without any, reserve no names for captures,
         // because a machine can have many variables.
         let is_function = |kind: &ExprKind| matches!(kind, ExprKind::Lambda(..));
@@ -139,7 +183,8 @@ impl<'a> Scope<'a> {
             later: RefCell::default(),
             read: RefCell::default(),
             taken: RefCell::default(),
-            borrowed: BTreeSet::new(),
+            borrows: Borrows::default(),
+            procedure: None,
             slices: Slices::default(),
             suffixed: Cell::new(false),
             keys: Vec::new(),
@@ -181,7 +226,10 @@ impl<'a> Scope<'a> {
 
     /// Whether the code generated so far needs a local to own its value.
     pub fn takes(&self, id: LocalId) -> bool {
-        self.taken.borrow().contains(&id)
+        !self.borrows.is_reference(id)
+            && (self.taken.borrow().contains(&id)
+                || !self.moves.is_rest(id)
+                || self.borrows.is_copied(id))
     }
 
     /// Records that the code reads a local, and whether the local must own its value.
@@ -197,6 +245,15 @@ impl<'a> Scope<'a> {
         let id = self.slices.slice(expr)?;
         self.note(id, false);
         Some(self.place_of(id))
+    }
+
+    /// Whether the shortest code for an expression gives a reference to its value.
+    pub fn is_reference(&self, expr: &Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Local(id) => self.borrows.is_reference(*id) && expr.ty != Ty::Unit,
+            ExprKind::Invoke(id, _) => self.context.facts.accessors.contains_key(id),
+            kind => matches!(kind, ExprKind::Primitive(Primitive::Content, _)),
+        }
     }
 
     /// Whether an expression has the Rust type `Option`.
@@ -277,7 +334,7 @@ impl<'a> Scope<'a> {
 
     /// Whether an expression is the last read of a local or of a field, which can move its value.
     pub fn is_last(&self, expr: &Expr) -> bool {
-        let owns = |id| !self.parts.borrow().contains_key(id) && !self.borrowed.contains(id);
+        let owns = |id| !self.parts.borrow().contains_key(id) && !self.borrows.is_reference(*id);
         let is_needed = || self.later.borrow().iter().any(|reads| reads.overlaps(expr));
         let moves = |id| owns(id) && self.moves.is_last(expr) && !is_needed();
         match &expr.kind {

@@ -25,11 +25,20 @@ pub fn in_actions<'a>(
     // A guard is negated.
     let odd = actions.clone().any(|action| action.guard.is_some() || is_odd_block(&action.body));
     let mut lints = BTreeSet::from_iter(complex.then_some("type_complexity"));
-    for action in actions {
-        visit::each_expr(&action.body, &mut |part| lints.extend(of_loop(part)));
-        visit::each_stmt(&action.body, &mut |stmt| lints.extend(of_stmt(stmt)));
-    }
+    lints.extend(actions.flat_map(|action| of_block(&action.body)));
     allowed(odd, &lints)
+}
+
+/// The attribute for a procedure.
+pub fn in_block(block: &[Stmt]) -> Option<TokenStream> {
+    allowed(is_odd_block(block), &of_block(block))
+}
+
+fn of_block(block: &[Stmt]) -> BTreeSet<&'static str> {
+    let mut lints = BTreeSet::new();
+    visit::each_expr(block, &mut |part| lints.extend(of_loop(part)));
+    visit::each_stmt(block, &mut |stmt| lints.extend(of_stmt(stmt)));
+    lints
 }
 
 /// The attribute for a function.

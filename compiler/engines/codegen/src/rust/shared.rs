@@ -100,12 +100,8 @@ fn may_borrow(expr: &Expr) -> bool {
         Expr::If(conditional) if let Expr::Let(binding) = &*conditional.cond => &*binding.expr,
         _ => return false,
     };
-    let place = match matched {
-        Expr::Reference(reference) => &reference.expr,
-        Expr::MethodCall(call) if call.method == "split_first" => &call.receiver,
-        _ => return false,
-    };
-    mentions(&place.to_token_stream(), "self")
+    let is_copy = matches!(matched, Expr::MethodCall(call) if call.method == "copied");
+    !is_copy && mentions(&matched.to_token_stream(), "self")
 }
 
 /// The text of a conditional that depends only on the machine, the message and the output
@@ -149,8 +145,8 @@ struct Words {
     count: usize,
     /// The common arguments that it uses.
     args: BTreeSet<String>,
-    /// The variables of its loops.
-    loops: BTreeSet<String>,
+    /// The variables of the loops around the current token.
+    loops: Vec<String>,
     /// The functions that it calls by a plain name.
     called: BTreeSet<String>,
 }
@@ -161,7 +157,7 @@ impl Default for Words {
             closed: true,
             count: 0,
             args: BTreeSet::new(),
-            loops: BTreeSet::new(),
+            loops: Vec::new(),
             called: BTreeSet::new(),
         }
     }
@@ -170,11 +166,18 @@ impl Default for Words {
 impl Words {
     fn look(&mut self, tokens: TokenStream) {
         let tokens: Vec<_> = tokens.into_iter().collect();
+        // The source of a loop may read another variable with the name of its own.
+        let mut declared = None;
         for (index, token) in tokens.iter().enumerate() {
             self.count += 1;
             let before = index.checked_sub(1).and_then(|index| tokens.get(index));
             match token {
-                TokenTree::Group(group) => self.look(group.stream()),
+                TokenTree::Group(group) => {
+                    let outer = self.loops.len();
+                    self.loops.extend(declared.take_if(|_| group.delimiter() == Delimiter::Brace));
+                    self.look(group.stream());
+                    self.loops.truncate(outer);
+                }
                 TokenTree::Ident(word) => {
                     let word = word.to_string();
                     let earlier = index.checked_sub(2).and_then(|index| tokens.get(index));
@@ -190,7 +193,7 @@ impl Words {
                         continue;
                     }
                     if matches!(before, Some(TokenTree::Ident(before)) if before == "for") {
-                        self.loops.insert(word);
+                        declared = Some(word);
                         continue;
                     }
                     let known = ["self", "if", "else", "for", "in", "true", "false", "as", "i64"];

@@ -13,7 +13,7 @@ use evc_ir::{
 #[derive(Clone, Default)]
 pub struct Slices {
     /// Parameters, and their tails.
-    locals: BTreeSet<LocalId>,
+    pub locals: BTreeSet<LocalId>,
     /// The slices that a match has split, by their heads and tails.
     wholes: BTreeMap<(LocalId, LocalId), LocalId>,
 }

@@ -203,7 +203,7 @@ impl MachineContext<'_> {
         let variant = self.context.names.variants.get(id.index());
         let message = &self.context.system[id];
         let mut taken = self.context.names.locals(&[]);
-        let scope = Scope::method(self, &action.locals, &mut taken, &[]);
+        let scope = Scope::method(self, action, &mut taken);
         let risk = self.risk(action.trigger).name();
         let is_boxed = message.ty.fields().is_some() && self.context.holds(&message.ty, &Ty::Msg);
         let plain = |(_, value): &(VarId, Expr)| match value.kind {

@@ -2,8 +2,8 @@
 //! machines.
 
 use evc_ir::{
-    Action, Expr, ExprKind, GroupId, LocalId, MachineId, Message, MessageId, Pat, StmtKind,
-    Trigger, Ty, visit,
+    Action, Expr, ExprKind, GroupId, InPlace, LocalId, MachineId, Message, MessageId, Pat,
+    StmtKind, Trigger, Ty, visit,
 };
 use proc_macro2::{Ident, TokenStream, TokenTree};
 use quote::quote;
@@ -34,6 +34,9 @@ impl Needs {
                 needs.out |= into.is_none();
             }
             StmtKind::Send { .. } | StmtKind::Perform(_) | StmtKind::Yield(_) => needs.out = true,
+            StmtKind::InPlace(InPlace::Run(id, _)) => {
+                needs.out |= machine.context.facts.procedure(*id).sends
+            }
             _ => {}
         });
         needs
@@ -234,7 +237,7 @@ impl MachineContext<'_> {
         let msg = needs.message.then(|| quote!(msg,));
         let authentic = needs.authentic.then(|| quote!(authentic,));
         let (out, _) = self.out();
-        let call = quote!(self.#method(#msg #authentic #(#args,)* #out));
+        let call = self.atomic(action, &quote!(#method(#msg #authentic #(#args,)* #out)));
         let Changes { torn, apart, .. } = Changes::of(self, action);
         if torn.is_empty() {
             return call;

@@ -6,14 +6,7 @@ use quote::quote;
 
 /// Whether the Rust type is `Copy`.
 pub fn is_copy(ty: &Ty) -> bool {
-    match ty {
-        Ty::Unit | Ty::Bool | Ty::Int | Ty::Loc => true,
-        Ty::Tuple(components) | Ty::Record(_, components) => components.iter().all(is_copy),
-        Ty::Sum(left, right) => is_copy(left) && is_copy(right),
-        Ty::Str | Ty::Tok | Ty::List(_) | Ty::Bag(_) | Ty::Function(..) => false,
-        Ty::Real | Ty::Msg | Ty::Map(..) | Ty::Named(_) => false,
-        Ty::Signed(_) | Ty::Digest => false,
-    }
+    ty.is_plain()
 }
 
 /// The components of a type: those of a tuple, none for `()`, otherwise the type itself.

@@ -9,7 +9,6 @@ use proc_macro2::TokenStream;
 use quote::quote;
 
 use super::actions::Parts;
-use super::exprs::bare;
 use super::machine_context::MachineContext;
 use super::scope::Scope;
 use super::types;
@@ -201,7 +200,7 @@ impl Scope<'_> {
     fn looped(&self, target: &Target<'_>, fold: &Fold, value: &Expr) -> Option<TokenStream> {
         if self.may_fault(value)
             || fold.kind != FoldKind::Forward
-            || self.borrows(target, bare(&fold.list))
+            || self.borrows(target, fold.list.bare())
         {
             return None;
         }

@@ -265,6 +265,7 @@ impl<'a> Residue<'a> {
             StmtKind::Yield(_) | StmtKind::Spawn { .. } | StmtKind::Step { .. } => {
                 self.is_over = true;
             }
+            StmtKind::InPlace(change) => change.unexpected(),
         }
     }
 }

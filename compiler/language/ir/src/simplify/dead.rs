@@ -72,6 +72,7 @@ fn does_something(stmt: &mut Stmt) -> bool {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Stop => true,
+        StmtKind::InPlace(change) => change.unexpected(),
     }
 }
 

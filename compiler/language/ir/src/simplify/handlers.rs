@@ -182,7 +182,13 @@ fn yield_value(value: Expr, out: &mut Vec<Stmt>) {
 
 /// Appends the statements that execute an instruction: they send its message.
 pub fn perform(instruction: Expr, out: &mut Vec<Stmt>) {
-    let Some(instruction) = branches(instruction, out, &mut perform) else { return };
+    if let Some(instruction) = branches(instruction, out, &mut perform) {
+        out.push(sending(&instruction));
+    }
+}
+
+/// The one statement that executes an instruction.
+pub(crate) fn sending(instruction: &Expr) -> Stmt {
     let span = instruction.span;
     let kind = match &instruction.kind {
         ExprKind::Tuple(parts)
@@ -197,7 +203,7 @@ pub fn perform(instruction: Expr, out: &mut Vec<Stmt>) {
                 signed: *signed,
             }
         }
-        _ => StmtKind::Perform(instruction),
+        _ => StmtKind::Perform(instruction.clone()),
     };
-    out.push(Stmt { kind, span });
+    Stmt { kind, span }
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use smol_str::SmolStr;
 
 use crate::expr::{Expr, ExprKind, Primitive};
+use crate::place::{Place, Root};
 use crate::system::{
     FunctionId, GroupId, Machine, MachineId, PartName, StateVar, StmtKind, System, TypeKind, VarId,
 };
@@ -60,7 +61,7 @@ impl<'s> Description<'s> {
         let machine = &self.system[id];
         self.lines.push(format!("machine {}", machine.class));
         self.types.extend(machine.vars.iter().map(|var| &var.ty));
-        let changed = changed(machine);
+        let changed = changed(self.system, machine);
         let vars = machine.vars.iter().zip(0..).map(|(var, number)| {
             let is_recorded = changed.contains(&VarId(number)) && !var.parts.is_empty();
             self.variable(id, var, is_recorded)
@@ -162,14 +163,18 @@ impl<'s> Description<'s> {
     }
 }
 
-/// The variables that some action sets.
-fn changed(machine: &Machine) -> BTreeSet<VarId> {
+/// The variables that some action changes.
+fn changed(system: &System, machine: &Machine) -> BTreeSet<VarId> {
     let mut changed = BTreeSet::new();
     for action in &machine.actions {
-        visit::each_stmt(&action.body, &mut |stmt| {
-            if let StmtKind::Set(id, _) = stmt.kind {
-                changed.insert(id);
+        visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
+            StmtKind::Set(id, _) => changed.extend([*id]),
+            StmtKind::InPlace(change)
+                if let Some(Place { root: Root::After(id), .. }) = change.home(system, None) =>
+            {
+                changed.extend([id])
             }
+            _ => {}
         });
     }
     changed

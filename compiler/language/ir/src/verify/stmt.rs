@@ -2,7 +2,11 @@
 
 use super::{Checker, Path, Reads, require};
 use crate::expr::{Expr, ExprKind, Pat};
-use crate::system::{Direction, GroupId, LocalId, Machine, MachineId, Stmt, StmtKind, VarId};
+use crate::place::Place;
+use crate::system::{
+    Direction, Edit, GroupId, InPlace, LocalId, Machine, MachineId, Payload, Save, Stmt, StmtKind,
+    VarId,
+};
 use crate::ty::Ty;
 use crate::visit;
 
@@ -66,7 +70,38 @@ impl<'a> Checker<'a> {
                 self.step(*group, message.as_ref(), *into, path)
             }
             StmtKind::Stop => Ok(()),
+            StmtKind::InPlace(change) => self.in_place(change, path),
         }
+    }
+
+    fn in_place(&self, change: &InPlace, path: &mut Path) -> Result<(), String> {
+        let types: Vec<&Ty> = match change {
+            InPlace::Run(id, _) => {
+                let procedure = self.system.procedures.get(id.index());
+                let procedure = procedure.ok_or_else(|| format!("{id:?} names no procedure"))?;
+                let function = &self.system[procedure.function];
+                function.locals.iter().take(function.params).map(|param| &param.ty).collect()
+            }
+            InPlace::Write { place, payload, edit, save, .. } => {
+                let ty = &place.ty;
+                let changed = payload.as_ref().map_or(ty, Payload::part_ty);
+                require(Place::of(place).is_some(), "a write has no place")?;
+                require(
+                    *save != Save::OnEntry || ty.is_plain(),
+                    "a large value is saved on entry",
+                )?;
+                match (edit, changed) {
+                    (Edit::Assign, _) | (Edit::Append, Ty::List(_)) => vec![changed, ty],
+                    (Edit::Insert, Ty::Map(key, value)) => vec![key, value, ty],
+                    (Edit::Remove, Ty::Map(part, _)) | (Edit::Prepend, Ty::List(part)) => {
+                        vec![part, ty]
+                    }
+                    _ => return Err(format!("{edit:?} cannot change a value of {changed}")),
+                }
+            }
+        };
+        require(change.exprs().len() == types.len(), "a wrong number of operands")?;
+        change.exprs().into_iter().zip(types).try_for_each(|(expr, ty)| self.expr(expr, ty, path))
     }
 
     /// Rule 11 for a statement.

@@ -19,6 +19,12 @@ impl<'a> Lowering<'a> {
         match value {
             Value::Dynamic(expr) => self.bind_expr_once(name, expr, out),
             Value::Tuple(parts) => Value::Tuple(each(self, parts, out)),
+            Value::Record(ref ty, ref parts)
+                if self.is_kept_whole(ty) && parts.iter().all(is_data) =>
+            {
+                let record = self.tuple_of(value, self.main_span);
+                self.bind_expr_once(name, record, out)
+            }
             Value::Record(ty, parts) => self.bind_fields(ty, parts, out),
             Value::List(parts) => Value::List(each(self, parts, out)),
             Value::Operator(operator, args) => Value::Operator(operator, each(self, args, out)),
@@ -41,6 +47,9 @@ impl<'a> Lowering<'a> {
     }
 
     fn bind_expr_once(&mut self, name: &str, expr: Expr, out: &mut Block) -> Value<'a> {
+        if !expr.is_path() && self.is_kept_whole(&expr.ty) {
+            return Value::Dynamic(self.bound(name, expr, out));
+        }
         let expr = match self.bind_differences(name, expr, out) {
             Ok(value) => return value,
             Err(expr) => *expr,
@@ -165,5 +174,14 @@ impl<'a> Lowering<'a> {
         let id = self.action.local(name, ty.clone());
         out.push(Stmt { kind: StmtKind::Let(Pat::Local(id), expr), span });
         Expr::new(ExprKind::Local(id), ty, span)
+    }
+}
+
+/// Whether all parts of a value are expressions.
+fn is_data(value: &Value<'_>) -> bool {
+    match value {
+        Value::Dynamic(_) => true,
+        Value::Tuple(parts) | Value::Record(_, parts) => parts.iter().all(is_data),
+        Value::List(_) | Value::Operator(..) | Value::Closure(_) | Value::Class(_) => false,
     }
 }

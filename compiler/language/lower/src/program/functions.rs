@@ -110,9 +110,10 @@ impl<'a> Lowering<'a> {
         let hir = self.hir;
         let (body, params) = hir[id].body.under_lambdas();
         params > 0
-            && match self.has_instructions(id) {
-                true => self.is_large_step(id),
-                false => !self.passes.inline || self.weight(id) > self.written_out_max(id, env),
+            && match self.keeps_function(id, env) {
+                Some(is_kept) => is_kept,
+                None if self.has_instructions(id) => self.is_large_step(id),
+                None => !self.passes.inline || self.weight(id) > self.written_out_max(id, env),
             }
             && !holds_class(&self.ty(hir[id].body.ty, env))
             && !matches!(self.hir.types.view(body.ty), View::Con(Con::Prop | Con::Type, _))
@@ -269,6 +270,9 @@ impl<'a> Lowering<'a> {
         };
         let is_plain =
             matches!(&query.kind, OperatorKind::Function(_, around) if around.is_empty());
+        if let Some(is_kept) = query.definition.and_then(|id| self.keeps_function(id, &query.env)) {
+            return is_plain && !is_kept;
+        }
         let is_small = |id| self.is_query(id, &query.env) && self.weight(id) <= WRITTEN_OUT_MAX;
         is_plain && args.iter().any(is_new) && query.definition.is_some_and(is_small)
     }

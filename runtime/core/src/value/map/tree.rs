@@ -70,6 +70,14 @@ impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
                 entries.push((key, value));
                 None
             }
+            // Small maps mostly get new values for the keys that they have.
+            Node::Leaf(entries)
+                if entries.len() <= node::SHORT
+                    && let Some(at) =
+                        entries.iter().position(|(other, _)| is_same(other, &key)) =>
+            {
+                entries.get_mut(at).map(|old| std::mem::replace(old, (key, value)).1)
+            }
             _ => insert_anywhere(root, key, value),
         }
     }

@@ -4,7 +4,7 @@
 //! machine that spawned it, faults later in the same event. Where nothing later can fault,
 //! generated code keeps no snapshot of the machine.
 
-use evc_ir::{Action, GroupId, MachineId, MessageId, Stmt, StmtKind, Trigger, visit};
+use evc_ir::{Action, GroupId, InPlace, MachineId, MessageId, Stmt, StmtKind, Trigger, visit};
 use proc_macro2::TokenStream;
 use quote::quote;
 
@@ -70,6 +70,11 @@ impl<'a> MachineContext<'a> {
                 delay.as_ref().is_some_and(|delay| !self.context.facts.waits(delay))
             }
             StmtKind::Perform(_) => true,
+            StmtKind::InPlace(InPlace::Run(id, _)) => {
+                let facts = &self.context.facts;
+                facts.procedure(*id).faults
+                    || facts.function(self.context.system[*id].function).counts
+            }
             StmtKind::Spawn { machine, .. } => self.context.machine(*machine).start().1,
             StmtKind::Step { group, message, .. } => {
                 message.is_some() || self.group_faults(*group, trigger, &mut Vec::new())

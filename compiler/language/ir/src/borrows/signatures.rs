@@ -1,0 +1,82 @@
+//! The parameters that functions take by reference: those that they only look at.
+
+use std::collections::BTreeSet;
+
+use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Unary};
+use crate::recursion::TailCalls;
+use crate::system::{Function, FunctionId, LocalId, System};
+use crate::ty::Ty;
+use crate::visit;
+
+/// The borrowed parameters of each function. This is the greatest solution, so a function also
+/// borrows what it passes on by reference.
+pub fn borrowed_params(system: &System) -> Vec<BTreeSet<LocalId>> {
+    let ids = || (0..).map(FunctionId).take(system.functions.len());
+    let mut borrowed: Vec<_> = ids().map(|id| candidates(system, id)).collect();
+    loop {
+        let narrow = |(params, function): (&BTreeSet<LocalId>, &Function)| {
+            params.iter().copied().filter(|it| only_looks(&borrowed, *it, &function.body)).collect()
+        };
+        let fewer: Vec<_> = borrowed.iter().zip(&system.functions).map(narrow).collect();
+        if fewer == borrowed {
+            return borrowed;
+        }
+        borrowed = fewer;
+    }
+}
+
+fn candidates(system: &System, id: FunctionId) -> BTreeSet<LocalId> {
+    let function = &system[id];
+    let tail_calls = TailCalls::of(id, function);
+    let is_step = function.body.ty.state_of_step().is_some();
+    let mut found = BTreeSet::new();
+    for (local, param) in function.locals.iter().take(function.params).zip((0..).map(LocalId)) {
+        let mut is_owned = match &local.ty {
+            // A step moves the parts of a message into the state.
+            ty @ Ty::Record(..) => {
+                ty.is_plain() || (is_step && system.messages.iter().any(|it| it.ty == *ty))
+            }
+            ty => !matches!(ty, Ty::Map(..) | Ty::Bag(_) | Ty::Signed(_)),
+        };
+        visit::each(&function.body, &mut |part| {
+            // A new record of the same type takes over the fields, and a loop assigns a new value.
+            let next = tail_calls.arguments(part).and_then(|args| args.get(param.index()));
+            is_owned |= matches!(part.kind, ExprKind::Tuple(_)) && part.ty == local.ty;
+            is_owned |= next.is_some_and(|arg| arg.kind != ExprKind::Local(param));
+        });
+        if !is_owned {
+            found.insert(param);
+        }
+    }
+    found
+}
+
+fn only_looks(borrowed: &[BTreeSet<LocalId>], param: LocalId, expr: &Expr) -> bool {
+    let is_param = |kind: &ExprKind| *kind == ExprKind::Local(param);
+    let looks_at = |index: usize| match &expr.kind {
+        ExprKind::Unary(Unary::Field(_) | Unary::IsEmpty, _)
+        | ExprKind::Binary(Binary::Equal | Binary::Unequal | Binary::Contains, ..)
+        | ExprKind::Primitive(
+            Primitive::Length
+            | Primitive::MapFind
+            | Primitive::MapSize
+            | Primitive::MapEntries
+            | Primitive::Signer
+            | Primitive::Content
+            | Primitive::Digest,
+            _,
+        ) => true,
+        ExprKind::Each(..) | ExprKind::Fold(_) | ExprKind::Let(Pat::Wild, ..) => index == 0,
+        ExprKind::Invoke(id, _) => {
+            borrowed.get(id.index()).is_some_and(|params| params.contains(&LocalId(index as u32)))
+        }
+        _ => false,
+    };
+    match &expr.kind {
+        // A function value may outlive the function.
+        ExprKind::Local(_) | ExprKind::Lambda(..) => !visit::any(expr, &is_param),
+        _ => visit::parts(expr).into_iter().enumerate().all(|(index, part)| {
+            (is_param(&part.bare().kind) && looks_at(index)) || only_looks(borrowed, param, part)
+        }),
+    }
+}

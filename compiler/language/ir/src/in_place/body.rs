@@ -1,0 +1,177 @@
+//! The state of the transformation, and the statements that its steps make and recognise.
+
+use std::collections::BTreeSet;
+
+use smol_str::SmolStr;
+
+use super::origins::Origins;
+use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive};
+use crate::place::{Place, Root};
+use crate::recursion::Recursion;
+use crate::simplify::ANONYMOUS;
+use crate::summaries::Summaries;
+use crate::system::{Edit, InPlace, Local, LocalId, Procedure, Save, Stmt, StmtKind, System};
+use crate::ty::Ty;
+use crate::visit;
+
+/// A system, with the procedures that it has got so far.
+pub(super) struct Program<'s> {
+    pub system: &'s System,
+    pub summaries: &'s Summaries,
+    pub recursion: Recursion,
+    pub procedures: Vec<Procedure>,
+}
+
+impl<'s> Program<'s> {
+    pub fn new(system: &'s System, summaries: &'s Summaries) -> Self {
+        let recursion = Recursion::of(&system.functions);
+        Self { system, summaries, recursion, procedures: Vec::new() }
+    }
+}
+
+/// The action or procedure that is being transformed.
+pub(super) struct Body<'p, 's> {
+    pub program: &'p mut Program<'s>,
+    pub locals: Vec<Local>,
+    /// The home of a procedure's target.
+    pub home: Option<Place>,
+    /// The variables that it changes in place.
+    pub mutable: BTreeSet<Root>,
+    pub origins: Origins<'s>,
+}
+
+impl<'p, 's> Body<'p, 's> {
+    pub fn new(program: &'p mut Program<'s>, locals: Vec<Local>, home: Option<Place>) -> Self {
+        let origins = Origins::new(program.system);
+        Self { program, locals, home, mutable: BTreeSet::new(), origins }
+    }
+
+    /// Declares that a variable changes in place, and names its first value.
+    pub fn snapshot(&mut self, variable: &Expr) -> Binding {
+        self.mutable.insert(place(variable).root);
+        let snapshot = Binding::new(&mut self.locals, ANONYMOUS.into(), variable.clone());
+        self.origins.insert(snapshot.local, place(variable));
+        snapshot
+    }
+
+    /// The local and the place of a statement that takes a snapshot.
+    pub fn as_snapshot<'e>(&self, stmt: &'e Stmt) -> Option<(LocalId, &'e Expr)> {
+        let StmtKind::Let(Pat::Local(local), value) = &stmt.kind else { return None };
+        self.mutable.contains(&Place::of(value)?.root).then_some((*local, value))
+    }
+}
+
+/// A new local with its value.
+pub(super) struct Binding {
+    pub local: LocalId,
+    pub definition: Stmt,
+    pub read: Expr,
+}
+
+impl Binding {
+    pub fn new(locals: &mut Vec<Local>, name: SmolStr, value: Expr) -> Self {
+        let local = fresh(locals, name, &value.ty);
+        let read = Expr::new(ExprKind::Local(local), value.ty.clone(), value.span);
+        Self { local, definition: definition(Pat::Local(local), value), read }
+    }
+}
+
+pub(super) fn fresh(locals: &mut Vec<Local>, name: SmolStr, ty: &Ty) -> LocalId {
+    locals.push(Local { name, ty: ty.clone() });
+    LocalId(locals.len() as u32 - 1)
+}
+
+pub(super) fn name_of(locals: &[Local], id: LocalId) -> SmolStr {
+    locals.get(id.index()).expect("verified IR declares its locals").name.clone()
+}
+
+/// The place of an expression that is one.
+pub(super) fn place(expr: &Expr) -> Place {
+    Place::of(expr).expect("only places are written")
+}
+
+pub(super) fn definition(pat: Pat, value: Expr) -> Stmt {
+    Stmt { span: value.span, kind: StmtKind::Let(pat, value) }
+}
+
+pub(super) fn write(place: &Expr, edit: Edit, operands: Vec<Expr>) -> Stmt {
+    let write = InPlace::Write {
+        place: place.clone(),
+        payload: None,
+        edit,
+        operands,
+        save: Save::Needless,
+    };
+    Stmt { span: place.span, kind: StmtKind::InPlace(write) }
+}
+
+pub(super) fn assignment(place: &Expr, value: Expr) -> Stmt {
+    write(place, Edit::Assign, vec![value])
+}
+
+/// A value as the change of an earlier map or list.
+pub(super) struct Edited<'e> {
+    pub earlier: &'e Expr,
+    pub edit: Edit,
+    pub operands: Vec<Expr>,
+}
+
+impl<'e> Edited<'e> {
+    pub fn of(system: &System, value: &'e Expr) -> Option<Self> {
+        let edit = match (&value.kind, &value.ty) {
+            // An equal key with a bag in another order would replace the key that an undo needs.
+            (_, Ty::Map(key, _)) if system.any_type(key, &mut |it| matches!(it, Ty::Bag(_))) => {
+                return None;
+            }
+            (ExprKind::Primitive(Primitive::MapPut, _), _) => Edit::Insert,
+            (ExprKind::Primitive(Primitive::MapRemove, _), _) => Edit::Remove,
+            (ExprKind::Binary(Binary::Cons, ..), _) => Edit::Prepend,
+            (ExprKind::Binary(Binary::Append, ..), Ty::List(_)) => Edit::Append,
+            _ => return None,
+        };
+        let mut parts = visit::parts(value);
+        let earlier = if edit == Edit::Append { parts.remove(0) } else { parts.pop()? };
+        Some(Self { earlier, edit, operands: parts.into_iter().cloned().collect() })
+    }
+}
+
+/// The place and the value of an assignment.
+pub(super) fn as_assignment(stmt: &Stmt) -> Option<(&Expr, &Expr)> {
+    match &stmt.kind {
+        StmtKind::InPlace(InPlace::Write {
+            place,
+            payload: None,
+            edit: Edit::Assign,
+            operands,
+            ..
+        }) => Some((place, operands.first()?)),
+        _ => None,
+    }
+}
+
+/// An *emission*: the loop that sends all instructions of a bag.
+pub(super) fn emission(locals: &mut Vec<Local>, bag: Expr) -> Stmt {
+    let span = bag.span;
+    let element = fresh(locals, ANONYMOUS.into(), &Ty::instruction());
+    let kind = StmtKind::Perform(Expr::new(ExprKind::Local(element), Ty::instruction(), span));
+    Stmt { kind: StmtKind::For(Pat::Local(element), bag, vec![Stmt { kind, span }]), span }
+}
+
+/// The bag of an emission.
+pub(super) fn as_emission(stmt: &Stmt) -> Option<&Expr> {
+    let StmtKind::For(Pat::Local(element), bag, body) = &stmt.kind else { return None };
+    let [Stmt { kind: StmtKind::Perform(sent), .. }] = &body[..] else { return None };
+    (sent.kind == ExprKind::Local(*element)).then(|| bag.bare())
+}
+
+/// Replaces the reads of a variable by an expression that does not read it.
+pub(super) fn replace_root(block: &mut [Stmt], root: Root, by: &Expr) {
+    let whole = Some(Place::from(root));
+    for stmt in block {
+        visit::each_in_stmt_mut(stmt, &mut |part| {
+            if part.is_atomic() && Place::of(part) == whole {
+                part.kind = by.kind.clone();
+            }
+        });
+    }
+}

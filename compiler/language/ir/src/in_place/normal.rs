@@ -1,0 +1,244 @@
+//! The normal form of definitions, in functions and in the actions of the installed machine.
+//!
+//! - A step is always taken apart into its state and its instructions.
+//! - No local names a place, or the joined instructions of other locals.
+//! - A lookup or a list that only one match or loop reads stands in that match or loop.
+//! - Each loop binds a local, which identifies it.
+
+use std::collections::BTreeMap;
+
+use super::body::{definition, fresh, name_of};
+use crate::expr::{Binary, Expr, ExprKind, FoldKind, Pat, Primitive, Unary};
+use crate::simplify::ANONYMOUS;
+use crate::summaries::Summaries;
+use crate::system::{Local, LocalId, Stmt, StmtKind, System};
+use crate::visit;
+
+/// Brings a system into the form that [`transform`](super::transform) needs. Its meaning stays.
+pub fn normalise(system: &mut System) {
+    let summaries = &Summaries::of(&system.functions);
+    for function in &mut system.functions {
+        let mut uses = Uses::default();
+        uses.expr(&function.body, Depth::default());
+        let locals = &mut function.locals;
+        Normaliser { summaries, uses, locals, values: BTreeMap::new() }.expr(&mut function.body);
+    }
+    let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
+    for action in &mut root.actions {
+        let mut uses = Uses::default();
+        uses.block(&action.body, Depth::default());
+        let locals = &mut action.locals;
+        Normaliser { summaries, uses, locals, values: BTreeMap::new() }.block(&mut action.body);
+    }
+}
+
+/// The numbers of branches, and of loops or function values, around some code.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Depth {
+    branches: u32,
+    loops: u32,
+}
+
+impl Depth {
+    fn inside(self, is_repeated: bool) -> Self {
+        Self { branches: self.branches + 1, loops: self.loops + u32::from(is_repeated) }
+    }
+}
+
+/// The definition and the reads of a local.
+#[derive(Default)]
+struct Use {
+    defined: Depth,
+    reads: usize,
+    /// The depth of a match or loop over it.
+    inspected: Option<Depth>,
+}
+
+#[derive(Default)]
+struct Uses(BTreeMap<LocalId, Use>);
+
+impl Uses {
+    fn define(&mut self, pat: &Pat, depth: Depth) {
+        visit::bound(pat, &mut |id| self.0.entry(id).or_default().defined = depth);
+    }
+
+    fn inspect(&mut self, value: &Expr, depth: Depth) {
+        if let ExprKind::Local(id) = value.bare().kind {
+            self.0.entry(id).or_default().inspected = Some(depth);
+        }
+    }
+
+    fn block(&mut self, block: &[Stmt], depth: Depth) {
+        for stmt in block {
+            match &stmt.kind {
+                StmtKind::Let(pat, _) => self.define(pat, depth),
+                StmtKind::Case(value, _) | StmtKind::For(_, value, _) => self.inspect(value, depth),
+                _ => {}
+            }
+            visit::exprs(stmt).into_iter().for_each(|expr| self.expr(expr, depth));
+            let inside = depth.inside(matches!(stmt.kind, StmtKind::For(..)));
+            visit::blocks(stmt).into_iter().for_each(|block| self.block(block, inside));
+        }
+    }
+
+    fn expr(&mut self, expr: &Expr, depth: Depth) {
+        match &expr.kind {
+            ExprKind::Local(id) => self.0.entry(*id).or_default().reads += 1,
+            ExprKind::Let(pat, ..) => self.define(pat, depth),
+            ExprKind::Case(value, _)
+            | ExprKind::Each(_, value, _)
+            | ExprKind::Unary(Unary::IsLeft, value) => self.inspect(value, depth),
+            ExprKind::Fold(fold) => self.inspect(&fold.list, depth),
+            ExprKind::Primitive(Primitive::MapFind | Primitive::MapSize, args) => {
+                args.last().into_iter().for_each(|map| self.inspect(map, depth));
+            }
+            _ => {}
+        }
+        let certain = visit::certain(expr).len();
+        let repeats =
+            matches!(expr.kind, ExprKind::Each(..) | ExprKind::Fold(_) | ExprKind::Lambda(..));
+        for (index, part) in visit::parts(expr).into_iter().enumerate() {
+            self.expr(part, if index < certain { depth } else { depth.inside(repeats) });
+        }
+    }
+}
+
+struct Normaliser<'a> {
+    summaries: &'a Summaries,
+    uses: Uses,
+    locals: &'a mut Vec<Local>,
+    /// The values of the locals whose definitions are gone.
+    values: BTreeMap<LocalId, Expr>,
+}
+
+impl Normaliser<'_> {
+    fn block(&mut self, block: &mut Vec<Stmt>) {
+        for mut stmt in std::mem::take(block) {
+            visit::exprs_mut(&mut stmt).into_iter().for_each(|expr| self.expr(expr));
+            if let StmtKind::Let(pat, value) = stmt.kind {
+                let kept = self.define(pat, value).into_iter();
+                block.extend(kept.map(|(pat, value)| definition(pat, value)));
+                continue;
+            }
+            if let StmtKind::For(pat, list, _) = &mut stmt.kind {
+                self.identify(pat, list);
+            }
+            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.block(inner));
+            block.push(stmt);
+        }
+    }
+
+    fn expr(&mut self, expr: &mut Expr) {
+        match &mut expr.kind {
+            ExprKind::Local(id) if let Some(value) = self.values.get(id) => {
+                let span = if value.is_path() { expr.span } else { value.span };
+                *expr = Expr { span, ..value.clone() };
+                return;
+            }
+            ExprKind::Let(..) => return self.definitions(expr),
+            ExprKind::Each(pat, list, _) => self.identify(pat, list),
+            ExprKind::Fold(fold) if fold.kind == FoldKind::Forward => {
+                self.identify(&mut fold.element, &fold.list);
+                self.split(&mut fold.state, &fold.start);
+            }
+            _ => {}
+        }
+        visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
+    }
+
+    fn definitions(&mut self, expr: &mut Expr) {
+        let kind = std::mem::replace(&mut expr.kind, ExprKind::Unit);
+        let ExprKind::Let(pat, mut value, mut body) = kind else { panic!("it is a definition") };
+        self.expr(&mut value);
+        let kept = self.define(pat, *value);
+        self.expr(&mut body);
+        *expr = kept.into_iter().rfold(*body, |body, (pat, value)| {
+            Expr::new(ExprKind::Let(pat, value.into(), body.into()), expr.ty.clone(), expr.span)
+        });
+    }
+
+    /// Gives a loop a local, if it has none.
+    fn identify(&mut self, element: &mut Pat, list: &Expr) {
+        let mut binds = false;
+        visit::bound(element, &mut |_| binds = true);
+        if !binds {
+            let ty = list.ty.element().expect("a loop goes over elements");
+            *element = Pat::Local(fresh(self.locals, ANONYMOUS.into(), ty));
+        }
+    }
+
+    /// Makes a pattern that names a whole step take it apart.
+    fn split(&mut self, pat: &mut Pat, step: &Expr) {
+        let (Pat::Local(whole), Some(_)) = (&*pat, step.ty.state_of_step()) else { return };
+        let mut pats = Vec::new();
+        let mut parts = Vec::new();
+        for (name, ty) in
+            [name_of(self.locals, *whole), "sent".into()].into_iter().zip(step.ty.parts())
+        {
+            let part = fresh(self.locals, name, ty);
+            pats.push(Pat::Local(part));
+            parts.push(Expr::new(ExprKind::Local(part), ty.clone(), step.span));
+        }
+        self.values.insert(*whole, Expr::new(ExprKind::Tuple(parts), step.ty.clone(), step.span));
+        *pat = Pat::Tuple(pats);
+    }
+
+    /// The definitions that remain of one whose value is in normal form.
+    fn define(&mut self, mut pat: Pat, value: Expr) -> Vec<(Pat, Expr)> {
+        if let Pat::Local(id) = pat
+            && (is_trivial(&value) || self.is_inspected_once(id, &value))
+        {
+            self.values.insert(id, value);
+            return Vec::new();
+        }
+        let (pats, parts) = match (&pat, &value.kind) {
+            (Pat::Wild, _) if !self.summaries.may_fault(&value) => return Vec::new(),
+            (Pat::Tuple(pats), ExprKind::Tuple(parts)) => (pats, parts.clone()),
+            (Pat::Tuple(pats), _) if value.is_path() && value.ty.is_large_record() => {
+                (pats, (0..pats.len()).map(|at| value.clone().field(at)).collect())
+            }
+            _ => {
+                self.split(&mut pat, &value);
+                return vec![(pat, value)];
+            }
+        };
+        pats.iter().zip(parts).flat_map(|(pat, part)| self.define(pat.clone(), part)).collect()
+    }
+
+    /// Whether the value of a local can move to the only match or loop that reads it.
+    fn is_inspected_once(&self, id: LocalId, value: &Expr) -> bool {
+        let Some(Use { defined, reads: 1, inspected: Some(read) }) = self.uses.0.get(&id) else {
+            return false;
+        };
+        let is_short = matches!(
+            value.bare().kind,
+            ExprKind::Primitive(
+                Primitive::MapFind | Primitive::FromUpto | Primitive::MapEntries,
+                _
+            ) | ExprKind::Invoke(..)
+        );
+        // An action would have to keep the old value of a variable that it sets in between.
+        let mut may_change = false;
+        visit::each(value, &mut |part| {
+            may_change |= matches!(part.kind, ExprKind::Childless(_) | ExprKind::When(_))
+                && !part.ty.is_large_record();
+        });
+        is_short
+            && !may_change
+            && (defined == read || defined.loops == read.loops && !self.summaries.may_fault(value))
+    }
+}
+
+/// Whether a value costs nothing where it is read.
+fn is_trivial(value: &Expr) -> bool {
+    match &value.kind {
+        ExprKind::Local(_) => true,
+        ExprKind::When(_) | ExprKind::After(_) => value.ty.is_large_record(),
+        ExprKind::Unary(Unary::Field(_), record) => is_trivial(record),
+        _ if !value.ty.is_instructions() => false,
+        ExprKind::Bag(parts) | ExprKind::List(parts) => parts.is_empty(),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => is_trivial(inner),
+        ExprKind::Binary(Binary::Append, first, second) => is_trivial(first) && is_trivial(second),
+        _ => false,
+    }
+}

@@ -1,0 +1,113 @@
+//! The origins of values: the places of which each may be a later version.
+//!
+//! They only decide whether an update in place is worth trying. A wrong guess costs a copy.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Unary};
+use crate::place::Place;
+use crate::system::{Function, LocalId, Stmt, StmtKind, System};
+use crate::visit;
+
+/// The parameter whose next version a function returns. Of several with that type, it is the one
+/// that the function reads most often, because an update reads each field that stays.
+pub(super) fn threaded(function: &Function) -> Option<LocalId> {
+    let result = &function.body.ty;
+    let state = result.state_of_step().or(result.is_large_record().then_some(result))?;
+    let params = function.locals.iter().take(function.params).zip((0..).map(LocalId));
+    let candidates: Vec<_> =
+        params.filter(|(param, _)| param.ty == *state).map(|(_, id)| id).collect();
+    if let [only] = candidates[..] {
+        return Some(only);
+    }
+    candidates.into_iter().max_by_key(|id| {
+        let mut reads = 0;
+        visit::each(&function.body, &mut |part| {
+            reads += u32::from(part.kind == ExprKind::Local(*id))
+        });
+        reads
+    })
+}
+
+/// The origins of the locals of an action or a procedure.
+pub(super) struct Origins<'s> {
+    system: &'s System,
+    locals: BTreeMap<LocalId, BTreeSet<Place>>,
+}
+
+impl<'s> Origins<'s> {
+    pub fn new(system: &'s System) -> Self {
+        Self { system, locals: BTreeMap::new() }
+    }
+
+    pub fn insert(&mut self, local: LocalId, origin: Place) {
+        self.locals.entry(local).or_default().insert(origin);
+    }
+
+    /// Adds the locals that a block binds.
+    pub fn learn(&mut self, block: &[Stmt]) {
+        visit::each_stmt(block, &mut |stmt| {
+            visit::exprs(stmt).into_iter().for_each(|expr| self.learn_expr(expr));
+            if let StmtKind::Let(pat, value) = &stmt.kind {
+                self.bind(pat, value);
+            }
+        });
+    }
+
+    fn learn_expr(&mut self, expr: &Expr) {
+        let (pat, value, scope) = match &expr.kind {
+            ExprKind::Let(pat, value, body) => (pat, &**value, &**body),
+            ExprKind::Fold(fold) => (&fold.state, &fold.start, &fold.step),
+            _ => return visit::parts(expr).into_iter().for_each(|part| self.learn_expr(part)),
+        };
+        self.learn_expr(value);
+        self.bind(pat, value);
+        self.learn_expr(scope);
+    }
+
+    pub fn bind(&mut self, pat: &Pat, value: &Expr) {
+        let state = match pat {
+            Pat::Tuple(pats) if value.ty.state_of_step().is_some() => pats.first(),
+            _ => Some(pat),
+        };
+        if let Some(Pat::Local(local)) = state {
+            self.of(value).into_iter().for_each(|origin| self.insert(*local, origin));
+        }
+    }
+
+    /// Whether a value, or the state of a step, may be a version of a place.
+    pub fn has(&self, value: &Expr, place: &Expr) -> bool {
+        Place::of(place).is_some_and(|place| self.of(value).contains(&place))
+    }
+
+    fn of(&self, value: &Expr) -> BTreeSet<Place> {
+        value.results().into_iter().flat_map(|result| self.of_result(result)).collect()
+    }
+
+    fn of_result(&self, result: &Expr) -> BTreeSet<Place> {
+        let earlier = match &result.kind {
+            ExprKind::Local(id) => return self.locals.get(id).cloned().unwrap_or_default(),
+            ExprKind::Unary(Unary::Field(at), record) => {
+                return self.of(record).iter().map(|place| place.join(&[*at])).collect();
+            }
+            ExprKind::Tuple(parts) if result.ty.fields().is_some() => {
+                let records = parts.iter().zip(0..).flat_map(|(part, at)| {
+                    let record = move |mut it: Place| (it.fields.pop() == Some(at)).then_some(it);
+                    self.of(part).into_iter().filter_map(record)
+                });
+                return records.collect();
+            }
+            ExprKind::Tuple(parts) if result.ty.state_of_step().is_some() => parts.first(),
+            ExprKind::Primitive(Primitive::MapPut | Primitive::MapRemove, args) => args.last(),
+            ExprKind::Binary(Binary::Cons, _, list) | ExprKind::Binary(Binary::Append, list, _) => {
+                Some(&**list)
+            }
+            ExprKind::Fold(fold) => Some(&fold.start),
+            ExprKind::Invoke(id, args) => {
+                threaded(&self.system[*id]).and_then(|param| args.get(param.index()))
+            }
+            _ => None,
+        };
+        earlier.map(|earlier| self.of(earlier)).unwrap_or_default()
+    }
+}

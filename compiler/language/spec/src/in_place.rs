@@ -1,0 +1,59 @@
+//! The system from which Rust is generated: it keeps the functions of the text, and updates its
+//! records in place.
+
+use evc_ir::storage::Storage;
+use evc_ir::{Machine, System, in_place, verify};
+use evc_lower::lower_as_written;
+
+use crate::Analysis;
+
+/// The system that does in place what `usual`, the result of [`lower`](crate::lower), does.
+///
+/// # Panics
+/// If the verifier refuses the result, which is an error of the compiler.
+pub fn in_place(analysis: &Analysis, usual: &System) -> System {
+    let functional = as_written(analysis, usual);
+    let system = in_place::transform(&functional);
+    verify::insist(
+        verify::in_place(&functional, &system),
+        &system,
+        "the change to updates in place",
+    );
+    system
+}
+
+/// The first half of [`in_place()`]: a normalised system that any engine can still run.
+///
+/// A kept function may read a variable that its inlined code would not, and so change the stored
+/// states. The result then has the functions of `usual`.
+pub fn as_written(analysis: &Analysis, usual: &System) -> System {
+    let mut records = Vec::new();
+    for var in in_place::variables(usual) {
+        usual.any_type(&usual[usual.root][var].ty, &mut |part| {
+            records.extend(part.fields().map(<[_]>::to_vec));
+            false
+        });
+    }
+    let lowered =
+        (!records.is_empty()).then(|| lower_as_written(&analysis.hir, &usual.file, &records));
+    // An error means that a function has to be inlined, for example to show who signs in it.
+    let kept = lowered.and_then(Result::ok).map(|it| System { version: usual.version, ..it });
+    let kept = kept.filter(|system| has_same_interface(analysis, system, usual));
+    let mut system = kept.unwrap_or_else(|| usual.clone());
+    in_place::normalise(&mut system);
+    verify::insist(verify::verify(&system), &system, "the normalisation of definitions");
+    system
+}
+
+fn has_same_interface(analysis: &Analysis, one: &System, other: &System) -> bool {
+    let [one, other] = [one, other].map(|system| {
+        let Storage { shape, description, .. } = Storage::of(system, &analysis.sources);
+        let names = |machine: &Machine| {
+            let vars = machine.vars.iter().map(|var| (var.name.clone(), var.fields.clone()));
+            (machine.name.clone(), Vec::from_iter(vars))
+        };
+        let names: Vec<_> = system.machines.iter().map(names).collect();
+        (shape, description, names, system.authenticates())
+    });
+    one == other
+}
