@@ -16,7 +16,11 @@ pub fn text() -> String {
         let name = path.file_stem().and_then(|name| name.to_str()).expect("names are text");
         let (sources, system) = systems::system(name);
         let rust = evc_codegen::generate(&system, &sources).expect("nothing in it is refused");
-        modules.push(format!("pub mod {name} {{\n{}}}\n", rust.module()));
+        let module = match systems::analysis(name) {
+            Some(text) => rust.in_place(|usual| evc_driver::in_place(&text, usual)).module(),
+            None => rust.module(),
+        };
+        modules.push(format!("pub mod {name} {{\n{module}}}\n"));
     }
     modules.concat()
 }

@@ -84,8 +84,8 @@ macro_rules! compared {
 
 twins! {
     absent boot carried choices conditions converted counter entered factored functions generic
-    given guarded idle keyed lints literals loops machines named names offered opaque quiet quorums
-    readable shortcuts types undone updates values
+    given guarded hidden idle in_place keyed lints literals loops machines named names offered
+    opaque quiet quorums readable shortcuts types undone updates values
 }
 
 #[test]

@@ -108,11 +108,16 @@ impl<'a> MachineContext<'a> {
             variants.push(quote!(#name(#fields)));
             arms.push(quote!(#entry::#name(#names) => #restore));
         }
+        // A map is `Unpin` whatever it holds, and its entries in the log must not change that.
+        let unpin =
+            context.type_params().next().map(|_| quote!(impl std::marker::Unpin for #entry {}));
         let declaration = quote! {
             /// A part of the state before a change. Between events, a node has none.
             #[allow(clippy::all, reason = "the names and types are those of the specification")]
             #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
             enum #entry { #(#variants),* }
+
+            #unpin
         };
         let method = quote! {
             #[cold]
