@@ -25,6 +25,7 @@ mod tally;
 mod tests;
 mod text;
 mod unreached;
+mod unreduced;
 mod upgrade;
 
 pub use agreement::{Agreement, agree};

@@ -26,7 +26,7 @@ async function specification(argument: unknown): Promise<vscode.Uri | undefined>
 }
 
 /** What `evc verify --progress` says while it searches. */
-const PROGRESS = /^\d+ states, .*\n/gm;
+const PROGRESS = /^\d+ (?:states,|mixed runs,|local transitions:) .*\n/gm;
 
 /** What it says when a part of the state keeps growing. */
 const GROWTH = /^note: (the search may never end: .*)/m;

@@ -570,6 +570,8 @@ enum Undo<Cmd: Datum = Value, Value2: Datum = Value> {
     Stored(Sum<Machine<Value2>, ()>),
 }
 
+impl<Cmd: Datum, Value2: Datum> std::marker::Unpin for Undo<Cmd, Value2> {}
+
 impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     /// Handles an event, and takes its changes back if it faults.
     fn atomically(

@@ -11,7 +11,7 @@ use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
 use super::case::Case;
 use super::covered::{clients, conditions, environment, failures, incomplete};
 use super::explanation::steps;
-use super::mixed;
+use super::{mixed, unreduced};
 use crate::answer::Answer;
 use crate::style::Style;
 use crate::verdicts::locality;
@@ -19,10 +19,16 @@ use crate::verdicts::locality;
 /// The number of states above which it is worth saying that a search uses no symmetry.
 const SYMMETRY_STATES: u64 = 1_000;
 
+/// The same for the other reductions.
+const REDUCTION_STATES: u64 = 30_000;
+
 /// The least number of states at which the stored states may be the cause of a full memory.
 const DISK_STATES: u64 = 1_000;
 
 const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
+
+const MIXED_HINT: &str =
+    "deep mistakes: `--search mixed` spends all the time on long random runs\n";
 
 impl Case {
     /// The coverage, the verdicts, the counterexample, and the last line.
@@ -121,6 +127,9 @@ impl Case {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
         let Scope { deployment, bounds, .. } = &self.scope;
+        if *states >= REDUCTION_STATES && deployment.configuration.forget.is_empty() {
+            text.push_str(&unreduced::lines(bounds, findings));
+        }
         let network = if bounds.mixing.is_alone() { bounds.given } else { bounds.network };
         text.push_str(&failures(deployment, network, self.is_for_any_network()));
         text.push_str(&clients(&self.scope.deployment));
@@ -207,8 +216,9 @@ impl Case {
                 let disk_helps = matches!(limit, Limit::Memory(_))
                     && self.scope.bounds.disk.is_none()
                     && coverage.states >= DISK_STATES;
-                let hint = if disk_helps { DISK_HINT } else { "" };
-                return hint.to_owned() + &incomplete(limit, &coverage, self.scope.bounds.network);
+                let hints = [findings.mixed.map(|_| MIXED_HINT), disk_helps.then_some(DISK_HINT)];
+                let hints: String = hints.into_iter().flatten().collect();
+                return hints + &incomplete(limit, &coverage, self.scope.bounds.network);
             }
             // The search has ended when it found that too much is forgotten.
             Conclusion::Undecided

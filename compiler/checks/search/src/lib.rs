@@ -132,7 +132,7 @@ pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
 pub use reduce::precedence::always_preceded;
-pub use reduce::reachability::LocalReachability;
+pub use reduce::reachability::{GivenUp, LocalReachability};
 pub use reduce::saturation::Saturation;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{

@@ -62,7 +62,7 @@ pub(crate) enum Trigger<M> {
 
 /// The deadlines and timers that a process offers.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Paced<M> {
+pub(crate) struct Paced<M> {
     /// The deadlines, with their paces.
     deadlines: BTreeMap<M, u64>,
     /// The other actions, with their least paces.
@@ -71,7 +71,30 @@ struct Paced<M> {
     begun: BTreeSet<M>,
 }
 
+/// All that the timing knows about an offered action, apart from its identity.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Urgency {
+    is_deadline: bool,
+    is_takeover: bool,
+    pace: u64,
+}
+
+impl<M> Paced<M> {
+    /// Whether the process offers a deadline.
+    pub(crate) fn has_deadline(&self) -> bool {
+        !self.deadlines.is_empty()
+    }
+}
+
 impl<M: Clone + Ord> Deadlines<M> {
+    /// The urgency of an action among the offers of a process.
+    pub(crate) fn urgency(&self, action: &M, offers: &Paced<M>) -> Urgency {
+        let is_deadline = (self.is_deadline)(action);
+        let paces = if is_deadline { &offers.deadlines } else { &offers.timers };
+        let is_takeover = self.takeover.as_ref() == Some(action);
+        Urgency { is_deadline, is_takeover, pace: paces[action] }
+    }
+
     /// The trigger of a step that takes an action, or else handles a message.
     pub(crate) fn trigger(&self, action: Option<&M>) -> Trigger<M> {
         match action {
@@ -106,7 +129,7 @@ impl<M: Clone + Ord> Deadlines<M> {
     }
 
     /// The offers of a process, as if all timers had just begun.
-    fn paced<P: Process<Msg = M>>(&self, process: &P) -> Paced<M> {
+    pub(crate) fn paced<P: Process<Msg = M>>(&self, process: &P) -> Paced<M> {
         let mut fx = Effects::new();
         // A node takes no action if its offers fault. The search reports that fault.
         if process.halted() || process.offer(&mut fx).is_err() {
@@ -128,6 +151,18 @@ impl<M: Clone + Ord> Timing<M> {
     /// The timing before any step.
     pub(crate) fn new() -> Self {
         Self { running: BTreeMap::new(), due: BTreeSet::new(), outlasted: BTreeSet::new() }
+    }
+
+    /// The same timing with the image of each action, if all have one.
+    pub(crate) fn mapped(&self, image: impl Fn(&Placed<M>) -> Option<Placed<M>>) -> Option<Self> {
+        let Self { running, due, outlasted } = self;
+        let running = running.iter().map(|(deadline, pace)| Some((image(deadline)?, *pace)));
+        let outlasted = outlasted.iter().map(|(timer, deadline)| image(timer).zip(image(deadline)));
+        Some(Self {
+            running: running.collect::<Option<_>>()?,
+            due: due.iter().map(&image).collect::<Option<_>>()?,
+            outlasted: outlasted.collect::<Option<_>>()?,
+        })
     }
 
     /// Whether the deadlines allow a step or a restart at a node.

@@ -132,7 +132,7 @@ pub(crate) enum Role {
     /// It visits the states for a refinement, and says whether that shows that no step faults.
     Refinement { is_free_of_faults: bool, remarks: Remarks },
     /// It visits the states for faults and safety properties.
-    Safety(Remarks),
+    Safety { remarks: Remarks, is_unanalysed: bool },
     /// It visits the states for liveness properties, or convergences. Each violation is reported,
     /// not only the first.
     Liveness,
@@ -197,6 +197,8 @@ pub struct Findings {
     pub coverage: Coverage,
     /// Remarks on that search.
     pub remarks: Remarks,
+    /// Whether the local analysis for that search has given up.
+    pub is_unanalysed: bool,
     /// The greatest coverage of a search for liveness properties, if there was one.
     pub liveness_coverage: Option<Coverage>,
     /// The round of the protocol up to which the search has tested that forgetting makes no
@@ -268,7 +270,8 @@ impl Findings {
                 }
                 self.is_free_of_faults = is_free_of_faults;
             }
-            Role::Safety(remarks) => {
+            Role::Safety { remarks, is_unanalysed } => {
+                self.is_unanalysed = is_unanalysed;
                 // A proof visits fewer states than the search for a refinement before it.
                 if is_wider || counts && environment != Environment::AnyNetwork {
                     self.coverage = coverage;

@@ -23,7 +23,7 @@ use evc_search::{
 };
 
 use crate::error::{Outcome, input};
-use crate::local::within;
+use crate::exploration::within;
 use crate::process::{DifferentialProcess, Unhandled, processes};
 use crate::supervisor::Meter;
 use crate::system::Setup;

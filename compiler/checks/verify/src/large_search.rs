@@ -36,13 +36,17 @@ impl Meter for LargeSearchMeter<'_> {
         }
         if let Some((portfolio, whole)) = &mut self.portfolio {
             let grows = matches!(self.growth, Some(Ok(parts)) if !parts.is_empty());
-            portfolio.turn(whole, progress.work(), grows, self.meter)?;
+            portfolio.turn(whole, progress, grows, self.meter)?;
         }
         self.meter.watch(progress)
     }
 
     fn round(&mut self, round: &Round) {
         self.meter.round(round);
+    }
+
+    fn analysis(&mut self, steps: u64) {
+        self.meter.analysis(steps);
     }
 
     fn poll(&mut self) -> ControlFlow<()> {

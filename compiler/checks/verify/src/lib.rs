@@ -96,6 +96,7 @@ mod counterexample;
 mod distributed;
 mod error;
 mod evidence;
+mod exploration;
 mod fairness;
 mod findings;
 mod first_limit;

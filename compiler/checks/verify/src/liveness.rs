@@ -38,7 +38,9 @@ pub(crate) fn round(
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let system = &observable.system;
-    let may_reduce = round.method == Method::Reduced && bounds.stops.count == 0;
+    // Only a partial order shortens this search.
+    let may_reduce =
+        round.method == Method::Reduced && bounds.stops.count == 0 && bounds.has_partial_order();
     let local =
         may_reduce.then(|| Local::analyse(bounds, &observable, &mut monitor, meter)).flatten();
     let mut ample = local.as_ref().and_then(|local| local.ample(bounds, None, &monitor));

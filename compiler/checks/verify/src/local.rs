@@ -4,7 +4,6 @@
 //! the same results without it.
 
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
 use std::rc::Rc;
 
 use evc_search::{
@@ -13,34 +12,15 @@ use evc_search::{
 };
 
 use crate::bounds::{Bounds, ReductionKind};
+use crate::exploration::{Effort, Exploration};
 use crate::monitor::ClaimMonitor;
 use crate::occurring::Occurring;
 use crate::process::DifferentialProcess;
 use crate::supervisor::Meter;
 use crate::task::{Observable, ObservationFilter, Task};
 
-/// The limits of the analysis.
-#[derive(Clone, Copy)]
-pub(crate) struct Effort {
-    /// The number of process steps.
-    steps: u64,
-    /// The number of steps between residuals for each claim.
-    work: u64,
-    bytes: u64,
-}
-
-impl Effort {
-    /// The limits for a number of process steps and of bytes.
-    pub(crate) fn new(steps: u64, bytes: u64) -> Self {
-        Self { steps, work: steps.max(WORK_MIN), bytes }
-    }
-}
-
-/// The minimum budget of an analysis, in steps between residuals.
-const WORK_MIN: u64 = 200_000;
-
 /// The limits if the system has at most [`FEW_STATES`] states.
-const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20 };
+const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20, is_retry: false };
 
 /// The usual memory limit of an analysis before a search.
 pub(crate) const BYTES_MAX: u64 = 128 << 20;
@@ -52,16 +32,6 @@ const FEW_STATES: u64 = 500;
 pub(crate) struct Local {
     pub(crate) reachability: Rc<LocalReachability<DifferentialProcess>>,
     pub(crate) monitor: ClaimMonitor,
-}
-
-/// Says whether an analysis that only shortens a search may continue, given its memory.
-pub(crate) fn within(
-    bounds: &Bounds,
-    bytes_max: u64,
-    meter: &mut dyn Meter,
-) -> impl FnMut(u64) -> ControlFlow<()> {
-    let bytes_max = bytes_max.min(bounds.memory_max_bytes / 4);
-    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.poll() }
 }
 
 impl Local {
@@ -99,20 +69,21 @@ impl Local {
     /// and number. If this takes too much effort, returns `None` and leaves the monitor as it is.
     pub(crate) fn with_effort(
         bounds: &Bounds,
-        Observable { system, step_log, .. }: &Observable,
+        observable: &Observable,
         monitor: &mut ClaimMonitor,
         effort: Effort,
         meter: &mut dyn Meter,
     ) -> Option<Self> {
         let proves = bounds.reductions.contains(&ReductionKind::Proof);
-        let mut goes_on = within(bounds, effort.bytes, meter);
+        let mut exploration = Exploration::new(bounds, observable, effort, meter);
+        if effort.is_retry && !exploration.may_succeed() {
+            return None;
+        }
         let mut observers =
             [monitor.for_proof(effort.work), monitor.for_proof(effort.work)].into_iter();
         let mut analyse = |is_exact: bool, monitor: &mut ClaimMonitor| {
             let mut observer = observers.next().expect("there are two analyses");
-            let explore = if is_exact { LocalReachability::exact } else { LocalReachability::new };
-            let explore = || explore(system, &mut observer, effort.steps, &mut goes_on);
-            let reachability = step_log.attempt(explore)?.into();
+            let reachability = exploration.observed(is_exact, &mut observer)?.into();
             let mut local = Self { reachability, monitor: observer };
             if proves {
                 local.prove(monitor);

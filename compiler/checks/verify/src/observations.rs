@@ -101,6 +101,14 @@ impl Observations {
         seen
     }
 
+    /// Removes the same messages as [`Self::take`], but records nothing.
+    pub(crate) fn discard(&self, sends: &mut Vec<Send<Message>>) {
+        if has_report(sends) {
+            sends.remove(0);
+        }
+        sends.retain(|send| send.msg.index.is_none_or(|index| (index as usize) < self.declared));
+    }
+
     /// The observed fault, if there is one, as the reason why a claim is not evaluated.
     pub(crate) fn obstacle(&self) -> Option<Refused> {
         self.fault.as_ref().map(|found| Refused::new(&found.fault))

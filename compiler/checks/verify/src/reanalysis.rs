@@ -6,13 +6,14 @@
 
 use std::ops::ControlFlow;
 
-use evc_search::{LocalReachability, Progress};
+use evc_search::Progress;
 
 use crate::bounds::Bounds;
-use crate::local::{Effort, Local, within};
+use crate::exploration::Effort;
+use crate::local::Local;
 use crate::monitor::ClaimMonitor;
 use crate::supervisor::Meter;
-use crate::task::{Observable, ObservationFilter};
+use crate::task::Observable;
 
 /// The factor by which the limit of local transitions grows with each attempt.
 const STEPS_GROWTH: u64 = 4;
@@ -62,28 +63,9 @@ impl Reanalysis {
         self.steps = self.steps.saturating_mul(STEPS_GROWTH);
         self.states = self.states.saturating_mul(STATES_GROWTH);
         let bytes = bounds.memory_max_bytes.saturating_sub(progress.memory_bytes);
-        if !self.fits(bounds, observable, bytes, meter) {
-            return ControlFlow::Continue(());
-        }
-        let effort = Effort::new(self.steps, bytes);
+        let effort = Effort { is_retry: true, ..Effort::new(self.steps, bytes) };
         self.local = Local::with_effort(bounds, observable, &mut self.monitor, effort, meter);
         if self.is_useful(bounds) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    }
-
-    /// Whether the processes alone stay within the limits. Most attempts fail, and judging claims
-    /// takes most of the time of an analysis, so this one judges none.
-    fn fits(
-        &self,
-        bounds: &Bounds,
-        Observable { system, observations, step_log, .. }: &Observable,
-        bytes: u64,
-        meter: &mut dyn Meter,
-    ) -> bool {
-        let mut filter = ObservationFilter::new(Some(observations.clone()));
-        let mut goes_on = within(bounds, bytes, meter);
-        [LocalReachability::new, LocalReachability::exact].into_iter().any(|explore| {
-            step_log.attempt(|| explore(system, &mut filter, self.steps, &mut goes_on)).is_some()
-        })
     }
 
     /// Whether an attempt has succeeded, and shortens the search. With crashes, only a proof does.

@@ -28,8 +28,9 @@ use crate::counterexample::{End, Suspect};
 use crate::distributed::Distributed;
 use crate::error::{Outcome, input};
 use crate::evidence::{Applies, Evidence};
+use crate::exploration::{Effort, Exploration, within};
 use crate::findings::{Ending, Role, Searched};
-use crate::local::{BYTES_MAX, within};
+use crate::local::BYTES_MAX;
 use crate::observations::Observations;
 use crate::observed_fault::has_report;
 use crate::process::DifferentialProcess;
@@ -313,12 +314,10 @@ impl Refinement {
         let steps_max = bounds.local_max.unwrap_or(bounds.thresholds.refinement_steps);
         let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(LOCAL_STEPS_OF_TRIAL));
         let bytes_max = bounds.local_max.map_or(LOCAL_BYTES_MAX, |_| u64::MAX);
-        let Observable { system, step_log, .. } = &self.observable;
-        let mut goes_on = within(bounds, bytes_max, meter);
-        let analyses = [LocalReachability::new, LocalReachability::exact];
-        let reachability = analyses.into_iter().find_map(|explore| {
-            step_log.attempt(|| explore(system, steps, steps_max, &mut goes_on))
-        });
+        let effort = Effort::new(steps_max, bytes_max);
+        let mut exploration = Exploration::new(bounds, &self.observable, effort, meter);
+        let reachability =
+            [false, true].into_iter().find_map(|is_exact| exploration.observed(is_exact, steps));
         reachability.map(Rc::new)
     }
 }

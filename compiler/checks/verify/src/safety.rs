@@ -18,8 +18,9 @@ use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Found, Length, Suspect};
 use crate::error::{Outcome, input};
 use crate::evidence::Evidence;
+use crate::exploration::within;
 use crate::findings::{Ending, Environment, Remarks, Role, Searched};
-use crate::local::{BYTES_MAX, Local, within};
+use crate::local::{BYTES_MAX, Local};
 use crate::monitor::{ClaimMonitor, Goal};
 use crate::occurring::Gathered;
 use crate::reanalysis::Reanalysis;
@@ -319,7 +320,7 @@ impl Safety {
             }
             other => panic!("a search for claims knows the run in which {other}"),
         };
-        if let Role::Safety(remarks) = &mut searched.role {
+        if let Role::Safety { remarks, .. } = &mut searched.role {
             remarks.unshown = fault;
         }
     }
@@ -394,12 +395,13 @@ impl Safety {
             alone: self.local.as_ref().map(|local| local.reachability.steps()),
             ..self.reductions.remarks(schema, coverage.states)
         };
+        let is_unanalysed = self.local.is_none() && Local::is_wanted(&task.bounds);
         let (environment, role) = if network.expects {
             (Environment::CompleteRuns, Role::Liveness)
         } else if is_proved {
-            (Environment::AnyNetwork, Role::Safety(remarks))
+            (Environment::AnyNetwork, Role::Safety { remarks, is_unanalysed })
         } else {
-            (Environment::Searched, Role::Safety(remarks))
+            (Environment::Searched, Role::Safety { remarks, is_unanalysed })
         };
         // A search along single runs does not cover infinite runs, and ends at the first violation.
         let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));

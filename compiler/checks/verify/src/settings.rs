@@ -123,8 +123,8 @@ impl Settings {
             if !deployment.configuration.forget.is_empty() {
                 return Err(Conflict::ForgottenDeadlines.into());
             }
-            // The others rely on steps of different nodes being independent.
-            reductions.retain(|kind| *kind == ReductionKind::Proof);
+            // A timer of one node can hold back the steps of another, so steps do not commute.
+            reductions.remove(&ReductionKind::Order);
         }
         let Resources { threads, memory, disk } = resources;
         let limits = settings.limits;

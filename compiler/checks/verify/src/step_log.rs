@@ -81,11 +81,11 @@ impl StepLog {
 
     /// Runs an analysis. If it gives up, no verdict depends on its steps, and they leave the
     /// sample.
-    pub(crate) fn attempt<T>(&self, analyse: impl FnOnce() -> Option<T>) -> Option<T> {
+    pub(crate) fn attempt<T, E>(&self, analyse: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
         let sample = self.entries().sample.clone();
         let threshold = self.threshold.load(Ordering::Relaxed);
         let result = analyse();
-        if result.is_none() {
+        if result.is_err() {
             self.entries().sample = sample;
             self.threshold.store(threshold, Ordering::Relaxed);
         }

@@ -43,6 +43,9 @@ pub trait Meter {
     /// Receives the progress of the search, and decides whether it continues.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()>;
 
+    /// Receives the progress of a local analysis: its number of local transitions.
+    fn analysis(&mut self, _steps: u64) {}
+
     /// Receives the progress of mixed runs.
     fn runs(&mut self, _counts: &RunCounts) {}
 

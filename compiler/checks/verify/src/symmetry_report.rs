@@ -56,6 +56,8 @@ fn why(obstacle: &Obstacle<Message>, schema: &Messages) -> String {
             format!("the properties treat {one} and {other} differently")
         }
         Obstacle::Network => "the initial messages differ".to_owned(),
+        Obstacle::Lies => "evc does not look for it if there are liars".to_owned(),
+        Obstacle::Untested => "a limit of time or memory ended the test for it".to_owned(),
     }
 }
 

@@ -24,6 +24,9 @@ const COMPILER_STACK: u64 = 64 * MIB;
 /// The stack of each further thread of a search.
 const THREAD_STACK: u64 = 16 * MIB;
 
+/// The greatest size of a stack for deep recursion.
+const LARGE_STACK: u64 = 256 * MIB;
+
 /// The address space that the C library reserves for each thread, but that holds no data.
 const THREAD_RESERVE: u64 = 64 * MIB;
 
@@ -115,10 +118,12 @@ impl System {
         self.room_in_container().into_iter().chain(self.room_in_process(threads)).min()
     }
 
-    /// The number of threads, of those wanted, that take at most a quarter of what `ulimit` allows.
+    /// The number of threads, of those wanted, that take at most a third of what `ulimit` allows.
     pub fn threads(&self, wanted: usize) -> usize {
         let fitting = self.process_limits().map(|(limit, reserve)| {
-            let further = limit / 4 / (THREAD_STACK + reserve);
+            // Beside each thread of the search, two more make mixed runs on a large stack.
+            let stacks = THREAD_STACK + (limit / 16).min(LARGE_STACK);
+            let further = limit / 3 / (stacks + 3 * reserve);
             usize::try_from(further + 1).unwrap_or(usize::MAX)
         });
         fitting.fold(wanted, usize::min)

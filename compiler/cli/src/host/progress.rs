@@ -197,6 +197,13 @@ impl evc_verify::Meter for Meter {
         self.poll()
     }
 
+    fn analysis(&mut self, steps: u64) {
+        if self.is_due() && now().duration_since(self.began) >= PERIOD {
+            self.show(&format!("{steps} local transitions: analysing each process alone"));
+            self.told = Some(now());
+        }
+    }
+
     fn runs(&mut self, RunCounts { runs, steps, .. }: &RunCounts) {
         if self.is_due() {
             self.show(&format!("{runs} mixed runs, {steps} steps"));

@@ -160,6 +160,10 @@ impl Meter for Watch {
         self.poll()
     }
 
+    fn analysis(&mut self, steps: u64) {
+        self.tell(|| format!("{steps} local transitions: analysing each process alone\n"));
+    }
+
     fn runs(&mut self, RunCounts { runs, steps, .. }: &RunCounts) {
         self.tell(|| format!("{runs} mixed runs, {steps} steps\n"));
     }

@@ -7,6 +7,10 @@
 //! and in all later states; whether it is still in flight then does not matter. On a FIFO link it
 //! delays other messages, so removing it makes runs shorter but adds no behaviour.
 //!
+//! With deadlines, bisimilar processes also offer the same deadlines and timers, so their steps
+//! have the same ticks. A step that stays in its class changes the timing only if it starts a
+//! deadline. That happens at the first step of a node, and after a deadline has faulted.
+//!
 //! Both are computed from the [`LocalReachability`]; dead variables need no declaration. Partition
 //! refinement splits classes whose members behave differently until no such class is left (P.
 //! Kanellakis, S. Smolka, "CCS expressions, finite state processes, and three problems of
@@ -24,6 +28,7 @@ use crate::model::Links;
 use crate::observer::Visibility;
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::{Equivalence, Outcome, TransitionCache};
+use crate::timing::Paced;
 
 /// The visible behaviour of a step that cannot happen.
 const NEVER: u32 = u32::MAX;
@@ -103,7 +108,7 @@ struct Table {
     /// For each process and each message, the step.
     steps: Vec<Step>,
     /// For each process, the index of the first process that agrees with it on whether it handles
-    /// messages, and on the fault, if any, of determining its actions.
+    /// messages, on the fault, if any, of determining its actions, and on its deadlines and timers.
     firsts: Vec<usize>,
 }
 
@@ -133,27 +138,34 @@ impl Table {
         let messages = &reachability.messages[node].all;
         let links = reachability.cache.environment().0.links;
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
+        let paced: Vec<_> = processes.iter().map(|it| reachability.cache.paced(*it)).collect();
         for (at, process) in processes.iter().enumerate() {
-            for message in messages {
+            let outcome = |message: &MessageId| {
                 let step = reachability.cache.step_known(*process, *message);
-                let Some(outcome) = step.map(|step| reachability.cache.outcome(step)) else {
+                step.map(|step| reachability.cache.outcome(step))
+            };
+            let faults = || messages.iter().filter_map(outcome).any(|it| it.effect.fault.is_some());
+            let may_start_deadline =
+                paced[at].as_ref().is_some_and(Paced::has_deadline) && (at == 0 || faults());
+            for message in messages {
+                let Some(outcome) = outcome(message) else {
                     steps.push(Step { behaviour: NEVER, is_silent: true, next: at });
                     continue;
                 };
                 let seen = behaviour_of(outcome, visibility, links);
                 let number = behaviours.len() as u32;
                 steps.push(Step {
-                    is_silent: is_silent(&seen),
+                    is_silent: is_silent(&seen) && !may_start_deadline,
                     behaviour: *behaviours.entry(seen).or_insert(number),
                     next: reachability.next(node, outcome),
                 });
             }
         }
         // The actions of a process that has still to boot may not have been determined.
-        let kind = |process: &ProcessId| {
-            (reachability.cache.listens(*process), reachability.offer_fault(*process))
+        let kind = |(process, paced): (&ProcessId, _)| {
+            (reachability.cache.listens(*process), reachability.offer_fault(*process), paced)
         };
-        let kinds: Vec<_> = processes.iter().map(kind).collect();
+        let kinds: Vec<_> = processes.iter().zip(paced).map(kind).collect();
         let first = |wanted| kinds.iter().position(|kind| kind == wanted);
         let firsts =
             kinds.iter().map(|kind| first(kind).expect("a process is like itself")).collect();

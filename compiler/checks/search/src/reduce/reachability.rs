@@ -82,6 +82,14 @@ impl Rows {
     }
 }
 
+/// An analysis that has ended early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GivenUp {
+    /// The number of its process steps. Each step of an exact analysis is also a step of the other
+    /// one, which therefore needs at least as many.
+    pub steps: u64,
+}
+
 /// The result of the local analysis: all states and steps of each process on its own.
 pub struct LocalReachability<P: Process> {
     pub(crate) cache: TransitionCache<'static, P>,
@@ -115,7 +123,7 @@ impl<P: Process> LocalReachability<P> {
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        Self::explore(system, observer, steps_max, false, goes_on)
+        Self::explore(system, observer, steps_max, false, goes_on).ok()
     }
 
     /// Like [`LocalReachability::new`], but messages to self and initial messages arrive only as
@@ -127,18 +135,24 @@ impl<P: Process> LocalReachability<P> {
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        // A node that restarts has lost its messages to itself.
-        let is_simple = !system.network.forgets();
-        is_simple.then(|| Self::explore(system, observer, steps_max, true, goes_on))?
+        Self::explore(system, observer, steps_max, true, goes_on).ok()
     }
 
-    fn explore(
+    /// The result of [`LocalReachability::exact`], or else of [`LocalReachability::new`].
+    ///
+    /// # Errors
+    /// If the analysis gives up.
+    pub fn explore(
         system: &System<P>,
         observer: &mut dyn Observer<P>,
         steps_max: u64,
         is_exact: bool,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
-    ) -> Option<Self> {
+    ) -> Result<Self, GivenUp> {
+        // A node that restarts has lost its messages to itself.
+        if is_exact && system.network.forgets() {
+            return Err(GivenUp { steps: 0 });
+        }
         let (cache, initial) = TransitionCache::new(system);
         let nodes = || initial.nodes.ids();
         let mut reachability = Self {
@@ -177,10 +191,21 @@ impl<P: Process> LocalReachability<P> {
         let mut combined: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
         while combined != reachability.sizes() {
             for node in first.ids() {
-                combined[node] = reachability.saturate(node, combined[node], observer, goes_on)?;
+                let counts = reachability.saturate(node, combined[node], observer, goes_on);
+                combined[node] = counts.ok_or(GivenUp { steps: reachability.steps })?;
             }
         }
-        Some(reachability)
+        Ok(reachability)
+    }
+
+    /// The same analysis with the labels of another observer, which must remove the same messages
+    /// from each step as the first one. Returns `None` if `goes_on` asks to stop.
+    pub fn relabelled(
+        mut self,
+        observer: &mut dyn Observer<P>,
+        goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
+    ) -> Option<Self> {
+        self.cache.relabel(observer, goes_on).is_continue().then_some(self)
     }
 
     /// The number of process steps.

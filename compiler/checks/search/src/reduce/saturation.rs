@@ -1,8 +1,8 @@
 //! Saturation: a state with more messages in flight stands for one with fewer.
 //!
 //! If timers repeat messages, most states differ only in which of these are in flight. A state
-//! *covers* another if both have the same processes, budgets, outputs and stage, and it has all
-//! messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
+//! *covers* another if both have the same processes, budgets, outputs, timing and stage, and it has
+//! all messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
 //! everywhere!", 2001). A step is *invisible* if it does not fault, is no bad transition, and
 //! changes neither the marks of its state nor the stage. There are two rules for invisible steps:
 //!
@@ -19,6 +19,7 @@
 //! - A boot and an action depend only on a process. An upgrade and a filter are parts of processes.
 //! - A crash, a halt and a merged process remove messages by their kind, whatever else is in
 //!   flight.
+//! - Deadlines allow a step by the timing alone, whatever is in flight.
 //! - A limit on copies, and the budget of a client, keep a greater count at least as great.
 //!
 //! Take a run from a visited state with its marks. Rule 2 leads from there to a state that covers

@@ -61,6 +61,10 @@ pub enum Obstacle<M> {
     Monitor(Loc, Loc),
     /// The network turns sent messages into others.
     Network,
+    /// The system has lies, which no automorphism maps.
+    Lies,
+    /// No permutation was tested, because outputs are kept or the test was stopped.
+    Untested,
 }
 
 /// The symmetry of a system.
@@ -72,6 +76,8 @@ pub struct Symmetry<P: Process> {
     /// The obstacles, by the first node that a rejected automorphism moves and the image of that
     /// node.
     obstacles: BTreeMap<(NodeId, NodeId), Obstacle<P::Msg>>,
+    /// The reason, if no permutation was tested.
+    untested: Option<Obstacle<P::Msg>>,
 }
 
 impl<P: Process> Symmetry<P> {
@@ -94,10 +100,12 @@ impl<P: Process> Symmetry<P> {
             locs: system.initial().nodes.iter().map(|node| node.loc).collect(),
             messages: initial.flights.iter().map(|(flight, _)| cache.message(*flight)).collect(),
             obstacles: BTreeMap::new(),
+            untested: Some(if system.has_lies() { Obstacle::Lies } else { Obstacle::Untested }),
         };
         let is_free = system.outputs == Outputs::Forgotten && !system.has_lies();
         let tried = is_free.then(|| with_first_steps(cache, &initial, observer, goes_on)).flatten();
         if let Some(mut cache) = tried {
+            symmetry.untested = None;
             symmetry.orbits.automorphisms = automorphisms(&elements);
             symmetry
                 .orbits
@@ -193,7 +201,7 @@ impl<P: Process> Symmetry<P> {
         let mut locs = self.locs.iter().copied();
         let first = locs.next()?;
         let other = locs.find(|other| is_apart(first, *other))?;
-        known.or(Some(Obstacle::Beginning(first, other)))
+        known.or(self.untested.clone()).or(Some(Obstacle::Beginning(first, other)))
     }
 }
 

@@ -253,9 +253,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let Some(symmetry) = symmetry.filter(|_| self.has_begun()) else { return };
         let mut initial = PackedState::default();
         self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
-        symmetry.orbits.begin(&initial);
+        symmetry.orbits.begin(&initial, self.cache.has_deadlines());
         while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            symmetry.orbits.begin(&initial);
+            symmetry.orbits.begin(&initial, self.cache.has_deadlines());
         }
         self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
         if self.symmetry.is_some() {

@@ -227,14 +227,19 @@ impl CollapsedStates {
         all.map(|(node, table)| (NodeId::new(node as u32), table))
     }
 
-    /// The number of components of a node.
-    pub(crate) fn count(&self, node: NodeId) -> usize {
-        self.columns[node.column()].len()
+    /// The number of components in a column.
+    pub(crate) fn count(&self, column: ColumnId) -> usize {
+        self.columns[column].len()
+    }
+
+    /// The contents of a component in a column.
+    pub(crate) fn contents(&self, column: ColumnId, component: ComponentId) -> &[u32] {
+        self.columns[column].row(component)
     }
 
     /// The contents of a node's component.
     pub(crate) fn component(&self, node: NodeId, component: ComponentId) -> &[u32] {
-        self.columns[node.column()].row(component)
+        self.contents(node.column(), component)
     }
 
     /// The local transitions of each component of a node, all of which have been computed.

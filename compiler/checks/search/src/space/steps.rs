@@ -24,12 +24,13 @@ use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
 use crate::state::{InFlight, Node, Output, State};
 use crate::system::{Choice, System};
-use crate::timing::{Tick, Timing};
+use crate::timing::{Tick, Timing, Urgency};
 use ahead::{Ahead, taken};
 
 mod ahead;
 pub(crate) mod choices;
 mod distinct_lies;
+mod labels;
 mod network;
 pub(crate) mod ticks;
 
@@ -42,7 +43,7 @@ pub(crate) struct Outcome {
 }
 
 /// The effects of a step besides the change of its process.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Effect {
     /// The messages sent to nodes; equal ones are repeated.
     pub(crate) flights: Vec<MessageId>,
@@ -61,6 +62,8 @@ pub(crate) struct Effect {
 pub(crate) struct Offers {
     /// Their numbers, in the order of the process.
     pub(crate) actions: Vec<MessageId>,
+    /// Their urgencies, if the system has deadlines.
+    pub(crate) urgencies: Vec<Urgency>,
     /// The fault of determining them, if it faults.
     pub(crate) fault: Option<Fault>,
 }
@@ -589,10 +592,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let shared = Arc::clone(self.processes.get(process));
         let offered = Option::as_ref(&shared)
             .map_or(Ok(Vec::new()), |process| offers(process, self.loc(node)));
-        let act = |action| self.intern_input(Pending::Act(node, action));
         let offers = Arc::new(match offered {
-            Ok(actions) => Offers { actions: actions.into_iter().map(act).collect(), fault: None },
-            Err(fault) => Offers { actions: Vec::new(), fault: Some(fault) },
+            Ok(actions) => {
+                let urgencies = self.urgencies(process, &actions);
+                let act = |action| self.intern_input(Pending::Act(node, action));
+                Offers { actions: actions.into_iter().map(act).collect(), urgencies, fault: None }
+            }
+            Err(fault) => Offers { fault: Some(fault), ..Offers::default() },
         });
         self.offers[process] = Some(Arc::clone(&offers));
         offers

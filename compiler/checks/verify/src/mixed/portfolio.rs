@@ -7,6 +7,7 @@
 use std::ops::ControlFlow;
 
 use evc_reference::Claim;
+use evc_search::Progress;
 
 use super::series::Series;
 use crate::error::{Outcome, VerifyError};
@@ -17,6 +18,10 @@ use crate::task::Task;
 
 /// The number of states for each step of mixed runs, while the search may end.
 const STATES_FOR_STEP: u64 = 16;
+
+/// The same while most states are waiting. Each level then doubles the states, so the search is far
+/// from its end.
+const EARLY_STATES_FOR_STEP: u64 = 2;
 
 /// The number of steps for each state, if something grows in long runs. The search then probably
 /// never ends, so its only possible verdict is a violation.
@@ -57,19 +62,21 @@ impl Portfolio {
         self.error.is_some() || self.series.as_ref().is_some_and(Series::has_found)
     }
 
-    /// Takes the turns that are due after some work, and says whether the search goes on.
+    /// Takes the turns that are due by now, and says whether the search goes on.
     pub(crate) fn turn(
         &mut self,
         task: &Task<'_>,
-        work: u64,
+        progress: &Progress,
         grows: bool,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        while work >= self.next_turn {
+        while progress.work() >= self.next_turn {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }
-            let mut steps = self.next_turn / STATES_FOR_STEP;
+            let is_early = progress.waiting > progress.states / 2;
+            let mut steps =
+                self.next_turn / if is_early { EARLY_STATES_FOR_STEP } else { STATES_FOR_STEP };
             if grows && task.bounds.states_max.is_none() {
                 let most = if task.supervisor.has_deadline() { u64::MAX } else { STEPS_MAX };
                 steps += (self.next_turn * STEPS_FOR_STATE).min(most);

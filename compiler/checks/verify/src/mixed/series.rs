@@ -1,15 +1,17 @@
 //! Series of mixed runs: blocks on all threads, added up in their order.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
+use evc_interp::Message;
 use evc_liars::Liars;
 use evc_reference::Claim;
 use evc_runtime::stack;
 use evc_runtime::value::Msg;
-use evc_search::{Choice, Coverage, Limit};
+use evc_search::{Choice, Coverage, Lies, Limit};
 
 use super::block::{Block, Judged};
 use super::instrumented::{Instrumented, network};
@@ -55,6 +57,13 @@ pub(super) struct Series {
     mixing: Mixing,
     /// The number of the next run.
     next: u64,
+    /// The finished blocks from there on, each with the number after its last run. A block counts
+    /// only when it is due, so that the result is that of one thread.
+    ahead: VecDeque<(u64, Outcome<Block>)>,
+    /// The lies with which these blocks were made.
+    lies: Option<Arc<Lies<Message>>>,
+    /// The mean number of steps of the pilot runs, rounded up.
+    steps_for_run: u64,
     /// The sum of all blocks, without their findings.
     sum: Block,
     /// The counterexample, with the seed of its run.
@@ -70,8 +79,10 @@ impl Series {
         let schema = task.plain.schema();
         let mut headers = Headers::default();
         let mut heard = BTreeSet::new();
+        let mut steps = 0;
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
             let run = worker.run(!seed, &Headers::default(), Some(&mut headers));
+            steps += run.choices.len() as u64;
             for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
                 if let Choice::Deliver(flight) = choice {
                     heard.insert(reference_message(&flight.msg, &schema));
@@ -80,7 +91,19 @@ impl Series {
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
-        Ok(Self { instrumented, headers, heard, mixing, next: 0, sum, found: None, stall: None })
+        Ok(Self {
+            instrumented,
+            headers,
+            heard,
+            mixing,
+            next: 0,
+            ahead: VecDeque::new(),
+            lies: None,
+            steps_for_run: steps / PILOT_RUNS + 1,
+            sum,
+            found: None,
+            stall: None,
+        })
     }
 
     /// Whether a run has a violation.
@@ -94,24 +117,26 @@ impl Series {
             let is_over = series.has_found() || series.stall.is_some() && series.mixing.is_alone();
             !is_over && series.sum.counts.steps < steps
         };
-        while is_due(self) && meter.poll().is_continue() {
-            let wave = self.wave(task.bounds.threads);
-            if wave.is_empty() {
-                break;
+        let lies = &task.bounds.lies;
+        if self.lies.as_ref().map(Arc::as_ptr) != lies.as_ref().map(Arc::as_ptr) {
+            self.lies.clone_from(lies);
+            self.ahead.clear();
+        }
+        while is_due(self) {
+            if self.ahead.is_empty() && meter.poll().is_continue() {
+                let wave = self.wave(task.bounds.threads, steps);
+                let blocks = self.blocks(task, &wave);
+                self.ahead = wave.iter().map(|numbers| numbers.end).zip(blocks).collect();
             }
-            // Drop the blocks after the last one that is needed, so that the result is that of one
-            // thread.
-            for (numbers, block) in wave.iter().zip(self.blocks(task, &wave)) {
-                let mut block = block?;
-                let finding = block.finding.take();
-                self.next = numbers.end;
-                self.sum.counts += block.counts;
-                block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
-                let has_finding = finding.is_some();
-                finding.into_iter().for_each(|(seed, finding)| self.keep(seed, finding));
-                if has_finding || !is_due(self) {
-                    break;
-                }
+            let Some((end, block)) = self.ahead.pop_front() else { break };
+            let block = block?;
+            self.next = end;
+            self.sum.counts += block.counts;
+            block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
+            if let Some((seed, finding)) = block.finding {
+                self.keep(seed, finding);
+                // The later blocks may have ended early.
+                self.ahead.clear();
             }
             meter.runs(&self.sum.counts);
         }
@@ -129,11 +154,15 @@ impl Series {
         }
     }
 
-    /// The numbers of the runs of the next blocks, one for each thread.
-    fn wave(&self, threads: usize) -> Vec<Range<u64>> {
+    /// The numbers of the runs of the next blocks, at most one for each thread. The search may
+    /// end before later turns, so no block begins far beyond `steps` steps in all.
+    fn wave(&self, threads: usize, steps: u64) -> Vec<Range<u64>> {
+        let missing = steps.saturating_add(steps / 2) - self.sum.counts.steps;
+        let last_start = self.next.saturating_add(missing / self.steps_for_run);
         let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
         let block = |first: u64| {
-            (first < end).then(|| first..end.min(first + first.clamp(FIRST_BLOCK, LARGEST_BLOCK)))
+            (first < end && first <= last_start)
+                .then(|| first..end.min(first + first.clamp(FIRST_BLOCK, LARGEST_BLOCK)))
         };
         std::iter::successors(block(self.next), |last| block(last.end)).take(threads).collect()
     }
@@ -159,11 +188,11 @@ impl Series {
                 thread::Builder::new().spawn_scoped(scope, work).ok()
             };
             let others: Vec<_> = (1..wave.len()).map_while(spawn).collect();
-            let own = make(0);
+            let own = wave.first().map(|_| make(0));
             let join = |other: thread::ScopedJoinHandle<'_, _>| {
                 other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
             };
-            [own].into_iter().chain(others.into_iter().map(join)).collect()
+            own.into_iter().chain(others.into_iter().map(join)).collect()
         })
     }
 

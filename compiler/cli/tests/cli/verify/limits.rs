@@ -280,6 +280,18 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
     assert_eq!(ended.status, Some(2));
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "slow"]
+fn many_threads_fit_into_little_address_space() {
+    let arguments = ["verify", "examples/shop/shop.evml", "--search", "mixed", "--runs", "8000"];
+    let expected = run(&[&arguments[..], &["--threads", "1"]].concat());
+    for kib in [2_000_000, 6_000_000] {
+        let ended = within("-v", kib, &[&arguments[..], &["--threads", "32"]].concat());
+        assert_eq!((ended.status, &ended.out), (expected.status, &expected.out), "{}", ended.err);
+    }
+}
+
 /// Each number goes round forever, so there are many states, and few local transitions.
 #[cfg(target_os = "linux")]
 const WHEELS: &str = "specification wheels

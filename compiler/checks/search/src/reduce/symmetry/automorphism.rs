@@ -7,13 +7,20 @@
 //! the image of the result. As long as this holds for all steps, the image of a run is a run.
 //! Values are mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps
 //! `a` to `b` maps 1 to 2.
+//!
+//! With deadlines, an action and its image must also have the same urgency. A tick depends only on
+//! the urgencies before and after its step, so the image of a timing allows the images of the steps
+//! that the timing allows.
 
 use evc_runtime::Process;
 
 use crate::bijection::{Bijection, LabelImages};
-use crate::ids::{Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages};
+use crate::ids::{
+    ColumnId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages,
+};
 use crate::observer::Observer;
 use crate::space::channel::arrived;
+use crate::space::environment;
 use crate::space::packed::PackedState;
 use crate::space::steps::{Outcome, TransitionCache};
 
@@ -60,6 +67,16 @@ impl Automorphism {
         NodeId::new(self.first[MessageId::boot(node)].number())
     }
 
+    /// The node of a column; `None` for that of the environment.
+    fn node_of(&self, column: ColumnId) -> Option<NodeId> {
+        (column.index() < self.processes.len()).then(|| NodeId::new(column.number()))
+    }
+
+    /// The image of a column. That of the environment stays in its place.
+    pub(crate) fn column(&self, column: ColumnId) -> ColumnId {
+        self.node_of(column).map_or(column, |node| self.node(node).column())
+    }
+
     /// The images of all messages that no process has sent.
     pub(crate) fn first(&self) -> &IdVec<MessageId, MessageId> {
         &self.first
@@ -88,7 +105,9 @@ impl Automorphism {
     pub(crate) fn offer<P: Process>(&mut self, cache: &mut TransitionCache<'_, P>) -> bool {
         self.processes.ids().all(|node| {
             let image = self.node(node);
-            let process = |node| cache.fresh(node).filter(|state| !state.boots());
+            // The ticks of a boot and of a restart read the offers of a process that has to boot.
+            let is_read = |state: &NodeState| !state.boots() || cache.has_deadlines();
+            let process = |node| cache.fresh(node).filter(is_read);
             let both = process(node).zip(process(image));
             both.is_none_or(|(one, other)| {
                 self.join_offers(node, one.process(), image, other.process(), cache)
@@ -111,6 +130,7 @@ impl Automorphism {
         let mut both = offers.actions.iter().zip(&other.actions);
         offers.fault.is_some() == other.fault.is_some()
             && offers.actions.len() == other.actions.len()
+            && offers.urgencies == other.urgencies
             && both.all(|(action, other)| self.messages.join(*action, *other))
     }
 
@@ -173,13 +193,20 @@ impl Automorphism {
         is_sent && self.processes[node].join(one.process, other.process)
     }
 
-    /// The image of a component of a node, if all its parts have one.
+    /// The image of a component, if all its parts have one.
     pub(crate) fn component<P: Process>(
         &self,
-        node: NodeId,
+        column: ColumnId,
         component: &[u32],
-        cache: &TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
+        let Some(node) = self.node_of(column) else {
+            let Some(timing) = environment::timing(component) else {
+                return Some(component.to_vec());
+            };
+            let image = cache.timing_image(timing, |action| self.message(action))?;
+            return Some(environment::with_timing(component, Some(image)));
+        };
         let state = NodeState::of(component);
         let image = self.processes[node].get(state.process())?;
         let mut images = vec![NodeState::new(image, state.boots()).number()];

@@ -2,8 +2,8 @@
 //!
 //! A search replaces each state by the least of its images, and there may be many automorphisms.
 //! Only some of them compute images directly; each of the others composes two earlier ones.
-//! The comparison goes node by node, and keeps only the automorphisms that give the least
-//! component. For the first node, where all automorphisms take part, a table has the result for
+//! The comparison goes column by column, and keeps only the automorphisms that give the least
+//! component. For the first column, where all automorphisms take part, a table has the result for
 //! each component.
 
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use std::hint::select_unpredictable;
 
 use evc_runtime::Process;
 
-use crate::ids::{ComponentId, Id as _, IdVec, NodeId, component_at};
+use crate::ids::{ColumnId, ComponentId, Id as _, IdVec, component_at};
 use crate::reduce::symmetry::automorphism::Automorphism;
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
@@ -23,15 +23,15 @@ pub(crate) struct Images {
     count: usize,
     /// For each automorphism, two earlier ones whose composition it is, if there are any.
     parts: Vec<Option<[usize; 2]>>,
-    /// For each automorphism, the node that it maps to each node.
-    sources: Vec<IdVec<NodeId, NodeId>>,
-    /// The nodes in the order in which they are compared: first those that automorphisms move.
-    order: Vec<NodeId>,
-    /// For each node, the images of each of its components under all automorphisms.
-    components: IdVec<NodeId, Vec<ComponentId>>,
-    /// For each component, its least image at the first node of `order`, with the number of the set
-    /// of automorphisms that produce it. The set is empty if the component has no image there.
-    least: IdVec<NodeId, IdVec<ComponentId, (ComponentId, u32)>>,
+    /// For each automorphism, the column that it maps to each column.
+    sources: Vec<IdVec<ColumnId, ColumnId>>,
+    /// The columns in the order in which they are compared: first those that automorphisms move.
+    order: Vec<ColumnId>,
+    /// For each column, the images of each of its components under all automorphisms.
+    components: IdVec<ColumnId, Vec<ComponentId>>,
+    /// For each component, its least image at the first column of `order`, with the number of the
+    /// set of automorphisms that produce it. The set is empty if the component has no image there.
+    least: IdVec<ColumnId, IdVec<ComponentId, (ComponentId, u32)>>,
     sets: Vec<Set>,
     numbers: BTreeMap<Set, u32>,
 }
@@ -67,26 +67,26 @@ impl Least {
 }
 
 impl Images {
-    /// Creates the tables, without components.
-    pub(crate) fn new(automorphisms: &[Automorphism], nodes: usize) -> Self {
-        let nodes = || (0..nodes as u32).map(NodeId::new);
+    /// Creates the tables for the first columns of a row, without components.
+    pub(crate) fn new(automorphisms: &[Automorphism], columns: usize) -> Self {
+        let columns = || (0..columns as u32).map(ColumnId::new);
         let source = |automorphism: &Automorphism, image| {
-            let source = nodes().find(|node| automorphism.node(*node) == image);
-            source.expect("each node is the image of one")
+            let source = columns().find(|column| automorphism.column(*column) == image);
+            source.expect("each column is the image of one")
         };
-        let sources = |automorphism| nodes().map(|image| source(automorphism, image)).collect();
-        let stays = |node: &NodeId| {
-            automorphisms.iter().all(|automorphism| automorphism.node(*node) == *node)
+        let sources = |automorphism| columns().map(|image| source(automorphism, image)).collect();
+        let stays = |column: &ColumnId| {
+            automorphisms.iter().all(|automorphism| automorphism.column(*column) == *column)
         };
-        let (last, mut order): (Vec<_>, Vec<_>) = nodes().partition(stays);
+        let (last, mut order): (Vec<_>, Vec<_>) = columns().partition(stays);
         order.extend(last);
         Self {
             count: automorphisms.len(),
             parts: parts(automorphisms),
             sources: automorphisms.iter().map(sources).collect(),
             order,
-            components: nodes().map(|_| Vec::new()).collect(),
-            least: nodes().map(|_| IdVec::new()).collect(),
+            components: columns().map(|_| Vec::new()).collect(),
+            least: columns().map(|_| IdVec::new()).collect(),
             sets: Vec::new(),
             numbers: BTreeMap::new(),
         }
@@ -96,10 +96,10 @@ impl Images {
     pub(crate) fn learn<P: Process>(
         &mut self,
         automorphisms: &[Automorphism],
-        cache: &TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
     ) -> bool {
-        let is_known = |(node, least): (_, &IdVec<_, _>)| least.len() == collapsed.count(node);
+        let is_known = |(column, least): (_, &IdVec<_, _>)| least.len() == collapsed.count(column);
         if self.count == 0 || self.least.entries().all(is_known) {
             return true;
         }
@@ -108,23 +108,22 @@ impl Images {
         let mut is_done = false;
         while !is_done {
             is_done = true;
-            for node in self.components.ids() {
-                let images = &mut self.components[node];
+            for column in self.components.ids() {
+                let images = &mut self.components[column];
                 // The image of a component may itself be a new component.
-                while images.len() / self.count < collapsed.count(node) {
+                while images.len() / self.count < collapsed.count(column) {
                     let start = images.len();
                     let component = images.len() / self.count;
                     let component =
-                        collapsed.component(node, ComponentId::new(component as u32)).to_vec();
+                        collapsed.contents(column, ComponentId::new(component as u32)).to_vec();
                     // Each placeholder is replaced, here or by `compose`.
                     images.resize(start + self.count, ComponentId::NONE);
                     for at in &whole {
                         let automorphism = &automorphisms[*at];
-                        let Some(image) = automorphism.component(node, &component, cache) else {
+                        let Some(image) = automorphism.component(column, &component, cache) else {
                             return false;
                         };
-                        let image =
-                            collapsed.number(cache, automorphism.node(node).column(), &image);
+                        let image = collapsed.number(cache, automorphism.column(column), &image);
                         images[start + at] = image;
                     }
                     is_done = false;
@@ -140,50 +139,55 @@ impl Images {
     fn compose(&mut self, automorphisms: &[Automorphism]) {
         for (at, parts) in self.parts.iter().enumerate() {
             let Some([first, second]) = *parts else { continue };
-            for node in self.components.ids() {
-                let between = automorphisms[first].node(node);
-                let known = self.least[node].len();
-                let all = self.components[node].len() / self.count;
+            for column in self.components.ids() {
+                let between = automorphisms[first].column(column);
+                let known = self.least[column].len();
+                let all = self.components[column].len() / self.count;
                 for component in known..all {
-                    let image = self.component(node, ComponentId::new(component as u32), first);
+                    let image = self.component(column, ComponentId::new(component as u32), first);
                     let image = self.component(between, image, second);
-                    self.components[node][component * self.count + at] = image;
+                    self.components[column][component * self.count + at] = image;
                 }
             }
         }
     }
 
-    /// Finds the least images of the new components at the first node.
+    /// Finds the least images of the new components at the first column.
     fn compare(&mut self) {
         let first = self.order[0];
-        for node in self.components.ids() {
-            for component in self.least[node].len()..self.components[node].len() / self.count {
+        for column in self.components.ids() {
+            for component in self.least[column].len()..self.components[column].len() / self.count {
                 let component = ComponentId::new(component as u32);
                 let mut least = Least::NONE;
-                if node == first {
+                if column == first {
                     least.add(component, IDENTITY);
                 }
-                for at in (0..self.count).filter(|at| self.sources[*at][first] == node) {
-                    least.add(self.component(node, component, at), 2 << at);
+                for at in (0..self.count).filter(|at| self.sources[*at][first] == column) {
+                    least.add(self.component(column, component, at), 2 << at);
                 }
                 let number = *self.numbers.entry(least.set).or_insert_with(|| {
                     self.sets.push(least.set);
                     self.sets.len() as u32 - 1
                 });
-                self.least[node].push((least.image, number));
+                self.least[column].push((least.image, number));
             }
         }
     }
 
     /// The image of a component under an automorphism.
-    fn component(&self, node: NodeId, component: ComponentId, automorphism: usize) -> ComponentId {
-        self.components[node][component.index() * self.count + automorphism]
+    fn component(
+        &self,
+        column: ColumnId,
+        component: ComponentId,
+        automorphism: usize,
+    ) -> ComponentId {
+        self.components[column][component.index() * self.count + automorphism]
     }
 
-    /// The component of a node in the image of a state.
-    pub(crate) fn image(&self, row: &[u32], automorphism: usize, node: NodeId) -> ComponentId {
-        let source = self.sources[automorphism][node];
-        self.component(source, component_at(row, source.column()), automorphism)
+    /// The component of a column in the image of a state.
+    pub(crate) fn image(&self, row: &[u32], automorphism: usize, column: ColumnId) -> ComponentId {
+        let source = self.sources[automorphism][column];
+        self.component(source, component_at(row, source), automorphism)
     }
 
     /// Replaces a state by the least of its images. Returns the automorphism that produces it,
@@ -191,26 +195,27 @@ impl Images {
     pub(crate) fn canonicalize(&self, row: &mut [u32], buffer: &mut Vec<u32>) -> Option<usize> {
         let (_, others) = self.order.split_first().filter(|_| self.count > 0)?;
         let mut least = Least::NONE;
-        for (node, components) in self.least.entries() {
-            let (image, set) = components[component_at(row, node.column())];
+        for (column, components) in self.least.entries() {
+            let (image, set) = components[component_at(row, column)];
             least.add(image, self.sets[set as usize]);
         }
-        for node in others {
+        for column in others {
             if least.set.is_power_of_two() {
                 break;
             }
             let mut left = std::mem::replace(&mut least, Least::NONE).set;
             while left != 0 {
                 let bit = left & left.wrapping_neg();
-                let image = |automorphism| self.image(row, automorphism, *node);
-                least.add(first_of(bit).map_or(component_at(row, node.column()), image), bit);
+                let image = |automorphism| self.image(row, automorphism, *column);
+                least.add(first_of(bit).map_or(component_at(row, *column), image), bit);
                 left ^= bit;
             }
         }
         let automorphism = first_of(least.set)?;
         buffer.clear();
-        buffer
-            .extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
+        buffer.extend(
+            self.components.ids().map(|column| self.image(row, automorphism, column).number()),
+        );
         row.iter_mut().zip(buffer).for_each(|(cell, image)| *cell = *image);
         Some(automorphism)
     }

@@ -50,10 +50,12 @@ pub(crate) struct Orbits {
 }
 
 impl Orbits {
-    /// Prepares the automorphisms for another search.
-    pub(crate) fn begin(&mut self, initial: &PackedState) {
+    /// Prepares the automorphisms for another search. With deadlines, they also map the
+    /// component of the environment, which has the timing.
+    pub(crate) fn begin(&mut self, initial: &PackedState, has_deadlines: bool) {
         self.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(initial));
-        self.images = Images::new(&self.automorphisms, initial.nodes.len());
+        self.images =
+            Images::new(&self.automorphisms, initial.nodes.len() + usize::from(has_deadlines));
         (self.followed, self.judged) = (0, None);
     }
 

@@ -16,6 +16,8 @@ use crate::tests::fixtures::{
     Elector, Passer, Say, Teller, Token, client, count, freely, overflow, pair, ring, tellers,
 };
 
+mod deadlines;
+
 fn run<P: Process<Msg: Sync> + Sync>(
     model: &Model<P>,
     invariants: &[Invariant<P>],
@@ -391,7 +393,9 @@ fn states_left_out_are_images_of_those_visited() {
                 );
                 let images = (0..orbits.automorphisms.len()).map(|automorphism| {
                     let nodes = (0..model.nodes.len() as u32).map(NodeId::new);
-                    let image = |node| orbits.images.image(row, automorphism, node).number();
+                    let image = |node: NodeId| {
+                        orbits.images.image(row, automorphism, node.column()).number()
+                    };
                     nodes.map(image).collect::<Vec<u32>>()
                 });
                 let own = row.iter().copied().take(model.nodes.len()).collect();

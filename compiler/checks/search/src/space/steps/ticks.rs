@@ -6,8 +6,9 @@ use evc_runtime::Process;
 
 use super::TransitionCache;
 use crate::ids::{MessageId, ProcessId, TickId, TimingId};
+use crate::space::interned::Pending;
 use crate::space::kind::Kind;
-use crate::timing::Timing;
+use crate::timing::{Paced, Timing, Urgency};
 
 /// The result of a tick.
 pub(crate) enum Ticked {
@@ -21,6 +22,33 @@ impl<P: Process> TransitionCache<'_, P> {
     /// Whether the system has deadlines.
     pub(crate) fn has_deadlines(&self) -> bool {
         self.system.deadlines.is_some()
+    }
+
+    /// The deadlines and timers that a process offers, if the system has deadlines.
+    pub(crate) fn paced(&self, process: ProcessId) -> Option<Paced<P::Msg>> {
+        Some(self.system.deadlines.as_ref()?.paced(self.known_process(process)?))
+    }
+
+    /// The urgencies of the actions that a process offers; none if the system has no deadlines.
+    pub(super) fn urgencies(&self, process: ProcessId, actions: &[P::Msg]) -> Vec<Urgency> {
+        let Some((deadlines, offers)) = self.system.deadlines.as_ref().zip(self.paced(process))
+        else {
+            return Vec::new();
+        };
+        actions.iter().map(|action| deadlines.urgency(action, &offers)).collect()
+    }
+
+    /// The image of a timing, if each of its actions has one.
+    pub(crate) fn timing_image(
+        &mut self,
+        timing: TimingId,
+        image: impl Fn(MessageId) -> Option<MessageId>,
+    ) -> Option<TimingId> {
+        let mapped = self.timings.get(timing).mapped(|(loc, action)| {
+            let image = image(self.pending.find(&Pending::Act(self.node(*loc)?, action.clone()))?)?;
+            Some((self.loc(self.destination(image)), self.message(image)))
+        })?;
+        Some(self.timings.number(mapped).0)
     }
 
     /// The tick of a choice, if it concerns deadlines. The process of its node was `before`, and is
