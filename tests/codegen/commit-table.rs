@@ -322,7 +322,7 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Bag::from([
+            for x in Bag::from([
                 Bag::from([
                         if chooses {
                             peers
@@ -336,7 +336,7 @@ impl Node {
                         if commits {
                             peers
                                 .into_iter()
-                                .map(|to2| (0, to2, Msg::Commit))
+                                .map(|to| (0, to, Msg::Commit))
                                 .collect::<Bag<(i64, Loc, Msg)>>()
                         } else {
                             Bag::<(i64, Loc, Msg)>::new()
@@ -348,7 +348,7 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for instruction in x2 {
+                for instruction in x {
                     fx.perform(instruction, site(79, 7))?;
                 }
             }
@@ -385,7 +385,7 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Vec::from([
+            for x in Vec::from([
                 if chooses {
                     Bag::from([(0i64, self.params.others, Msg::Occupied(self.loc))])
                 } else {
@@ -404,14 +404,14 @@ impl Node {
                         if commits {
                             peers
                                 .into_iter()
-                                .map(|to2| (0, to2, Msg::Commit))
+                                .map(|to| (0, to, Msg::Commit))
                                 .collect::<Bag<(i64, Loc, Msg)>>()
                         } else {
                             Bag::<(i64, Loc, Msg)>::new()
                         },
                     ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
             ]) {
-                for instruction in x2 {
+                for instruction in x {
                     fx.perform(instruction, site(110, 14))?;
                 }
             }
@@ -446,7 +446,7 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Vec::from([
+            for x in Vec::from([
                 Vec::from([
                         if joins {
                             peers
@@ -460,7 +460,7 @@ impl Node {
                         if finishes && !commit_sent {
                             peers
                                 .into_iter()
-                                .map(|to2| (0, to2, Msg::Commit))
+                                .map(|to| (0, to, Msg::Commit))
                                 .collect::<Bag<(i64, Loc, Msg)>>()
                         } else {
                             Bag::<(i64, Loc, Msg)>::new()
@@ -476,7 +476,7 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for instruction in x2 {
+                for instruction in x {
                     fx.perform(instruction, site(121, 14))?;
                 }
             }
@@ -499,8 +499,8 @@ impl Node {
             ..
         } = self.progress;
         if !has_finished(&self.params, self.progress)? {
-            let could_choose2 = if vote_sent { could_choose } else { true };
-            let chooses = put_received && could_choose2 && !vote_sent;
+            let could_choose = if vote_sent { could_choose } else { true };
+            let chooses = put_received && could_choose && !vote_sent;
             let commits = chooses
                 && num::add(votes_received, 1, site(76, 30))?
                     >= votes_needed(&self.params)? && !commit_sent;
@@ -513,7 +513,7 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Bag::from([
+            for x in Bag::from([
                 Bag::from([
                         if chooses {
                             peers
@@ -527,7 +527,7 @@ impl Node {
                         if commits {
                             peers
                                 .into_iter()
-                                .map(|to2| (0, to2, Msg::Commit))
+                                .map(|to| (0, to, Msg::Commit))
                                 .collect::<Bag<(i64, Loc, Msg)>>()
                         } else {
                             Bag::<(i64, Loc, Msg)>::new()
@@ -539,13 +539,13 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for instruction in x2 {
+                for instruction in x {
                     fx.perform(instruction, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;
             self.progress.commit_sent = commit_sent || commits;
-            self.progress.could_choose = could_choose2;
+            self.progress.could_choose = could_choose;
             self.progress.has_chosen = has_chosen || chooses;
         }
         Ok(())
@@ -562,8 +562,8 @@ impl Node {
             ..
         } = self.progress;
         if !has_finished(&self.params, self.progress)? {
-            let could_choose2 = if vote_sent { could_choose } else { false };
-            let chooses = put_received && could_choose2 && !vote_sent;
+            let could_choose = if vote_sent { could_choose } else { false };
+            let chooses = put_received && could_choose && !vote_sent;
             let commits = chooses
                 && num::add(votes_received, 1, site(76, 30))?
                     >= votes_needed(&self.params)? && !commit_sent;
@@ -576,7 +576,7 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Bag::from([
+            for x in Bag::from([
                 Bag::from([
                         if chooses {
                             peers
@@ -590,7 +590,7 @@ impl Node {
                         if commits {
                             peers
                                 .into_iter()
-                                .map(|to2| (0, to2, Msg::Commit))
+                                .map(|to| (0, to, Msg::Commit))
                                 .collect::<Bag<(i64, Loc, Msg)>>()
                         } else {
                             Bag::<(i64, Loc, Msg)>::new()
@@ -602,13 +602,13 @@ impl Node {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
-                for instruction in x2 {
+                for instruction in x {
                     fx.perform(instruction, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;
             self.progress.commit_sent = commit_sent || commits;
-            self.progress.could_choose = could_choose2;
+            self.progress.could_choose = could_choose;
             self.progress.has_chosen = has_chosen || chooses;
         }
         Ok(())
@@ -654,10 +654,7 @@ impl Process for Node {
     fn restore(&mut self, input: &mut Reader<'_>) -> Result<(), WireError> {
         input.take_bool()?;
         input.take_bool()?;
-        *self = Self {
-            progress: saved::load(input)?,
-            ..self.clone()
-        };
+        *self = Self { progress: saved::load(input)?, ..self.clone() };
         Ok(())
     }
 
@@ -688,11 +685,6 @@ pub fn at(params: &Fixed<Params>, loc: Loc) -> Result<Option<Node>, Fault> {
     Ok(Some(node))
 }
 
-/// The function `has_finished`. (`commit.evml:82`)
-fn has_finished(params: &Fixed<Params>, s: Progress) -> Result<bool, Fault> {
-    Ok(s.commits_received >= num::add(faulty(params)?, 1, site(56, 22))?)
-}
-
 /// How many replicas may be faulty. (`commit.evml:50`)
 fn faulty(params: &Fixed<Params>) -> Result<i64, Fault> {
     Ok(num::subtract(params.r, 1, site(50, 14))? / 3)
@@ -701,5 +693,10 @@ fn faulty(params: &Fixed<Params>) -> Result<i64, Fault> {
 /// So many votes, including the replica's own one, commit the update. (`commit.evml:53`)
 fn votes_needed(params: &Fixed<Params>) -> Result<i64, Fault> {
     num::subtract(params.r, faulty(params)?, site(53, 20))
+}
+
+/// The function `has_finished`. (`commit.evml:82`)
+fn has_finished(params: &Fixed<Params>, s: Progress) -> Result<bool, Fault> {
+    Ok(s.commits_received >= num::add(faulty(params)?, 1, site(56, 22))?)
 }
 }

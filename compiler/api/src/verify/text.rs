@@ -127,7 +127,7 @@ impl Case {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
         let Scope { deployment, bounds, .. } = &self.scope;
-        if *states >= REDUCTION_STATES && deployment.configuration.forget.is_empty() {
+        if *states >= REDUCTION_STATES && *self.coverage() == findings.safety_coverage {
             text.push_str(&unreduced::lines(bounds, findings));
         }
         let network = if bounds.mixing.is_alone() { bounds.given } else { bounds.network };

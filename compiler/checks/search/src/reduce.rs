@@ -2,6 +2,7 @@
 
 pub(crate) mod ample;
 pub(crate) mod bisimulation;
+mod partition_refinement;
 pub(crate) mod precedence;
 pub(crate) mod reachability;
 pub(crate) mod saturation;

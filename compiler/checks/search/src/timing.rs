@@ -61,7 +61,7 @@ pub(crate) enum Trigger<M> {
 }
 
 /// The deadlines and timers that a process offers.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Paced<M> {
     /// The deadlines, with their paces.
     deadlines: BTreeMap<M, u64>,

@@ -197,7 +197,9 @@ pub struct Findings {
     pub coverage: Coverage,
     /// Remarks on that search.
     pub remarks: Remarks,
-    /// Whether the local analysis for that search has given up.
+    /// The coverage of the last round for safety properties, even if a refinement had more states.
+    pub safety_coverage: Coverage,
+    /// Whether the local analysis for that round has given up.
     pub is_unanalysed: bool,
     /// The greatest coverage of a search for liveness properties, if there was one.
     pub liveness_coverage: Option<Coverage>,
@@ -272,6 +274,7 @@ impl Findings {
             }
             Role::Safety { remarks, is_unanalysed } => {
                 self.is_unanalysed = is_unanalysed;
+                self.safety_coverage = coverage;
                 // A proof visits fewer states than the search for a refinement before it.
                 if is_wider || counts && environment != Environment::AnyNetwork {
                     self.coverage = coverage;

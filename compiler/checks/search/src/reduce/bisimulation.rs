@@ -26,6 +26,7 @@ use crate::ids::{IdVec, LabelId, MessageId, NodeId, OutputId, ProcessId};
 use crate::lies::Fact;
 use crate::model::Links;
 use crate::observer::Visibility;
+use crate::reduce::partition_refinement::coarsest;
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::{Equivalence, Outcome, TransitionCache};
 use crate::timing::Paced;
@@ -163,34 +164,18 @@ impl Table {
         }
         // The actions of a process that has still to boot may not have been determined.
         let kind = |(process, paced): (&ProcessId, _)| {
-            (reachability.cache.listens(*process), reachability.offer_fault(*process), paced)
+            let fault = reachability.offer_fault(*process).map(ToString::to_string);
+            (reachability.cache.listens(*process), fault, paced)
         };
-        let kinds: Vec<_> = processes.iter().zip(paced).map(kind).collect();
-        let first = |wanted| kinds.iter().position(|kind| kind == wanted);
-        let firsts =
-            kinds.iter().map(|kind| first(kind).expect("a process is like itself")).collect();
+        let mut kinds = BTreeMap::new();
+        let first = |(at, kind)| *kinds.entry(kind).or_insert(at);
+        let firsts = processes.iter().zip(paced).map(kind).enumerate().map(first).collect();
         Self { width: messages.len(), steps, firsts }
     }
 
     /// For each process, the index of the first one of its class.
     fn classes(&self) -> Vec<usize> {
-        let mut classes = self.firsts.clone();
-        loop {
-            let mut firsts: BTreeMap<Vec<usize>, usize> = BTreeMap::new();
-            let mut finer = Vec::with_capacity(classes.len());
-            for (at, class) in classes.iter().enumerate() {
-                let mut row = vec![*class];
-                for Step { behaviour, next, .. } in self.row(at) {
-                    row.push(*behaviour as usize);
-                    row.push(classes[*next]);
-                }
-                finer.push(*firsts.entry(row).or_insert(at));
-            }
-            if finer == classes {
-                return classes;
-            }
-            classes = finer;
-        }
+        coarsest(&self.firsts, |at| self.row(at).iter().map(|step| (step.behaviour, step.next)))
     }
 
     /// For each representative, the messages that it and all its later states ignore.

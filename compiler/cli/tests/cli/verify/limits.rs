@@ -272,7 +272,8 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
         let ended = within("-v", 1_000_000, &arguments);
         assert_eq!((ended.status, &ended.out), (Some(0), &run(&arguments).out), "{}", ended.err);
     }
-    let ended = within("-v", 120_000, &["check", SPEC]);
+    // The program and its first stack fit, but not the stack of the compiler.
+    let ended = within("-v", 150_000, &["check", SPEC]);
     expect![[r#"
         error: not enough address space for another stack: allow more, as with `ulimit -v`
     "#]]
