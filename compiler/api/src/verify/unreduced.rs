@@ -31,7 +31,7 @@ pub(super) fn lines(bounds: &Bounds, findings: &Findings) -> String {
 
     let all = [("`alike`", alike), ("`order`", order), ("`saturation`", saturation)];
     let line = |group: &[(&str, Option<&str>)]| {
-        let (_, reason) = group[0];
+        let (_, reason) = *group.first()?;
         let names: Vec<_> = group.iter().map(|(name, _)| (*name).to_owned()).collect();
         Some(format!("not reduced by {}: {}\n", joined(&names), reason?))
     };
