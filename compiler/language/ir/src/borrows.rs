@@ -30,7 +30,16 @@ pub fn mutated(system: &System, stmt: &Stmt) -> Vec<Place> {
     visit::each_stmt(slice::from_ref(stmt), &mut |stmt| match &stmt.kind {
         StmtKind::Set(var, _) => places.extend([Root::When(*var).into(), Root::After(*var).into()]),
         StmtKind::InPlace(change) => places.extend(change.place(&system.procedures)),
-        _ => {}
+        StmtKind::Let(..)
+        | StmtKind::If(..)
+        | StmtKind::Case(..)
+        | StmtKind::For(..)
+        | StmtKind::Send { .. }
+        | StmtKind::Perform(..)
+        | StmtKind::Yield(..)
+        | StmtKind::Spawn { .. }
+        | StmtKind::Step { .. }
+        | StmtKind::Stop => {}
     });
     places
 }

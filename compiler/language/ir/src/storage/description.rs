@@ -174,7 +174,17 @@ fn changed(system: &System, machine: &Machine) -> BTreeSet<VarId> {
             {
                 changed.extend([id])
             }
-            _ => {}
+            StmtKind::Let(..)
+            | StmtKind::If(..)
+            | StmtKind::Case(..)
+            | StmtKind::For(..)
+            | StmtKind::Send { .. }
+            | StmtKind::Perform(..)
+            | StmtKind::Yield(..)
+            | StmtKind::Spawn { .. }
+            | StmtKind::Step { .. }
+            | StmtKind::Stop
+            | StmtKind::InPlace(..) => {}
         });
     }
     changed
