@@ -75,7 +75,7 @@ impl<M> Effects<M> {
     }
 
     /// Adds the effects of another step.
-    #[inline]
+    #[inline(always)]
     pub fn append(&mut self, mut others: Self) {
         if !others.sends.is_empty() {
             self.sends.append(&mut others.sends);

@@ -125,6 +125,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
     }
 
     /// Adds a machine.
+    #[inline(always)]
     pub fn spawn(&mut self, machine: M) {
         let living = self.0.get_or_insert_with(|| Box::new(Living::new()));
         if let Some(key) = machine.key() {
@@ -148,6 +149,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
     pub fn step(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
         let Some(living) = &mut self.0 else { return Ok(()) };
         match M::concerned(msg) {
+            Concerned::None if living.is_open => living.step_new(msg, out),
             concerned if living.is_open => living.step(concerned, msg, out),
             Concerned::None => {
                 living.first_left = living.first_new;
@@ -251,6 +253,19 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         done
     }
 
+    /// Passes a message to the new machines only. After a fault they are removed, so they need no
+    /// old states.
+    #[inline]
+    fn step_new(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
+        let from = std::mem::replace(&mut self.first_left, self.machines.next());
+        for place in from.max(self.first_new)..self.first_left {
+            let machine = self.machines.get_mut(place).expect("new machines leave no gaps");
+            machine.handle(msg, out)?;
+            self.halted += usize::from(machine.halted());
+        }
+        Ok(())
+    }
+
     /// Removes a machine for which the current event has ended.
     #[inline(never)]
     fn remove(&mut self, key: &K, place: usize) {
@@ -328,6 +343,7 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         self.end();
     }
 
+    #[inline(always)]
     fn end_for(&mut self, place: usize) {
         match self.machines.get_mut(place) {
             Some(machine) if machine.halted() => {

@@ -42,12 +42,16 @@ pub fn nth<T: Clone>(index: i64, list: &[T]) -> Sum<T, ()> {
 ///
 /// # Errors
 /// The fault of the condition.
-#[inline]
+#[inline(always)]
 pub fn count<T>(
     list: &[T],
     mut holds: impl FnMut(&T) -> Result<bool, Fault>,
 ) -> Result<i64, Fault> {
-    list.iter().try_fold(0, |count, element| Ok(count + i64::from(holds(element)?)))
+    let mut count = 0;
+    for element in list {
+        count += i64::from(holds(element)?);
+    }
+    Ok(count)
 }
 
 /// Each element with the list of those after it, from the last to the first.

@@ -70,7 +70,8 @@ impl<T> Slots<T> {
         self.gaps += usize::from(slot.is_some());
         *slot = None;
         while let Some(None) = self.items.front() {
-            self.items.pop_front();
+            // A gap has nothing to drop, so it need not be read.
+            std::mem::forget(self.items.pop_front());
             self.first += 1;
             self.gaps -= 1;
         }
@@ -182,6 +183,7 @@ impl<K: Eq + Hash> Index<K> {
     }
 
     /// Adds the position of an item, which is greater than all earlier ones.
+    #[inline(always)]
     pub fn add(&mut self, key: K, place: usize) {
         match self.places.entry(key) {
             Entry::Vacant(entry) => {
@@ -198,6 +200,7 @@ impl<K: Eq + Hash> Index<K> {
     }
 
     /// Removes the position of an item.
+    #[inline(always)]
     pub fn remove(&mut self, key: &K, place: usize) {
         if let Some((key, Places::Several(mut all))) = self.places.remove_entry(key) {
             all.retain(|other| *other != place);

@@ -86,14 +86,18 @@ impl<K: Ord + 'static, V> Map<K, V> {
     pub fn get(&self, key: &K) -> Option<&V> {
         match &self.root {
             Root::Tree(tree) => tree.get(key),
-            Root::Window(window) => window.get(key),
+            Root::Window(window) if window::is_integer::<K>() => window.get(key),
+            Root::Window(_) => unreachable!("only maps with integer keys have a window"),
         }
     }
 
     /// Whether a key has a value.
     #[inline(always)]
     pub fn contains_key(&self, key: &K) -> bool {
-        self.get(key).is_some()
+        match &self.root {
+            Root::Window(window) if window::is_integer::<K>() => window.contains_key(key),
+            _ => self.get(key).is_some(),
+        }
     }
 }
 

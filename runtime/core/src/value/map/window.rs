@@ -26,7 +26,7 @@ pub struct Window<K, V> {
     /// The least key that has a slot. It begins a page.
     pub first: i64,
     /// The slots. The index of a key's slot is the key modulo the number of slots.
-    slots: Box<[Slot<K, V>]>,
+    slots: Box<[Slot<K, V>; SLOTS]>,
     /// The entries with lesser keys.
     pub older: Tree<K, V>,
 }
@@ -63,7 +63,7 @@ impl<K, V> Window<K, V> {
     /// The tree of the older entries, and the entries in the slots.
     pub fn into_parts(mut self) -> (Tree<K, V>, Vec<(K, V)>) {
         self.slots.rotate_left(position(self.first));
-        (self.older, self.slots.into_iter().flatten().collect())
+        (self.older, self.slots.iter_mut().filter_map(Option::take).collect())
     }
 }
 
@@ -84,6 +84,16 @@ impl<K: Ord + 'static, V> Window<K, V> {
         }
     }
 
+    /// Whether a key has a value.
+    #[inline(always)]
+    pub fn contains_key(&self, key: &K) -> bool {
+        match self.slot_of(key).and_then(|at| self.slots.get(at)) {
+            Some(slot) => slot.is_some(),
+            None => self.get_outside(key).is_some(),
+        }
+    }
+
+    #[cold]
     #[inline(never)]
     fn get_outside(&self, key: &K) -> Option<&V> {
         if integer(key)? < self.first { self.older.get(key) } else { None }
@@ -108,6 +118,7 @@ impl<K: Ord + Clone + 'static, V: Clone> Window<K, V> {
             let slot = slots.get_mut(position(number)).expect("a position is that of a slot");
             *slot = older.remove(&key).map(|value| (key, value));
         }
+        let Ok(slots) = slots.try_into() else { unreachable!("there are that many slots") };
         Some(Self { first, slots, older })
     }
 
