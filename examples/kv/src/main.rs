@@ -40,6 +40,11 @@ use evc_net::{RunError, Signals, block_on};
 use crate::options::{Agreement, Request, Task};
 use crate::trouble::Trouble;
 
+/// The allocator. Commands and replies are allocated on one thread and freed on another, which is
+/// slow with the system's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let result = match Request::parse() {
         Ok(Task::Run(request)) => {

@@ -36,10 +36,16 @@ impl Checkpoint {
 
 /// A batch in a chain.
 struct Step {
-    /// The hash of this batch alone.
+    /// The [`digest`] of this batch alone.
     digest: u64,
     /// The hash of the chain up to it.
     hash: u64,
+}
+
+/// The length and the checksum of a batch. Members differ by accident, so a cryptographic hash of
+/// all commands would not be worth its time.
+fn digest(batch: &Batch) -> u64 {
+    (batch.bytes().len() as u64) << 32 | u64::from(crc32fast::hash(batch.bytes()))
 }
 
 /// The end of a chain.
@@ -90,7 +96,7 @@ impl Chain {
 
     /// Appends the batch with the next position.
     pub fn push(&self, batch: &Batch) {
-        let digest = hash64(batch.bytes());
+        let digest = digest(batch);
         self.lock().push(digest);
     }
 
@@ -118,7 +124,7 @@ impl Chain {
 
     /// Whether the chain is known to have another batch at a position.
     pub fn contradicts(&self, position: u64, batch: &Batch) -> bool {
-        let digest = hash64(batch.bytes());
+        let digest = digest(batch);
         self.lock().step(position).is_some_and(|step| step.digest != digest)
     }
 

@@ -8,7 +8,6 @@
 
 use std::io::{self, Read, Write};
 use std::num::NonZero;
-use std::ops::Bound::{Included, Unbounded};
 use std::sync::Arc;
 
 use evc_log::WriteTo;
@@ -19,21 +18,18 @@ use crate::store::Keys;
 
 const FORMAT: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x01");
 
-/// The length of the hash with which a stored key begins.
-const HASH_BYTES: usize = 8;
-
 /// The number of classes of keys for which the table remembers the last removal.
 const CLASSES: usize = 4096;
 
 /// The memory of an entry besides its key and its value, roughly.
-const ENTRY_BYTES: u64 = 100;
+const ENTRY_BYTES: u64 = 108;
 
 /// The data of a member.
 #[derive(Clone)]
 pub struct Table {
-    entries: OrdMap<Arc<[u8]>, Entry>,
+    entries: OrdMap<Stored, Entry>,
     /// The keys that expire, by their times.
-    expiries: OrdSet<(u64, Arc<[u8]>)>,
+    expiries: OrdSet<(u64, Stored)>,
     /// For each class of keys, the index of the last script that has removed one.
     removals: Vector<u64>,
     /// The index of the current script, and the greatest time of all scripts so far.
@@ -51,25 +47,29 @@ struct Entry {
     expiry: Option<NonZero<u64>>,
 }
 
-/// The hash of a key: FNV-1a, with 63 bits, since clients read cursors as signed numbers.
-fn hash(key: &[u8]) -> u64 {
-    let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-    key.iter().fold(0xcbf2_9ce4_8422_2325, step) & (u64::MAX >> 1)
+/// A key as it is stored. Nearly all comparisons end at the hashes, without following a pointer.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Stored {
+    hash: u64,
+    key: Arc<[u8]>,
 }
 
-/// A key as it is stored.
-fn stored(key: &[u8]) -> Vec<u8> {
-    [&hash(key).to_be_bytes(), key].concat()
-}
+impl Stored {
+    /// A key with its hash: FNV-1a, with 63 bits, since clients read cursors as signed numbers.
+    fn new(key: &[u8]) -> Self {
+        let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
+        let hash = key.iter().fold(0xcbf2_9ce4_8422_2325, step) & (u64::MAX >> 1);
+        Self { hash, key: key.into() }
+    }
 
-/// The hash and the key in a stored key.
-fn split(stored: &[u8]) -> (u64, &[u8]) {
-    let (hash, key) = stored.split_first_chunk::<HASH_BYTES>().expect("it begins with its hash");
-    (u64::from_be_bytes(*hash), key)
-}
+    /// A lower bound of the keys with a hash.
+    fn least(hash: u64) -> Self {
+        Self { hash, key: Arc::default() }
+    }
 
-fn class(stored: &[u8]) -> usize {
-    (split(stored).0 % CLASSES as u64) as usize
+    fn class(&self) -> usize {
+        (self.hash % CLASSES as u64) as usize
+    }
 }
 
 impl Entry {
@@ -77,8 +77,8 @@ impl Entry {
         self.expiry.is_none_or(|expiry| expiry.get() > time)
     }
 
-    fn bytes(&self, stored: &[u8]) -> u64 {
-        ENTRY_BYTES + (stored.len() + self.value.len()) as u64
+    fn bytes(&self, stored: &Stored) -> u64 {
+        ENTRY_BYTES + (stored.key.len() + self.value.len()) as u64
     }
 }
 
@@ -92,7 +92,7 @@ impl Default for Table {
 
 impl Table {
     fn live(&self, key: &[u8]) -> Option<&Entry> {
-        self.entries.get(&stored(key)[..]).filter(|entry| entry.is_live(self.time))
+        self.entries.get(&Stored::new(key)).filter(|entry| entry.is_live(self.time))
     }
 
     /// The number of keys, including expired ones that are not removed yet.
@@ -100,10 +100,10 @@ impl Table {
         self.entries.len()
     }
 
-    fn insert(&mut self, stored: Arc<[u8]>, entry: Entry) {
+    fn insert(&mut self, stored: Stored, entry: Entry) {
         self.bytes += entry.bytes(&stored);
         let expiry = entry.expiry;
-        if let Some(old) = self.entries.insert(Arc::clone(&stored), entry) {
+        if let Some(old) = self.entries.insert(stored.clone(), entry) {
             self.release(&stored, &old);
         }
         if let Some(expiry) = expiry {
@@ -112,24 +112,24 @@ impl Table {
     }
 
     /// Forgets the size and the expiry of an entry that is gone.
-    fn release(&mut self, stored: &Arc<[u8]>, old: &Entry) {
+    fn release(&mut self, stored: &Stored, old: &Entry) {
         self.bytes -= old.bytes(stored);
         if let Some(expiry) = old.expiry {
-            self.expiries.remove(&(expiry.get(), Arc::clone(stored)));
+            self.expiries.remove(&(expiry.get(), stored.clone()));
         }
     }
 
-    fn remove(&mut self, stored: &[u8]) -> Option<Entry> {
+    fn remove(&mut self, stored: &Stored) -> Option<Entry> {
         let (stored, old) = self.entries.remove_with_key(stored)?;
         self.release(&stored, &old);
-        self.removals.set(class(&stored), self.index);
+        self.removals.set(stored.class(), self.index);
         Some(old)
     }
 
     /// Gives a key a value and an expiry.
     pub fn put(&mut self, key: &[u8], value: &[u8], expiry: Option<u64>) {
         let expiry = expiry.and_then(NonZero::new);
-        self.insert(stored(key).into(), Entry { value: value.into(), version: self.index, expiry });
+        self.insert(Stored::new(key), Entry { value: value.into(), version: self.index, expiry });
     }
 
     /// The time at which a key expires, if it exists and does.
@@ -143,7 +143,7 @@ impl Table {
             return false;
         };
         let expiry = expiry.and_then(NonZero::new);
-        self.insert(stored(key).into(), Entry { value, version: self.index, expiry });
+        self.insert(Stored::new(key), Entry { value, version: self.index, expiry });
         true
     }
 
@@ -159,7 +159,7 @@ impl Table {
 
     /// Whether a key expires after the time of the table, but not after this time.
     pub fn expires_until(&self, time: u64) -> bool {
-        let next = (self.time.saturating_add(1), Arc::from([]));
+        let next = (self.time.saturating_add(1), Stored::least(0));
         self.expiries.get_next(&next).is_some_and(|(expiry, _)| *expiry <= time)
     }
 
@@ -175,27 +175,25 @@ impl Table {
     /// Whether a key may have changed after the script with an index. For a key that does not
     /// exist, the removal of any key of its class counts.
     pub fn has_changed(&mut self, key: &[u8], since: u64) -> bool {
-        let stored = stored(key);
-        match self.entries.get(&stored[..]) {
+        let stored = Stored::new(key);
+        match self.entries.get(&stored) {
             Some(entry) if entry.is_live(self.time) => entry.version > since,
             Some(_) => self.remove(&stored).is_some(),
-            None => *self.removals.get(class(&stored)).expect("each class has an entry") > since,
+            None => *self.removals.get(stored.class()).expect("each class has an entry") > since,
         }
     }
 
     /// About `count` keys from a cursor on, and the next cursor; 0 after the last key.
     pub fn scan(&self, cursor: u64, count: usize) -> (Vec<&[u8]>, u64) {
-        let first = cursor.to_be_bytes();
         let mut keys = Vec::new();
         let mut last = None;
-        let later = self.entries.range::<_, [u8]>((Included(&first[..]), Unbounded));
-        for (seen, (stored, entry)) in later.enumerate() {
-            let (hash, key) = split(stored);
+        let later = self.entries.range(Stored::least(cursor)..);
+        for (seen, (Stored { hash, key }, entry)) in later.enumerate() {
             // Keys with the same hash belong to one reply.
             if last.replace(hash) != Some(hash) && seen >= count {
-                return (keys, hash);
+                return (keys, *hash);
             }
-            keys.extend(entry.is_live(self.time).then_some(key));
+            keys.extend(entry.is_live(self.time).then_some(&**key));
         }
         (keys, 0)
     }
@@ -222,7 +220,7 @@ impl Table {
             input.read_exact(&mut bytes)?;
             let (key, value) = bytes.split_at(key_bytes as usize);
             let entry = Entry { value: value.into(), version, expiry: NonZero::new(expiry) };
-            table.insert(stored(key).into(), entry);
+            table.insert(Stored::new(key), entry);
         }
         Ok(table)
     }
@@ -239,8 +237,7 @@ impl WriteTo for Table {
         let head =
             [FORMAT, self.time].into_iter().chain(self.removals).chain([self.entries.len() as u64]);
         out.write_all(&head.flat_map(u64::to_be_bytes).collect::<Vec<_>>())?;
-        for (stored, Entry { value, version, expiry }) in &self.entries {
-            let (_, key) = split(stored);
+        for (Stored { key, .. }, Entry { value, version, expiry }) in &self.entries {
             let expiry = expiry.map_or(0, NonZero::get);
             let numbers = [*version, expiry, key.len() as u64, value.len() as u64];
             out.write_all(numbers.map(u64::to_be_bytes).as_flattened())?;
@@ -265,6 +262,6 @@ impl Keys for Table {
     }
 
     fn forget(&mut self, key: &[u8]) -> bool {
-        self.remove(&stored(key)).is_some_and(|old| old.is_live(self.time))
+        self.remove(&Stored::new(key)).is_some_and(|old| old.is_live(self.time))
     }
 }
