@@ -153,6 +153,9 @@ impl<M: StateMachine> Applier<M> {
                 return Err(ahead(stored));
             }
         }
+        // The node lacks fetched batches. If a power loss took them from the archive, too, a state
+        // machine with its own disk would be ahead of both.
+        Archive::sync_files(folder)?;
         let mut replica = Replica::new(machine, if is_first_start { 0 } else { applied });
         replica.restore(folder)?;
         let replay = |position, batch: &Batch| replica.apply(position, batch, std::iter::empty());

@@ -49,6 +49,19 @@ impl Archive {
         if_found(snapshot::Reader::open(&path)).map_err(Failure::of_own_file(path))
     }
 
+    /// Makes the files of a closed archive durable. After a kill, the end of its last segment and
+    /// the name of its snapshot may be only in the system's cache.
+    pub fn sync_files(folder: &Path) -> Result<(), Failure> {
+        let sync = || {
+            if let Some(first) = segment::list(folder)?.last() {
+                let path = segment::path(folder, *first);
+                files::resume(&path, fs::length(&path)?)?.sync()?;
+            }
+            fs::sync_folder(folder)
+        };
+        sync().map_err(Failure::of_file(folder))
+    }
+
     /// Opens the archive in a member's folder, and passes the batches after its snapshot to
     /// `replay`. Fails if the archive ends before the position `synced`, because the node cannot
     /// replay the batches up to there.

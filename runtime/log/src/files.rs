@@ -13,6 +13,13 @@ pub(crate) fn temporary(path: &Path) -> PathBuf {
     path.with_added_extension("new")
 }
 
+/// Creates a file that is renamed later. A power loss during an earlier rename may have left both
+/// names, so truncating this one could empty the other.
+pub(crate) fn create_temporary(path: &Path) -> io::Result<File> {
+    remove(path)?;
+    File::create(path)
+}
+
 /// Truncates a file that an earlier start has written, and opens it for writing at its new end.
 ///
 /// After a failed sync, Linux keeps the bytes in its cache, but no later sync writes them. So this

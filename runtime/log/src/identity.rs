@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use evc_runtime::Loc;
-use evc_store::fs::{self, File};
+use evc_store::fs;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::hash64;
@@ -127,7 +127,7 @@ impl Identity {
         let write = || -> io::Result<()> {
             let checked = Checksummed { identity: self.clone(), checksum: Some(self.checksum()?) };
             let temporary = files::temporary(&path);
-            let mut file = File::create(&temporary)?;
+            let mut file = files::create_temporary(&temporary)?;
             file.write_all(format!("{}\n", serde_json::to_string_pretty(&checked)?).as_bytes())?;
             file.sync()?;
             files::rename(&temporary, &path)

@@ -25,6 +25,7 @@ use crate::released;
 use crate::repair::Repair;
 use crate::settings::{Settings, Start};
 use crate::tasks::Parts;
+use crate::transfer::Shutdown;
 use crate::transfer::fetch::Peers;
 
 impl<M: StateMachine> Log<M> {
@@ -102,8 +103,8 @@ impl<M: StateMachine> Log<M> {
             info!("{at}: waits until a member adds `{name}`");
         }
 
-        let (shutdown_sender, shutdown) = watch::channel(());
-        let peers = Peers { directory, dialer, shutdown };
+        let (shutdown_sender, signal) = watch::channel(());
+        let peers = Peers { directory, dialer, shutdown: Shutdown::new(signal) };
         let repair = Repair {
             at,
             folder: folder.clone(),

@@ -246,7 +246,7 @@ pub(crate) fn write(
     is_cancelled: &AtomicBool,
 ) -> io::Result<u64> {
     let write = || {
-        let mut file = File::create(path)?;
+        let mut file = files::create_temporary(path)?;
         file.write_all(&header.bytes())?;
         let mut out =
             Writer { file, cursor: Cursor::first(header), chunk: Vec::new(), is_cancelled };

@@ -31,6 +31,8 @@ pub struct Status {
     pub is_removed: bool,
     /// The commit index of its node.
     pub(crate) commit: u64,
+    /// The members of its newest roster, which need not be committed.
+    pub(crate) newest_roster: Vec<Loc>,
 }
 
 /// A member of a cluster.
@@ -71,6 +73,7 @@ impl Status {
             name: at.name().to_owned(),
             term: natural(report.term),
             commit: natural(report.commit),
+            newest_roster: report.addresses.iter().map(|(loc, _)| *loc).collect(),
             leader: leader.map(|leader| leader.name().to_owned()),
             members: report.members.addresses.iter().map(member).collect(),
             retired: report.members.retired.iter().map(|(loc, ())| loc.to_string()).collect(),

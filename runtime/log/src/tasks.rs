@@ -105,6 +105,7 @@ impl<M: StateMachine> Parts<M> {
         let background = Background::start(&member, &cluster, self.incoming, settings);
         let stopper = cluster.stopper();
         let end = Arc::clone(&member.end);
+        let transfers = member.peers.shutdown.clone();
         tokio::spawn(async move {
             let node = async {
                 let (ended, driven) =
@@ -121,6 +122,7 @@ impl<M: StateMachine> Parts<M> {
                 ended
             };
             let (node, applier) = tokio::join!(node, applier);
+            transfers.join().await;
             let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
             end.set(ended).expect("a member ends once");
         });

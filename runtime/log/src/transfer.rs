@@ -63,8 +63,25 @@ pub(crate) enum FetchResponse {
     Snapshot(Cursor),
 }
 
-/// The shutdown signal of a member. Its sender is dropped when the member stops.
-pub(crate) type Shutdown = watch::Receiver<()>;
+/// The shutdown of a member's transfers.
+#[derive(Clone)]
+pub(crate) struct Shutdown {
+    /// The signal, whose sender is dropped when the member stops.
+    signal: watch::Receiver<()>,
+    /// A channel with one receiver for each running thread.
+    threads: watch::Sender<()>,
+}
+
+impl Shutdown {
+    pub fn new(signal: watch::Receiver<()>) -> Self {
+        Self { signal, threads: watch::Sender::new(()) }
+    }
+
+    /// Waits for the threads, which must not write to the folder when the next start opens it.
+    pub async fn join(&self) {
+        self.threads.closed().await;
+    }
+}
 
 /// A bulk connection with blocking reads and writes.
 pub(crate) struct Connection(BufReader<Blocking>);
@@ -85,7 +102,7 @@ fn wait<T>(
     host::block_on(async {
         tokio::select! {
             biased;
-            _ = shutdown.changed() => Err(io::Error::other("the member is stopping")),
+            _ = shutdown.signal.changed() => Err(io::Error::other("the member is stopping")),
             done = timeout(SILENCE_MAX, operation) => done?,
         }
     })
@@ -122,9 +139,13 @@ impl Connection {
         shutdown: Shutdown,
         work: impl FnOnce(&mut Self) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
+        let running = shutdown.threads.subscribe();
         let blocking = Blocking { stream, runtime: Handle::current(), shutdown };
         let mut connection = Self(BufReader::with_capacity(1 << 16, blocking));
-        let result = host::spawn("transfer", move || work(&mut connection))?;
+        let result = host::spawn("transfer", move || {
+            let _running = running;
+            work(&mut connection)
+        })?;
         result.await.map_err(|_| io::Error::other("the thread of the transfer has panicked"))?
     }
 

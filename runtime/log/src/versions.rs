@@ -4,6 +4,7 @@
 //! An answer can be outdated when that item is applied, because the operator has gone back to an
 //! older program in between. That member then stops at the item, before any command that needs it.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::Weak;
 use std::time::Duration;
@@ -58,11 +59,14 @@ impl<M: StateMachine> Negotiation<M> {
         }
     }
 
-    /// The newest version that all members know.
+    /// The newest version that all members know, also one whose roster a new leader has yet to
+    /// commit.
     async fn lowest(&self, status: &Status) -> io::Result<u32> {
         let mut lowest = self.own;
-        for member in status.members.iter().filter(|member| member.name != status.name) {
-            let client = self.peers.client(Loc::new(&member.name));
+        let mut members: BTreeSet<_> = status.members.iter().map(|it| Loc::new(&it.name)).collect();
+        members.extend(&status.newest_roster);
+        for member in members.into_iter().filter(|member| member.name() != status.name) {
+            let client = self.peers.client(member);
             let client = client.ok_or(io::ErrorKind::AddrNotAvailable)?;
             lowest = lowest.min(timeout(ANSWER_TIME_MAX, client.command_version()).await??);
         }

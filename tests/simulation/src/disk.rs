@@ -39,6 +39,8 @@ pub struct Disk {
     pub is_failing: bool,
     /// Whether an operation has failed for one of these two reasons.
     pub has_refused: bool,
+    /// The number of syncs that are under way.
+    pub open_syncs: u32,
 }
 
 impl Disk {
@@ -158,7 +160,9 @@ impl Disks {
         let most = self.running(path)?.sync_millis;
         self.of(path).syncs += 1;
         if can_wait() {
+            self.of(path).open_syncs += 1;
             block_on(sleep(self.dice.millis(most / 2) + self.dice.millis(most - most / 2)));
+            self.of(path).open_syncs -= 1;
         }
         self.dice.record(path);
         Ok(())

@@ -49,6 +49,8 @@ pub struct State {
     /// The end of its current life, once that is decided.
     end: Option<End>,
     pub mishap: Option<Mishap>,
+    /// Whether it loses power as soon as its next member is open.
+    relapses: bool,
     /// Whether a file of it has been damaged, and whether that is one that peers cannot repair.
     pub has_rot: bool,
     pub is_irreparable: bool,
@@ -84,6 +86,7 @@ impl Server {
             has_joined: false,
             end: None,
             mishap: None,
+            relapses: false,
             has_rot: false,
             is_irreparable: false,
             awaits_operator: false,
@@ -231,6 +234,9 @@ impl Cluster {
         let is_irreparable = server.state().is_irreparable;
         server.state().has_rot &= is_irreparable || !had_rot;
         server.state().log = Some(log.clone());
+        if server.state().relapses {
+            self.end(server, End::PowerLoss);
+        }
         while server.state().end.is_none() {
             tokio::select! {
                 stopped = log.stopped() => return stopped,
@@ -248,7 +254,11 @@ impl Cluster {
         state.log = None;
         state.is_down = true;
         let end = state.end.take();
+        // A start after a kill reads bytes that are only in the cache.
+        state.relapses = end == Some(End::Kill) && self.world.dice.one_in(3);
         let mut disk = self.world.disks.of(server.name);
+        let straggler = format!("a thread of {} still syncs after its end", server.name);
+        self.judge.require(disk.open_syncs == 0, straggler);
         if end == Some(End::PowerLoss) {
             disk.lose_power(&self.world.dice);
             // Damage at the end of the node's log could pass for a torn write now.

@@ -6,7 +6,6 @@ use std::path::Path;
 use evc_net::bulk::Dialer;
 use evc_net::{Directory, host};
 use evc_runtime::Loc;
-use evc_store::fs::File;
 use tracing::info;
 
 use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
@@ -212,7 +211,7 @@ fn receive_snapshot(
     let mut file = if resume == Some(cursor) {
         files::resume(path, cursor.offset)?
     } else if cursor == Cursor::first(cursor.header) {
-        let mut file = File::create(path)?;
+        let mut file = files::create_temporary(path)?;
         file.write_all(&cursor.header.bytes())?;
         file
     } else {
