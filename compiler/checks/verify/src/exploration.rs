@@ -95,6 +95,7 @@ impl<'a> Exploration<'a> {
         let Observable { system, observations, step_log, .. } = self.observable;
         let mut blind = Blind { observations, rules: Monitor::default() };
         let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
+        let threads = self.bounds.threads;
         let mut steps = 0;
         let mut goes_on = |bytes| {
             steps += 1;
@@ -102,7 +103,14 @@ impl<'a> Exploration<'a> {
             within(self.bounds, bytes_max, self.meter)(bytes)
         };
         step_log.attempt(|| {
-            LocalReachability::explore(system, &mut blind, steps_max, is_exact, &mut goes_on)
+            LocalReachability::explore(
+                system,
+                &mut blind,
+                steps_max,
+                is_exact,
+                threads,
+                &mut goes_on,
+            )
         })
     }
 }

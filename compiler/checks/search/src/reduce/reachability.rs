@@ -14,12 +14,13 @@
 //! network.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
 use evc_runtime::{Fault, Process};
 
 use crate::ids::{Id, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
 use crate::observer::{BadTransition, Monitor, Observer};
+use crate::space::steps::ahead::Job;
 use crate::space::steps::{Outcome, TransitionCache};
 use crate::system::System;
 
@@ -29,6 +30,9 @@ mod tests;
 /// Limits the total length of the rows for which steps are looked up, as a multiple of the limit of
 /// steps.
 const REPEATED_MAX: u64 = 50;
+
+/// The greatest number of steps that are computed together.
+const BULK_MAX: u64 = 1 << 11;
 
 /// Distinct processes or messages in the order in which they were added.
 #[derive(Clone)]
@@ -113,7 +117,7 @@ pub struct LocalReachability<P: Process> {
     faults: u64,
 }
 
-impl<P: Process> LocalReachability<P> {
+impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
     /// Explores every process with every message that any of them can send, and lets the observer
     /// see all steps. Returns `None` after `steps_max` steps, or if `goes_on`, which is called
     /// before each step with the memory in use, asks to stop.
@@ -123,7 +127,7 @@ impl<P: Process> LocalReachability<P> {
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        Self::explore(system, observer, steps_max, false, goes_on).ok()
+        Self::explore(system, observer, steps_max, false, 1, goes_on).ok()
     }
 
     /// Like [`LocalReachability::new`], but messages to self and initial messages arrive only as
@@ -135,7 +139,7 @@ impl<P: Process> LocalReachability<P> {
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        Self::explore(system, observer, steps_max, true, goes_on).ok()
+        Self::explore(system, observer, steps_max, true, 1, goes_on).ok()
     }
 
     /// The result of [`LocalReachability::exact`], or else of [`LocalReachability::new`].
@@ -147,13 +151,15 @@ impl<P: Process> LocalReachability<P> {
         observer: &mut dyn Observer<P>,
         steps_max: u64,
         is_exact: bool,
+        threads: usize,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Result<Self, GivenUp> {
         // A node that restarts has lost its messages to itself.
         if is_exact && system.network.forgets() {
             return Err(GivenUp { steps: 0 });
         }
-        let (cache, initial) = TransitionCache::new(system);
+        let (mut cache, initial) = TransitionCache::new(system);
+        cache.share(threads);
         let nodes = || initial.nodes.ids();
         let mut reachability = Self {
             processes: nodes().map(|_| Members::new()).collect(),
@@ -197,7 +203,9 @@ impl<P: Process> LocalReachability<P> {
         }
         Ok(reachability)
     }
+}
 
+impl<P: Process> LocalReachability<P> {
     /// The same analysis with the labels of another observer, which must remove the same messages
     /// from each step as the first one. Returns `None` if `goes_on` asks to stop.
     pub fn relabelled(
@@ -249,7 +257,11 @@ impl<P: Process> LocalReachability<P> {
         let to = self.unlimited[node].all.clone();
         // A process that counts gets one new row in each call, so the old ones must cost nothing.
         let first_row = if to.len() == combined.messages { combined.rows } else { 0 };
+        let mut computed = first_row;
         for at in first_row..count {
+            if at == computed {
+                computed = self.compute_ahead(node, at..count, &to, combined);
+            }
             let row = self.rows[node].all[at].clone();
             let state = NodeState::of(&row);
             if state.boots() {
@@ -277,6 +289,37 @@ impl<P: Process> LocalReachability<P> {
             }
         }
         Some(Counts { rows: count, messages: to.len() })
+    }
+
+    /// Computes the steps of the first of some rows in bulk, and returns the index after these rows.
+    /// A bulk cannot be stopped, so it is small beside the steps so far.
+    fn compute_ahead(
+        &mut self,
+        node: NodeId,
+        mut rows: Range<usize>,
+        unlimited: &[MessageId],
+        combined: Counts,
+    ) -> usize {
+        let size = (self.steps / 8).min(self.steps_max - self.steps).clamp(1, BULK_MAX) as usize;
+        let mut jobs = Vec::new();
+        while jobs.len() < size
+            && let Some(at) = rows.next()
+        {
+            let row = &self.rows[node].all[at];
+            let state = NodeState::of(row);
+            let step = |message| Job::Step(state.process(), message);
+            if state.boots() {
+                continue;
+            }
+            if at >= combined.rows {
+                jobs.push(Job::Actions(node, state.process()));
+                jobs.extend(messages(row).map(step));
+            }
+            let first = if at < combined.rows { combined.messages } else { 0 };
+            jobs.extend(unlimited[first..].iter().copied().take(size).map(step));
+        }
+        self.cache.compute_ahead(jobs);
+        rows.start
     }
 
     /// Lets the process of a row take the actions that it offers.

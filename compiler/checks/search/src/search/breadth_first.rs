@@ -45,6 +45,9 @@ const THREADS_MAX: usize = 1 << 10;
 /// The number of components whose actions are computed together.
 const ACTION_BATCH: usize = 1 << 12;
 
+/// The number of states whose missing steps are computed together.
+const STEP_BATCH: usize = 1 << 10;
+
 /// The maximum number of steps for which partial-order reduction postpones a choice.
 const POSTPONED_MAX: u32 = 100;
 
@@ -494,7 +497,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let (batch, others) =
             self.successor_batches.split_last_mut().expect("the last is for deferred states");
         let visited_bytes = self.visited.bytes();
-        for at in others.iter().flat_map(|successor_batch| &successor_batch.deferred) {
+        let deferred: Vec<_> = others.iter().flat_map(|batch| &batch.deferred).collect();
+        for (done, &at) in deferred.iter().enumerate() {
+            if done.is_multiple_of(STEP_BATCH) && self.transactions.is_none() {
+                let mut jobs = Vec::new();
+                for later in deferred[done..].iter().take(STEP_BATCH) {
+                    let row = self.visited.row(sources[**later]);
+                    self.collapsed.add_jobs(&row, &self.cache, &mut jobs);
+                }
+                self.cache.compute_ahead(jobs);
+            }
             let source = sources[*at];
             let only = only.and_then(|only| only[*at]);
             loop {

@@ -41,8 +41,7 @@ pub(crate) struct NewStep<P: Process> {
 impl<P: Process> Actions<'_, P> {
     /// Computes the steps of all actions that a process offers.
     pub(crate) fn steps(&self, node: NodeId, process: ProcessId) -> Steps<P> {
-        let before = Option::as_ref(self.cache.processes.get(process));
-        let before = before.expect("only processes take actions");
+        let before = self.cache.process(process);
         let actions = offers(before, self.cache.locs[node])?;
         Ok(actions.into_iter().map(|action| self.step(node, before, action)).collect())
     }

@@ -6,7 +6,7 @@ use crate::flight::Flight;
 use crate::ids::{EffectId, IdVec, MessageId, NodeId, ProcessId};
 use crate::lies::Lie;
 use crate::space::digest::Digest;
-use crate::space::interner::Interner;
+use crate::space::interner::{Interner, Pairs};
 
 /// An input of a node: its boot message, a message in flight, an action of its process, or a lie.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -36,4 +36,24 @@ pub(crate) struct Interned<'a, P: Process> {
     /// The distinct effects of actions that are not cached.
     pub(crate) effects: &'a Interner<EffectId, Sent<P::Msg>>,
     pub(crate) locs: &'a IdVec<NodeId, Loc>,
+    /// The pairs of a process and a message whose steps are cached.
+    pub(crate) steps: &'a Pairs,
+    pub(crate) boot: Option<&'a P::Msg>,
+}
+
+impl<P: Process> Interned<'_, P> {
+    /// A process that takes steps.
+    pub(crate) fn process(&self, number: ProcessId) -> &P {
+        Option::as_ref(self.processes.get(number)).expect("only processes take steps")
+    }
+
+    /// The content of a pending message.
+    pub(crate) fn message(&self, pending: MessageId) -> P::Msg {
+        match &**self.pending.get(pending) {
+            Pending::Boot(_) => self.boot.expect("nodes boot with a message").clone(),
+            Pending::Flight(_, flight) => flight.msg.clone(),
+            Pending::Act(_, action) => action.clone(),
+            Pending::Lie(_, lie) => lie.msg.clone(),
+        }
+    }
 }

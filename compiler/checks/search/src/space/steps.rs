@@ -25,9 +25,9 @@ use crate::space::packed::PackedState;
 use crate::state::{InFlight, Node, Output, State};
 use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
-use ahead::{Ahead, taken};
+use ahead::{Computed, Found, Stepped, Workers, step};
 
-mod ahead;
+pub(crate) mod ahead;
 pub(crate) mod choices;
 mod distinct_lies;
 mod labels;
@@ -154,7 +154,8 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     /// The messages that liars can send.
     lies: KnownLies,
     /// Steps that were computed before they are needed.
-    ahead: Ahead<P>,
+    ahead: Computed<P>,
+    workers: Option<Workers<P>>,
     /// The equivalence by which states are reduced, if any.
     quotient: Option<&'a dyn Equivalence<P>>,
     /// Whether even idle messages must be delivered before time can pass.
@@ -189,7 +190,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             done: IdVec::new(),
             keeps_actions: system.deadlines.is_some(),
             lies: KnownLies::default(),
-            ahead: Ahead::new(),
+            ahead: Computed::new(),
+            workers: None,
             quotient: None,
             waits_for_all: system.network.delays == Delays::Timed,
             keeps_idle_messages: false,
@@ -243,19 +245,19 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The interned values, for threads that only read them.
     pub(crate) fn interned(&self) -> Interned<'_, P> {
-        let Self { processes, pending, effects, locs, .. } = self;
-        Interned { processes, pending, effects, locs }
+        let Self { processes, pending, effects, locs, steps, system, .. } = self;
+        Interned { processes, pending, effects, locs, steps, boot: system.boot.as_ref() }
     }
 
     /// Interns the result of an action that is not cached.
     pub(crate) fn enter(
         &mut self,
         action: MessageId,
-        Taken { process, digest, sends }: Taken<P>,
+        Taken { process, digest: hashed, sends }: Taken<P>,
         observer: &mut dyn Observer<P>,
     ) -> (ProcessId, EffectId) {
-        let effect = self.effect(action, sends, observer);
-        (self.process_by(digest, Some(process)), effect)
+        let effect = self.effect(action, digest(&(action, &sends)), sends, observer);
+        (self.process_by(hashed, Some(process)), effect)
     }
 
     /// The effect of an action that is not cached.
@@ -299,6 +301,17 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             .process(&process)
             .and_then(|quotient_id| quotient.representative(node, quotient_id));
         same.or(process).expect("the representative of a process is a process")
+    }
+
+    /// The number of the representative of a process.
+    fn merged(&mut self, node: NodeId, found: Found<ProcessId, P>) -> ProcessId {
+        let process = match (found, self.quotient) {
+            (Found::Known(number), None) => return number,
+            (Found::New(digest, process), None) => return self.process_by(digest, Some(process)),
+            (Found::Known(number), Some(_)) => self.interned().process(number).clone(),
+            (Found::New(_, process), Some(_)) => process,
+        };
+        self.process(Some(self.representative(node, process)))
     }
 
     /// The number of nodes.
@@ -474,12 +487,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The content of a pending message.
     pub(crate) fn message(&self, pending: MessageId) -> P::Msg {
-        match &**self.pending.get(pending) {
-            Pending::Boot(_) => self.system.boot.clone().expect("nodes boot with a message"),
-            Pending::Flight(_, flight) => flight.msg.clone(),
-            Pending::Act(_, action) => action.clone(),
-            Pending::Lie(_, lie) => lie.msg.clone(),
-        }
+        self.interned().message(pending)
     }
 
     /// The message in flight with that number.
@@ -505,15 +513,14 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         observer: &mut dyn Observer<P>,
     ) -> OutcomeId {
         let to = self.destination(pending);
-        let taken = self.ahead.take(pending).unwrap_or_else(|| {
-            let before = Option::clone(self.processes.get(process));
-            taken(before.expect("only processes are stepped"), self.message(pending))
-        });
-        let outcome = match taken {
-            Ok((after, sends)) => {
-                let effect = self.effect(pending, sends, observer);
-                let effect = Arc::clone(&self.done[effect]);
-                Outcome { process: self.process(Some(self.representative(to, after))), effect }
+        let computed = self.ahead.steps.remove(&(process, pending));
+        let outcome = match computed.unwrap_or_else(|| step(&self.interned(), process, pending)) {
+            Ok(Stepped { process: after, effect }) => {
+                let effect = match effect {
+                    Found::Known(effect) => effect,
+                    Found::New(digest, sends) => self.effect(pending, digest, sends, observer),
+                };
+                Outcome { process: self.merged(to, after), effect: Arc::clone(&self.done[effect]) }
             }
             Err(fault) => {
                 let effect = Effect { fault: Some(fault), ..Effect::default() };
@@ -531,10 +538,10 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     fn effect(
         &mut self,
         pending: MessageId,
+        digest: Digest,
         sends: Vec<Send<P::Msg>>,
         observer: &mut dyn Observer<P>,
     ) -> EffectId {
-        let digest = digest(&(pending, &sends));
         let is_it = |known: &Sent<P::Msg>| known.0 == pending && known.1 == sends;
         if let Some(known) = self.effects.find_by(digest, is_it) {
             return known;
@@ -589,9 +596,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         if let Some(offers) = &self.offers[process] {
             return Arc::clone(offers);
         }
-        let shared = Arc::clone(self.processes.get(process));
-        let offered = Option::as_ref(&shared)
-            .map_or(Ok(Vec::new()), |process| offers(process, self.loc(node)));
+        let offered = self.ahead.offers.remove(&process).unwrap_or_else(|| {
+            self.known_process(process).map_or(Ok(Vec::new()), |it| offers(it, self.loc(node)))
+        });
         let offers = Arc::new(match offered {
             Ok(actions) => {
                 let urgencies = self.urgencies(process, &actions);

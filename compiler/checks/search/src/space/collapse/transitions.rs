@@ -19,6 +19,7 @@ use crate::space::channel::{arrived, cut, later, next, spent, without_idle};
 use crate::space::component::LocalTransition;
 use crate::space::environment;
 use crate::space::kind::Kind;
+use crate::space::steps::ahead::Job;
 use crate::space::steps::ticks::Ticked;
 use crate::space::steps::{Effect, Outcome, TransitionCache};
 
@@ -80,6 +81,28 @@ impl CollapsedStates {
                 && cache.has_uncached_actions(table.row(*component))
         });
         uncached.map(|(node, _, component)| (node, component)).collect()
+    }
+
+    /// Adds the jobs for the components of a state that have no known local transitions yet.
+    pub(crate) fn add_jobs<P: Process>(
+        &self,
+        row: &[u32],
+        cache: &TransitionCache<'_, P>,
+        jobs: &mut Vec<Job>,
+    ) {
+        for (node, table) in self.node_columns() {
+            let number = component_at(row, node.column());
+            let component = table.row(number);
+            let state = NodeState::of(component);
+            if table.local_transitions(number).is_none()
+                && cache.is_ready(state)
+                && !cache.has_uncached_actions(component)
+            {
+                let flights = next(cache, component).into_iter();
+                jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
+                jobs.push(Job::Actions(node, state.process()));
+            }
+        }
     }
 
     /// Computes the local transitions of a component. The steps of its actions may have been

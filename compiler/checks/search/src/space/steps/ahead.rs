@@ -1,85 +1,148 @@
-//! Steps of one process with many messages, computed on several threads before they are needed.
+//! Steps that all threads compute in bulk, before the cache needs them.
+//!
+//! The threads step processes, hash the results, and look them up in the frozen tables. New values
+//! get their numbers later, when the cache needs their step. So the numbers, and the order in which
+//! an observer sees steps, are those of a search that computes nothing ahead.
 
 use std::collections::BTreeMap;
 
 use evc_runtime::{Effects, Fault, Process, Send};
 
 use super::TransitionCache;
-use crate::ids::{MessageId, ProcessId};
+use crate::ids::{EffectId, Id as _, MessageId, NodeId, ProcessId};
+use crate::offers::offers;
+use crate::space::digest::{Digest, digest};
+use crate::space::interned::{Interned, Pending, Sent};
 use crate::threads::in_parallel;
 
-/// For fewer steps, waking threads costs more than it saves.
-const SHARED_MIN: usize = 16;
+/// The number of jobs that a thread takes at a time.
+const CHUNK: usize = 8;
 
-/// A process after a step and its messages, or its fault.
-pub(super) type Taken<P> = Result<(P, Vec<Send<<P as Process>::Msg>>), Fault>;
+/// A value after a look-up: its number, or the value with its digest.
+pub(super) enum Found<I, T> {
+    Known(I),
+    New(Digest, T),
+}
 
-/// Steps of one process that were computed and not yet used, by their messages.
-pub(super) struct Ahead<P: Process> {
-    /// The number of threads that compute them.
+/// The result of a step without a fault.
+pub(super) struct Stepped<P: Process> {
+    pub(super) process: Found<ProcessId, P>,
+    pub(super) effect: Found<EffectId, Vec<Send<P::Msg>>>,
+}
+
+/// An entry that a cache will need.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Job {
+    /// The actions that a process offers at its node, and their steps.
+    Actions(NodeId, ProcessId),
+    /// The step of a process with a message.
+    Step(ProcessId, MessageId),
+}
+
+/// Entries that were computed and not yet used.
+pub(super) struct Computed<P: Process> {
+    pub(super) steps: BTreeMap<(ProcessId, MessageId), Result<Stepped<P>, Fault>>,
+    pub(super) offers: BTreeMap<ProcessId, Result<Vec<P::Msg>, Fault>>,
+}
+
+/// The function [`compute`]. Most users of a cache do not know that threads can share processes.
+type Compute<P> = fn(&Interned<'_, P>, &[Job], usize) -> Vec<Computed<P>>;
+
+/// The threads that compute entries ahead.
+pub(super) struct Workers<P: Process> {
     threads: usize,
-    taken: BTreeMap<MessageId, Taken<P>>,
+    compute: Compute<P>,
 }
 
-/// The steps that one thread computes.
-struct Part<P: Process> {
-    process: P,
-    messages: Vec<(MessageId, P::Msg)>,
-    taken: Vec<(MessageId, Taken<P>)>,
-}
-
-impl<P: Process> Ahead<P> {
-    /// No steps. All are computed when they are needed.
+impl<P: Process> Computed<P> {
     pub(super) fn new() -> Self {
-        Self { threads: 1, taken: BTreeMap::new() }
+        Self { steps: BTreeMap::new(), offers: BTreeMap::new() }
     }
 
-    /// The step with a message, if it was computed.
-    pub(super) fn take(&mut self, pending: MessageId) -> Option<Taken<P>> {
-        self.taken.remove(&pending)
-    }
-}
-
-impl<P: Process> Part<P> {
-    fn compute(&mut self) {
-        let step = |(number, msg)| (number, taken(self.process.clone(), msg));
-        self.taken = self.messages.drain(..).map(step).collect();
+    fn add(&mut self, job: Job, interned: &Interned<'_, P>) {
+        match job {
+            Job::Step(process, pending) => {
+                if interned.steps.get((process.number(), pending.number())).is_none() {
+                    self.steps.insert((process, pending), step(interned, process, pending));
+                }
+            }
+            Job::Actions(node, process) => {
+                let offered = offers(interned.process(process), interned.locs[node]);
+                // An action without a number is rare, and is taken when it has one.
+                for action in offered.iter().flatten() {
+                    let known = interned.pending.find(&Pending::Act(node, action.clone()));
+                    known.into_iter().for_each(|it| self.add(Job::Step(process, it), interned));
+                }
+                self.offers.insert(process, offered);
+            }
+        }
     }
 }
 
 /// Lets a process handle a message.
-pub(super) fn taken<P: Process>(mut process: P, msg: P::Msg) -> Taken<P> {
+pub(super) fn step<P: Process>(
+    interned: &Interned<'_, P>,
+    process: ProcessId,
+    pending: MessageId,
+) -> Result<Stepped<P>, Fault> {
+    let mut after = interned.process(process).clone();
     let mut fx = Effects::new();
-    process.step(msg, &mut fx).map(|()| (process, fx.drain().collect()))
+    after.step(interned.message(pending), &mut fx)?;
+    let hashed = digest(&Some(&after));
+    let known = interned.processes.find_by(hashed, |known| known.as_ref() == Some(&after));
+    let process = known.map_or(Found::New(hashed, after), Found::Known);
+    let hashed = digest(&(pending, fx.sends()));
+    let is_it = |known: &Sent<P::Msg>| known.0 == pending && known.1 == fx.sends();
+    let known = interned.effects.find_by(hashed, is_it);
+    let effect = known.map_or_else(|| Found::New(hashed, fx.drain().collect()), Found::Known);
+    Ok(Stepped { process, effect })
+}
+
+fn compute<P: Process<Msg: Sync> + Sync>(
+    interned: &Interned<'_, P>,
+    jobs: &[Job],
+    threads: usize,
+) -> Vec<Computed<P>> {
+    let mut all: Vec<_> = jobs.chunks(CHUNK).map(|_| Computed::new()).collect();
+    in_parallel(
+        threads.min(all.len() / 2),
+        jobs.chunks(CHUNK).zip(&mut all),
+        |(jobs, computed)| {
+            jobs.iter().for_each(|job| computed.add(*job, interned));
+        },
+    );
+    all
+}
+
+impl<P: Process<Msg: Sync> + Sync> TransitionCache<'_, P> {
+    /// From now on, computes entries ahead on `threads` threads. One thread computes the same ones
+    /// as many, because processes may record their steps.
+    pub(crate) fn share(&mut self, threads: usize) {
+        self.workers = Some(Workers { threads, compute });
+    }
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// From now on, uses `threads` threads where a process handles many messages.
-    pub(crate) fn share(&mut self, threads: usize) {
-        self.ahead.threads = threads;
-    }
-
-    /// Computes the steps of a process with these messages. The caller must use all these steps
-    /// before it computes a step of another process.
-    pub(super) fn step_ahead(&mut self, process: ProcessId, messages: &[MessageId]) {
-        let is_new = |pending: &&MessageId| self.step_known(process, **pending).is_none();
-        let new: Vec<MessageId> = messages.iter().filter(is_new).copied().collect();
-        let threads = self.ahead.threads;
-        if threads < 2 || new.len() < SHARED_MIN || !self.listens(process) {
-            return;
+    /// Computes those of some entries that are missing.
+    pub(crate) fn compute_ahead(&mut self, mut jobs: Vec<Job>) {
+        let Some(Workers { threads, compute }) = self.workers else { return };
+        jobs.retain(|job| match *job {
+            Job::Actions(_, process) => {
+                self.listens(process)
+                    && self.offers.get(process).is_none_or(Option::is_none)
+                    && !self.ahead.offers.contains_key(&process)
+            }
+            Job::Step(process, pending) => {
+                self.listens(process)
+                    && self.step_known(process, pending).is_none()
+                    && !self.ahead.steps.contains_key(&(process, pending))
+            }
+        });
+        jobs.sort_unstable();
+        jobs.dedup();
+        for Computed { steps, offers } in compute(&self.interned(), &jobs, threads) {
+            self.ahead.steps.extend(steps);
+            self.ahead.offers.extend(offers);
         }
-        let process = self.process_of(process).expect("a process listens");
-        // Similar messages follow each other, and some kinds take longer.
-        let part = |first: usize| Part {
-            process: process.clone(),
-            messages: {
-                let share = new.iter().skip(first).step_by(threads);
-                share.map(|number| (*number, self.message(*number))).collect()
-            },
-            taken: Vec::new(),
-        };
-        let mut parts: Vec<Part<P>> = (0..threads).map(part).collect();
-        in_parallel(threads, parts.iter_mut(), Part::compute);
-        self.ahead.taken = parts.into_iter().flat_map(|part| part.taken).collect();
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use evc_runtime::{Process, Send};
 
+use super::ahead::Job;
 use super::{Outcome, TransitionCache};
 use crate::ids::{LabelId, MessageId, NodeId, OutputId, ProcessId};
 use crate::lies::{Fact, Lie};
@@ -82,8 +83,7 @@ impl<P: Process> TransitionCache<'_, P> {
         let all = self.system.lies.clone();
         let mut kept: BTreeMap<Effects, Vec<Numbered>> = BTreeMap::new();
         let lies = self.lies.all.get(&node).cloned().unwrap_or_default();
-        let messages: Vec<MessageId> = lies.iter().map(|(lie, _)| *lie).collect();
-        self.step_ahead(process, &messages);
+        self.compute_ahead(lies.iter().map(|(lie, _)| Job::Step(process, *lie)).collect());
         for (lie, index) in lies {
             let Some(step) = self.step_outcome(process, lie, observer) else { continue };
             let effects = effects(self.outcome(step));
