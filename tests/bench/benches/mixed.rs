@@ -46,18 +46,23 @@ fn main() {
     }
 }
 
-/// A folder with the configurations, the examples, and in `released` those of an earlier version.
+/// A folder with the configurations, the examples, and in `released` and `e2fec022` those of
+/// earlier versions.
 fn copies() -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("mixed");
-    fs::create_dir_all(folder.join("released")).expect("the folder can be made");
-    let mut copy = Command::new("cp");
-    copy.arg("-R").args(["examples", "tests/bench/specs/mistakes/."].map(|it| root.join(it)));
-    let mut unpack = Command::new("tar");
-    unpack.arg("-xzf").arg(root.join("compiler/cli/tests/released/examples-0fb90244.tar.gz"));
-    for command in [copy.arg(&folder), unpack.arg("-C").arg(folder.join("released"))] {
+    let run = |command: &mut Command| {
         assert!(command.status().is_ok_and(|status| status.success()), "{command:?}");
+    };
+    for (name, archive) in [
+        ("released", "compiler/cli/tests/released/examples-0fb90244.tar.gz"),
+        ("e2fec022", "tests/bench/specs/mistakes/examples-e2fec022.tar.gz"),
+    ] {
+        fs::create_dir_all(folder.join(name)).expect("the folder can be made");
+        run(Command::new("tar").arg("-xzf").arg(root.join(archive)).current_dir(folder.join(name)));
     }
+    let current = ["examples", "tests/bench/specs/mistakes/."].map(|it| root.join(it));
+    run(Command::new("cp").arg("-R").args(current).arg(&folder));
     folder
 }
 

@@ -182,6 +182,9 @@ pub struct Findings {
     pub mixed: Option<RunCounts>,
     /// The seed of the mixed run from which `found` was made, if it was.
     pub seed: Option<u64>,
+    /// Whether that run, or the one with the stall, has resumed another one. Its seed is then that
+    /// of the whole search.
+    pub is_resumed: bool,
     /// A suspected stall, if a claim without a verdict has one and nothing is violated.
     pub stall: Option<Stall>,
     /// The mixed run, if the settings ask for a single one.

@@ -12,6 +12,8 @@
 //! | `scheduler` | the random phase of a run, which follows the policy |
 //! | `calm` | the second phase of some runs: without failures, so that requests can be served |
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
+//! | `features` | coarse descriptions of steps: their branches, and the order among the nodes |
+//! | `corpus` | a prefix of a run for each feature, which later runs resume |
 //! | `worker` | the processes with monitors for their claims, and the runs of one thread |
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
 //! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
@@ -20,11 +22,14 @@
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
 //! | `steady` | runs with one disturbance that never changes, in which `growth` measures states |
 //!
-//! A run depends only on the scope, the claims and its seed. A block begins with new caches, so
-//! memory stays constant, and no result depends on the number of threads.
+//! A run depends on the scope, the claims and its seed, and a resumed one also on the corpus. A
+//! block begins with new caches and the corpus of its generation, so memory stays bounded, and no
+//! result depends on the number of threads.
 
 mod block;
 mod calm;
+mod corpus;
+mod features;
 mod instrumented;
 mod monitors;
 mod policy;

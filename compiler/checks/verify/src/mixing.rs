@@ -24,7 +24,8 @@ pub struct Mixing {
     pub share: Share,
     /// The seed of the first run.
     pub seed: u64,
-    /// The difference between the seeds of consecutive runs.
+    /// The difference between the seeds of consecutive runs. With 1, the runs are simulations of a
+    /// range of seeds, so none of them resumes another.
     pub seed_gap: u64,
     /// The number of runs, if there is no other search. By default, they go on until the time
     /// limit; without one, there are [`Self::RUNS`].
@@ -44,6 +45,12 @@ impl Mixing {
     pub fn is_alone(&self) -> bool {
         matches!(self.share, Share::All | Share::Single)
     }
+
+    /// The number of the first run from which a corpus learns. Most mistakes are found earlier,
+    /// and one seed then repeats them.
+    pub(crate) fn first_learning_run(&self) -> u64 {
+        if self.seed_gap == 1 { u64::MAX } else { 512 }
+    }
 }
 
 impl Default for Mixing {
@@ -52,6 +59,15 @@ impl Default for Mixing {
         let calm_steps = Self::CALM_STEPS;
         Self { share: Share::Part, seed: 0, seed_gap: 10_000, runs: None, calm_steps }
     }
+}
+
+/// The origin of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// It depends only on this seed.
+    Seed(u64),
+    /// It has resumed another run, so only the whole series repeats it.
+    Corpus,
 }
 
 /// How much mixed runs have covered.

@@ -354,6 +354,14 @@ impl DifferentialProcess {
         self.machine.as_ref()
     }
 
+    /// The values of its variables, if it is a plain machine.
+    pub(crate) fn variables(&self) -> &[Value] {
+        match &self.machine {
+            Some(Interpreted::Machine(machine)) => machine.variables(),
+            Some(Interpreted::Memoized(_) | Interpreted::Upgrading(_)) | None => &[],
+        }
+    }
+
     /// Whether no process handles messages there: there is none, or it has halted.
     pub fn is_idle(&self) -> bool {
         self.machine.as_ref().is_none_or(Process::halted)

@@ -82,7 +82,7 @@ pub(crate) struct Task<'a> {
 
 /// A specification that was lowered with observations.
 pub(crate) struct Lowered {
-    system: Arc<evc_ir::System>,
+    pub(crate) system: Arc<evc_ir::System>,
     observed: Vec<Observed>,
 }
 
@@ -230,16 +230,16 @@ impl<'a> Task<'a> {
         Ok(Observable { system, observations, step_log, pair, filter })
     }
 
-    /// The same processes for walks, in a program of their own. They record nothing.
+    /// The same processes for walks, in a `program` of their own. They record nothing.
     pub(crate) fn walked(
         &self,
         lowered: &Lowered,
+        program: &Program,
         network: Network,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let program = self.deployment.program(&lowered.system)?;
-        let shadow = self.shadow(lowered, &program);
+        let shadow = self.shadow(lowered, program);
         let upgrade = self.upgrading(shadow.as_ref());
-        Setup { program: &program, upgrade, ..self.setup(network) }.walked_system()
+        Setup { program, upgrade, ..self.setup(network) }.walked_system()
     }
 
     fn upgrading<'s>(&'s self, shadow: Option<&'s Arc<Shadow>>) -> Option<Upgrading<'s>> {

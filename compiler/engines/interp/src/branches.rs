@@ -1,40 +1,66 @@
-//! Branch coverage: a count of the branches of a program that have run.
+//! Branch coverage: the branches of a program that have run.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicU64, AtomicUsize};
 
-/// The number of branches that any process of a program has taken. A branch is a handler, an arm of
-/// a conditional or of a match, the second operand of `&` or `or`, or the body of a loop. Clones
-/// share the number.
+use evc_runtime::rng::Rng;
+
+/// The set of the branches that any process of a program has taken. A branch is a handler, an arm
+/// of a conditional or of a match, the second operand of `&` or `or`, or the body of a loop. Clones
+/// share the set.
 #[derive(Clone, Debug, Default)]
-pub struct Branches(Arc<AtomicUsize>);
+pub struct Branches(Arc<Taken>);
+
+#[derive(Debug, Default)]
+struct Taken {
+    /// The number of all branches.
+    probes: AtomicU64,
+    /// The number of times that the set was emptied.
+    epoch: AtomicU64,
+    count: AtomicUsize,
+    /// The sum of the keys of its branches.
+    hash: AtomicU64,
+}
 
 /// The counter of one branch.
 pub(crate) struct Probe {
-    branches: Branches,
-    is_reached: AtomicBool,
+    taken: Arc<Taken>,
+    /// A random number, as in Zobrist hashing.
+    key: u64,
+    /// The last epoch in which the branch has run.
+    epoch: AtomicU64,
 }
 
 impl Branches {
-    /// The number so far. It grows during each step that takes a branch for the first time.
+    /// Their number. It grows during each step that takes a branch for the first time.
     pub fn reached(&self) -> usize {
-        self.0.load(Ordering::Relaxed)
+        self.0.count.load(Relaxed)
+    }
+
+    /// Empties the set, and returns its hash. No other thread may run the program meanwhile.
+    pub fn take(&self) -> u64 {
+        self.0.epoch.fetch_add(1, Relaxed);
+        self.0.count.store(0, Relaxed);
+        self.0.hash.swap(0, Relaxed)
     }
 
     /// The counter of a further branch.
     pub(crate) fn probe(&self) -> Probe {
-        Probe { branches: self.clone(), is_reached: AtomicBool::new(false) }
+        let key = Rng::new(self.0.probes.fetch_add(1, Relaxed)).next_u64();
+        Probe { taken: Arc::clone(&self.0), key, epoch: AtomicU64::new(u64::MAX) }
     }
 }
 
 impl Probe {
-    /// Counts the branch, if it runs for the first time.
+    /// Adds the branch to the set.
     #[inline]
     pub fn reach(&self) {
-        // Threads share the flag, so only its first use writes to it.
-        let is_reached = &self.is_reached;
-        if !is_reached.load(Ordering::Relaxed) && !is_reached.swap(true, Ordering::Relaxed) {
-            self.branches.0.fetch_add(1, Ordering::Relaxed);
+        // Threads share the probe, so only its first use writes to it.
+        let epoch = self.taken.epoch.load(Relaxed);
+        if self.epoch.load(Relaxed) != epoch && self.epoch.swap(epoch, Relaxed) != epoch {
+            self.taken.count.fetch_add(1, Relaxed);
+            self.taken.hash.fetch_add(self.key, Relaxed);
         }
     }
 }

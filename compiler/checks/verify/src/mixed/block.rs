@@ -6,13 +6,14 @@ use std::ops::Range;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Verdict};
 
+use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::runner::Alarm;
 use super::triage::Finding;
-use super::worker::{Ended, Worker};
+use super::worker::{Ended, RunKind, Worker};
 use crate::error::Outcome;
-use crate::mixing::{Mixing, RunCounts};
+use crate::mixing::{Mixing, Origin, RunCounts};
 use crate::task::Task;
 
 /// The budget of the definition in a block: an initial amount, and an amount for each step, in
@@ -40,8 +41,10 @@ pub(super) struct Block {
     pub(super) counts: RunCounts,
     /// The result for each claim that a monitor or the definition has tried.
     pub(super) judged: BTreeMap<Claim, Judged>,
-    /// The finding that has ended the block, with the seed of its run.
-    pub(super) finding: Option<(u64, Finding)>,
+    /// The finding that has ended the block, with the origin of its run.
+    pub(super) finding: Option<(Origin, Finding)>,
+    /// The corpus after its runs.
+    pub(super) corpus: Corpus,
     /// The work of the definition so far.
     work: u64,
 }
@@ -53,14 +56,24 @@ impl Block {
         instrumented: &Instrumented,
         headers: &Headers,
         mixing: &Mixing,
+        corpus: &Corpus,
         numbers: Range<u64>,
         is_wanted: &dyn Fn() -> bool,
     ) -> Outcome<Self> {
-        let mut block = Self::default();
+        let mut block = Self { corpus: corpus.clone(), ..Self::default() };
+        // A prefix has a meaning only for the program that has made it.
+        let mut has_first_program = true;
         let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
-            let mut run = worker.run(seed, headers, None);
+            let learns = has_first_program && number >= mixing.first_learning_run();
+            let is_resumed = learns && number % worker.resumption_gap() == 1;
+            let mut origin = if is_resumed { Origin::Corpus } else { Origin::Seed(seed) };
+            let kind = match origin {
+                Origin::Corpus => RunKind::Resumed(&mut block.corpus),
+                Origin::Seed(_) => RunKind::Independent(learns.then_some(&mut block.corpus)),
+            };
+            let mut run = worker.run(seed, headers, kind);
             let mut finding = None;
             while let Some(alarm) = run.alarm {
                 finding = worker.triage(&run)?;
@@ -69,17 +82,19 @@ impl Block {
                     Some(claim) => worker.monitors.give_up(claim),
                     // Only a class that claims observe has faulted.
                     None if worker.observes() => {
-                        worker = Worker::new(task, &instrumented.unmonitored(), 0)?
+                        worker = Worker::new(task, &instrumented.unmonitored(), 0)?;
+                        has_first_program = false;
                     }
                     None => panic!("the simulator replays each fault of a walk"),
                 }
-                run = worker.run(seed, headers, None);
+                origin = Origin::Seed(seed);
+                run = worker.run(seed, headers, RunKind::Independent(None));
             }
             block.count(&worker, instrumented, &run);
             if finding.is_none() {
                 finding = block.judge(&mut worker, instrumented, run)?;
             }
-            block.finding = finding.map(|finding| (seed, finding));
+            block.finding = finding.map(|finding| (origin, finding));
             if block.finding.is_some() {
                 break;
             }

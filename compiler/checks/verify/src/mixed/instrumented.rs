@@ -34,8 +34,10 @@ impl Instrumented {
         let mut all: Vec<_> = claims.iter().filter(has_automaton).filter_map(monitor).collect();
         let lower = |all: &[(Claim, Monitor)]| {
             let observed: Vec<_> = all.iter().flat_map(|(_, it)| it.observed().to_vec()).collect();
+            let lowered = task.lower(&observed).ok()?;
             // An observed class may have no initial state.
-            task.lower(&observed).ok().filter(|it| task.walked(it, network(task)).is_ok())
+            let program = task.deployment.program(&lowered.system).ok()?;
+            task.walked(&lowered, &program, network(task)).is_ok().then_some(lowered)
         };
         let mut lowered = lower(&all);
         if lowered.is_none() {

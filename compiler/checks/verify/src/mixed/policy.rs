@@ -62,6 +62,8 @@ pub(super) struct Attributes {
     pub(super) is_spontaneous: bool,
     /// Whether it is a message from outside.
     pub(super) is_request: bool,
+    /// Whether it was held back in the prefix that the run resumes.
+    pub(super) is_stale: bool,
 }
 
 /// The slowness of a message for some time.
@@ -157,6 +159,9 @@ pub(super) struct Policy {
     /// The further slowness of messages from outside. If it is great, each request finds the system
     /// at rest.
     request_slowness: u32,
+    /// The slowness of stale messages. If all arrived at once, they would undo the differences
+    /// between the nodes for which the prefix was chosen.
+    stale_slowness: u32,
     /// Headers with their slowness.
     slow: Vec<(HeaderId, u32)>,
     /// Whether messages with these headers count as held. A protocol usually stalls because it
@@ -183,6 +188,7 @@ impl Policy {
             lies_prolong: false,
             spontaneous_slowness: any(&[0, 0, 1, 1, 2, 3], rng),
             request_slowness: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
+            stale_slowness: 0,
             slow: Vec::new(),
             loses_slow: is_calm,
             holds: Vec::new(),
@@ -216,6 +222,19 @@ impl Policy {
         policy
     }
 
+    /// A random policy for the steps after a prefix. They are few, so that the run stays near it.
+    pub(super) fn resuming(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
+        let policy = Self::draw(rng, headers, is_calm);
+        Self {
+            length: any(if is_calm { &[2, 5, 16, 64] } else { &[20, 40, 80, 160] }, rng),
+            stale_slowness: any(&[0, 3, 6, 12], rng),
+            // A later run may need a held message.
+            loss: if is_calm { policy.loss } else { 0 },
+            is_uniform: false,
+            ..policy
+        }
+    }
+
     /// A random policy that holds the same messages during the whole run, selected by their header
     /// and receiver. Equal messages are not merged, so they can pile up.
     pub(super) fn steady(rng: &mut Rng, network: Network) -> Self {
@@ -239,6 +258,7 @@ impl Policy {
             lies_prolong: true,
             spontaneous_slowness: 0,
             request_slowness: 0,
+            stale_slowness: 0,
             slow: Vec::new(),
             loses_slow: false,
             holds: vec![hold],
@@ -255,6 +275,10 @@ impl Policy {
             slowdown.slowness += own.slowness;
             slowdown.is_held |= own.is_held;
             slowdown.until = slowdown.until.min(own.until);
+        }
+        if attributes.is_stale {
+            slowdown.slowness += self.stale_slowness;
+            slowdown.is_held = true;
         }
         slowdown.slowness += if attributes.is_request { self.request_slowness } else { 0 };
         if attributes.is_spontaneous && !self.is_uniform {
@@ -350,7 +374,7 @@ pub(super) fn any<T: Copy>(all: &[T], rng: &mut Rng) -> T {
 }
 
 /// A hash of two numbers that is the same on every machine: the finaliser of SplitMix64.
-fn mix(first: u64, second: u64) -> u64 {
+pub(super) fn mix(first: u64, second: u64) -> u64 {
     let bits = first.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(second);
     let bits = (bits ^ bits >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -1,12 +1,13 @@
 //! Runners: a walk with its choices, which monitors judge step by step.
 
-use evc_interp::Message;
+use evc_interp::{Branches, Message};
 use evc_reference::Claim;
 use evc_runtime::{Effects, Loc, Process};
 use evc_search::{Choice, Faults, Pending, System, Transition, Walk};
 
+use super::features::Extractor;
 use super::monitors::Monitors;
-use super::policy::Slowdown;
+use super::policy::{Slowdown, header};
 use crate::process::DifferentialProcess;
 
 /// A suspected violation, which ends a run. The definition of the language has to confirm it.
@@ -43,6 +44,8 @@ pub(crate) struct Tag {
     /// The number of the message in this run, once it has one.
     pub(super) number: Option<usize>,
     pub(super) slowdown: Slowdown,
+    /// Whether it is a message that was held back in the prefix that the run resumes.
+    pub(super) is_stale: bool,
     /// The step before which it is not chosen, because it would have had no effect.
     pub(super) deferred_until: u32,
     /// The virtual time at which it is done, once the run is calm.
@@ -52,11 +55,22 @@ pub(crate) struct Tag {
 /// Pending work with its tag.
 pub(super) type Job = Pending<Message, Tag>;
 
+/// A change of a walk. Unlike a choice it is small, but has a meaning only at its place in a run.
+#[derive(Clone, Copy)]
+pub(super) enum Operation {
+    Make(Transition),
+    /// The message with that index will never be delivered.
+    Forget(usize),
+}
+
 /// A run so far.
 pub(super) struct Runner<'a> {
     pub(super) walk: Walk<'a, DifferentialProcess, Tag>,
     pub(super) monitors: &'a mut Monitors,
     pub(super) choices: Vec<Choice<Message>>,
+    pub(super) operations: Vec<Operation>,
+    /// The features of its steps, while a corpus learns from them.
+    pub(super) extractor: Option<Extractor>,
     /// The indices of the nodes that have stopped for good.
     pub(super) stopped: Vec<usize>,
     /// Whether the last step has given a claim a new value to compare.
@@ -74,8 +88,17 @@ impl<'a> Runner<'a> {
     ) -> Self {
         let walk = Walk::new(system);
         let locs = walk.locs().collect();
-        let choices = Vec::new();
-        Self { walk, monitors, choices, stopped: Vec::new(), has_facts: false, locs, faults }
+        Self {
+            walk,
+            monitors,
+            choices: Vec::new(),
+            operations: Vec::new(),
+            extractor: None,
+            stopped: Vec::new(),
+            has_facts: false,
+            locs,
+            faults,
+        }
     }
 
     /// Begins the run for the monitors.
@@ -90,18 +113,75 @@ impl<'a> Runner<'a> {
 
     /// Takes a transition that is possible.
     pub(super) fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
-        let Self { walk, monitors, choices, locs, .. } = self;
+        let Self { walk, monitors, choices, operations, extractor, locs, .. } = self;
+        let header = header(match transition {
+            Transition::Take(index) | Transition::Duplicate(index) => walk.pending()[index].msg(),
+            Transition::Lie(index) => Some(&walk.system().lies().all()[index].0.msg),
+            Transition::Lose(_) | Transition::Crash(_) => None,
+        });
         choices.push(walk.choice(transition));
+        operations.push(Operation::Make(transition));
+        if let Some(extractor) = extractor {
+            // The scheduler may have tried other steps.
+            extractor.take_branches();
+        }
         let mut effects = None;
+        let mut stepped = None;
         let done = walk.make(transition, &mut |node, sends| {
+            stepped = Some(node);
             effects = Some(monitors.see(node, locs[node], choices.len(), sends));
         });
+        if let Some((extractor, node)) = extractor.as_mut().zip(stepped) {
+            extractor.read(node, walk.process(node).map_or(&[], DifferentialProcess::variables));
+            extractor.extract(header, operations.len() as u32);
+        }
         self.has_facts = effects.is_some_and(|effects| effects.has_facts);
         match effects.and_then(|effects| effects.violated) {
             Some(claim) => Err(Alarm::Violation(claim)),
             None if done.is_err() && self.faults == Faults::Violations => Err(Alarm::Fault),
             None => Ok(()),
         }
+    }
+
+    /// Removes a message that will never be delivered.
+    pub(super) fn forget(&mut self, index: usize) {
+        self.operations.push(Operation::Forget(index));
+        self.walk.forget(index);
+    }
+
+    /// Extracts the features of all further steps.
+    pub(super) fn extract_features(&mut self, branches: Option<Branches>) {
+        let extractor = self.extractor.insert(Extractor::new(branches, self.locs.len()));
+        for node in 0..self.locs.len() {
+            let process = self.walk.process(node);
+            extractor.read(node, process.map_or(&[], DifferentialProcess::variables));
+        }
+    }
+
+    /// Repeats a prefix of another run, up to the first operation that is not possible. Messages
+    /// from before its `recent` last operations become stale. A run that has to be complete loses
+    /// the forgotten messages, within the budget of the network.
+    pub(super) fn resume(
+        &mut self,
+        prefix: &[Operation],
+        recent: usize,
+        is_complete: bool,
+    ) -> Result<(), Alarm> {
+        for (later, operation) in (0..prefix.len()).rev().zip(prefix) {
+            let transition = match *operation {
+                Operation::Make(transition) => transition,
+                Operation::Forget(index) => Transition::Lose(index),
+            };
+            match *operation {
+                Operation::Forget(index) if !is_complete => self.forget(index),
+                _ if self.walk.allows(transition) => self.make(transition)?,
+                _ => break,
+            }
+            for index in (0..self.walk.pending().len()).take_while(|_| later == recent) {
+                self.walk.tag(index).is_stale = self.walk.pending()[index].is_between_nodes();
+            }
+        }
+        Ok(())
     }
 
     /// Takes those of some choices that are possible.

@@ -195,6 +195,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             number,
             is_spontaneous: is_spontaneous(job),
             is_request: job.from.is_none(),
+            is_stale: job.tag.is_stale,
         };
         let slowdown = self.policy.slowdown(attributes, self.step);
         let is_copy = || {
@@ -227,7 +228,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
 
     fn discard(&mut self, index: usize) -> Result<(), Alarm> {
         if self.may_forget() {
-            self.runner.walk.forget(index);
+            self.runner.forget(index);
             return Ok(());
         }
         self.runner.make(Transition::Lose(index))

@@ -14,14 +14,15 @@ use evc_runtime::value::Msg;
 use evc_search::{Choice, Coverage, Lies, Limit};
 
 use super::block::{Block, Judged};
+use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::triage::Finding;
-use super::worker::Worker;
+use super::worker::{RunKind, Worker};
 use crate::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
 use crate::findings::{Findings, Status};
-use crate::mixing::{Mixing, Share, SingleRun};
+use crate::mixing::{Mixing, Origin, Share, SingleRun};
 use crate::observations::reference_message;
 use crate::supervisor::Meter;
 use crate::task::Task;
@@ -38,6 +39,10 @@ const PILOTS_FOR_LIARS: usize = 2;
 /// the one before: a short series still uses several threads, and a long one has warm caches.
 const FIRST_BLOCK: u64 = 32;
 const LARGEST_BLOCK: u64 = 512;
+
+/// The least number of runs of a generation: the blocks that begin with the same corpus, and so
+/// can run at once. Later generations are longer, and keep more threads busy.
+const GENERATION_MIN: u64 = 2 * LARGEST_BLOCK;
 
 /// Why a liveness property is not evaluated.
 const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
@@ -60,7 +65,9 @@ pub(super) struct Series {
     /// The finished blocks from there on, each with the number after its last run. A block counts
     /// only when it is due, so that the result is that of one thread.
     ahead: VecDeque<(u64, Outcome<Block>)>,
-    /// The lies with which these blocks were made.
+    /// The corpus at the beginning of the current generation.
+    corpus: Corpus,
+    /// The lies with which these blocks and the corpus were made.
     lies: Option<Arc<Lies<Message>>>,
     /// The mean number of steps of the pilot runs, rounded up.
     steps_for_run: u64,
@@ -69,6 +76,8 @@ pub(super) struct Series {
     /// The counterexample, with the seed of its run.
     found: Option<(u64, Found)>,
     stall: Option<Stall>,
+    /// Whether the run with the last finding has resumed another one.
+    is_resumed: bool,
 }
 
 impl Series {
@@ -81,7 +90,7 @@ impl Series {
         let mut heard = BTreeSet::new();
         let mut steps = 0;
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
-            let run = worker.run(!seed, &Headers::default(), Some(&mut headers));
+            let run = worker.run(!seed, &Headers::default(), RunKind::Pilot(&mut headers));
             steps += run.choices.len() as u64;
             for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
                 if let Choice::Deliver(flight) = choice {
@@ -98,11 +107,13 @@ impl Series {
             mixing,
             next: 0,
             ahead: VecDeque::new(),
+            corpus: Corpus::default(),
             lies: None,
             steps_for_run: steps / PILOT_RUNS + 1,
             sum,
             found: None,
             stall: None,
+            is_resumed: false,
         })
     }
 
@@ -120,6 +131,8 @@ impl Series {
         let lies = &task.bounds.lies;
         if self.lies.as_ref().map(Arc::as_ptr) != lies.as_ref().map(Arc::as_ptr) {
             self.lies.clone_from(lies);
+            self.corpus = Corpus::default();
+            self.sum.corpus = Corpus::default();
             self.ahead.clear();
         }
         while is_due(self) {
@@ -130,11 +143,15 @@ impl Series {
             }
             let Some((end, block)) = self.ahead.pop_front() else { break };
             let block = block?;
+            self.sum.corpus.merge(&block.corpus, &self.corpus);
+            if end == self.generation_end() {
+                self.corpus = self.sum.corpus.clone();
+            }
             self.next = end;
             self.sum.counts += block.counts;
             block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
-            if let Some((seed, finding)) = block.finding {
-                self.keep(seed, finding);
+            if let Some((origin, finding)) = block.finding {
+                self.keep(origin, finding);
                 // The later blocks may have ended early.
                 self.ahead.clear();
             }
@@ -143,11 +160,23 @@ impl Series {
         Ok(())
     }
 
-    fn keep(&mut self, seed: u64, finding: Finding) {
+    /// The number of the first run of the next generation.
+    fn generation_end(&self) -> u64 {
+        let length = GENERATION_MIN.max((self.next + 1).next_power_of_two() / 8);
+        let first = self.next.max(self.mixing.first_learning_run());
+        (first - first % length).saturating_add(length)
+    }
+
+    fn keep(&mut self, origin: Origin, finding: Finding) {
+        self.is_resumed = origin == Origin::Corpus;
+        let seed = match origin {
+            Origin::Seed(seed) => seed,
+            Origin::Corpus => self.mixing.seed,
+        };
         match finding {
             Finding::Violation(found) => self.found = Some((seed, *found)),
             Finding::Stall(stall) => {
-                self.stall = Some(*stall);
+                self.stall = Some(Stall { seed, ..*stall });
                 // One suspicion is enough.
                 self.mixing.calm_steps = 0;
             }
@@ -160,6 +189,7 @@ impl Series {
         let missing = steps.saturating_add(steps / 2) - self.sum.counts.steps;
         let last_start = self.next.saturating_add(missing / self.steps_for_run);
         let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
+        let end = end.min(self.generation_end());
         let block = |first: u64| {
             (first < end && first <= last_start)
                 .then(|| first..end.min(first + first.clamp(FIRST_BLOCK, LARGEST_BLOCK)))
@@ -169,13 +199,20 @@ impl Series {
 
     /// Makes some blocks at once. Those after the first with a finding may end early.
     fn blocks(&self, task: &Task<'_>, wave: &[Range<u64>]) -> Vec<Outcome<Block>> {
-        let Self { instrumented, headers, mixing, .. } = self;
+        let Self { instrumented, headers, mixing, corpus, .. } = self;
         let first_finding = AtomicUsize::new(usize::MAX);
         let make = |index: usize| {
             let is_wanted =
                 || index < first_finding.load(Ordering::Relaxed) && !task.supervisor.is_over();
-            let block =
-                Block::new(task, instrumented, headers, mixing, wave[index].clone(), &is_wanted);
+            let block = Block::new(
+                task,
+                instrumented,
+                headers,
+                mixing,
+                corpus,
+                wave[index].clone(),
+                &is_wanted,
+            );
             if !matches!(block, Ok(Block { finding: None, .. })) {
                 first_finding.fetch_min(index, Ordering::Relaxed);
             }
@@ -198,13 +235,14 @@ impl Series {
 
     /// Adds the results to the findings of other searches.
     pub(super) fn report(self, findings: &mut Findings) {
+        findings.is_resumed = self.is_resumed;
         findings.record_mixed(self.sum.counts, self.found, self.stall);
     }
 
     /// The first run, as the simulator replays it.
     fn single(&self, task: &Task<'_>) -> Outcome<SingleRun> {
         let mut worker = Worker::new(task, &self.instrumented, self.mixing.calm_steps)?;
-        let run = worker.run(self.mixing.seed, &self.headers, None);
+        let run = worker.run(self.mixing.seed, &self.headers, RunKind::Independent(None));
         worker.check()?;
         let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
         let is_complete = run.calm_from.is_some() && task.may_end(&replayed);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_deployment::MessageFilter;
-use evc_interp::{Message, Messages};
+use evc_interp::{Branches, Message, Messages};
 use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
@@ -12,10 +12,11 @@ use evc_runtime::{Header, Loc, Schema};
 use evc_search::{Choice, Keeping, System};
 
 use super::calm::{Calm, Latency};
+use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
 use super::policy::{Headers, Policy, any};
-use super::runner::{Alarm, Runner};
+use super::runner::{Alarm, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
 use crate::error::{Outcome, input};
 use crate::fairness;
@@ -24,6 +25,19 @@ use crate::task::Task;
 
 /// The lengths of the random phase of a run that ends calmly.
 const LENGTHS_BEFORE_CALM: [u32; 4] = [25, 100, 200, 400];
+
+/// The numbers of operations at the end of a prefix whose messages do not become stale.
+const RECENT_OPERATIONS: [usize; 3] = [0, 4, 16];
+
+/// The relation of a run to the others.
+pub(super) enum RunKind<'a> {
+    /// It collects headers for their policies.
+    Pilot(&'a mut Headers),
+    /// It depends only on its seed. A corpus may learn from it.
+    Independent(Option<&'a mut Corpus>),
+    /// It begins with a prefix from a corpus, which also learns from it.
+    Resumed(&'a mut Corpus),
+}
 
 /// A run that has ended.
 pub(super) struct Ended {
@@ -42,6 +56,8 @@ pub(super) struct Worker<'a> {
     pub(super) task: &'a Task<'a>,
     system: System<DifferentialProcess>,
     filter: Option<Arc<MessageFilter>>,
+    /// The branches of its program, if it has a program of its own.
+    branches: Option<Branches>,
     pub(super) monitors: Monitors,
     schema: Messages,
     /// The headers of the fair actions.
@@ -65,8 +81,13 @@ impl<'a> Worker<'a> {
             Monitor::new(&reference, universe.clone(), *claim).expect("it has had a monitor before")
         };
         let monitors = instrumented.monitored.iter().map(monitor).collect();
+        let mut branches = None;
         let (system, filter) = match &instrumented.lowered {
-            Some(lowered) => task.walked(lowered, network(task))?,
+            Some(lowered) => {
+                let program = deployment.counting_program(&lowered.system)?;
+                branches = program.branches().cloned();
+                task.walked(lowered, &program, network(task))?
+            }
             None => task.setup(network(task)).walked_system()?,
         };
         let schema = task.plain.schema();
@@ -80,7 +101,17 @@ impl<'a> Worker<'a> {
             && bounds.depth_max.is_none()
             && task.cuts_runs().is_none();
         let fair = fairness::actions(&reference);
-        Ok(Self { task, system, filter, monitors, schema, fair, has_calm_runs, calm_steps })
+        Ok(Self {
+            task,
+            system,
+            filter,
+            branches,
+            monitors,
+            schema,
+            fair,
+            has_calm_runs,
+            calm_steps,
+        })
     }
 
     /// Whether its processes make observations.
@@ -88,27 +119,50 @@ impl<'a> Worker<'a> {
         !self.monitors.is_empty()
     }
 
+    /// The number of runs among which one resumes another. Stalls gain most from that: they need a
+    /// stop right after a rare step.
+    pub(super) fn resumption_gap(&self) -> u64 {
+        if self.has_calm_runs { 2 } else { 4 }
+    }
+
     /// Checks that each condition of `[verify.only]` had a value.
     pub(super) fn check(&self) -> Outcome {
         Ok(self.filter.iter().try_for_each(|filter| filter.check())?)
     }
 
-    /// Makes the run with a seed. `known` are the headers that its policy may slow down. The
-    /// headers of the run are added to `met`.
-    pub(super) fn run(&mut self, seed: u64, known: &Headers, met: Option<&mut Headers>) -> Ended {
+    /// Makes the run with a seed. `known` are the headers that its policy may slow down.
+    pub(super) fn run(&mut self, seed: u64, known: &Headers, kind: RunKind<'_>) -> Ended {
         let bounds = &self.task.bounds;
         let rng = &mut Rng::new(seed);
         let is_calm = rng.below(2) == 0 && self.has_calm_runs;
-        let policy = Policy::draw(rng, known, is_calm);
+        let (met, prefix, corpus): (_, Option<Vec<Operation>>, _) = match kind {
+            RunKind::Pilot(met) => (Some(met), None, None),
+            RunKind::Independent(corpus) => (None, None, corpus),
+            RunKind::Resumed(corpus) => (None, corpus.choose(rng).map(Vec::from), Some(corpus)),
+        };
+        let draw = if prefix.is_some() { Policy::resuming } else { Policy::draw };
+        let policy = draw(rng, known, is_calm);
         let (continuation, length) = match bounds.depth_max {
             Some(depth) => (Continuation::Nothing, depth),
-            None if is_calm => (Continuation::Calm(&bounds.stops), any(&LENGTHS_BEFORE_CALM, rng)),
-            None => (Continuation::Drain, policy.length),
+            None if !is_calm => (Continuation::Drain, policy.length),
+            None if prefix.is_some() => (Continuation::Calm(&bounds.stops), policy.length),
+            None => (Continuation::Calm(&bounds.stops), any(&LENGTHS_BEFORE_CALM, rng)),
         };
-        let scheduler = |runner: &mut Runner<'_>| {
-            Scheduler::new(runner, rng, &policy, continuation, met).run(length)
+        let branches = self.branches.clone();
+        let first_phase = |runner: &mut Runner<'_>| {
+            if let Some(prefix) = prefix {
+                runner.resume(&prefix, any(&RECENT_OPERATIONS, rng), is_calm)?;
+            }
+            if corpus.is_some() {
+                runner.extract_features(branches);
+            }
+            Scheduler::new(runner, rng, &policy, continuation, met).run(length)?;
+            if let Some((corpus, extractor)) = corpus.zip(runner.extractor.take()) {
+                corpus.add(&runner.operations, &extractor.features);
+            }
+            Ok(())
         };
-        self.make(seed, scheduler, is_calm.then_some(Latency::Random))
+        self.make(seed, first_phase, is_calm.then_some(Latency::Random))
     }
 
     /// Makes the run with those of some choices that are possible, and then stops some nodes.

@@ -56,6 +56,19 @@ fn threads_change_nothing() {
 
 #[test]
 #[ignore = "slow"]
+fn resumed_runs_find_what_independent_ones_miss() {
+    let independent = run("sim lock.evml -c lock.toml --schedule mixed --runs 4000", &[]);
+    assert_eq!(independent.status, Some(0), "{}", independent.out);
+
+    let search = "verify lock.evml -c lock.toml --search mixed --runs 4000";
+    let [one, two, many] = ["1", "2", "32"].map(|threads| run(search, &["--threads", threads]));
+    assert_eq!(one.status, Some(1), "{}", one.out);
+    assert!(one.out.contains("by resuming an earlier one"), "{}", one.out);
+    assert_eq!([&two.out, &many.out], [&one.out; 2]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_simulator_replays_counterexamples_and_stalls() {
     let trace = folder("mixed traces").join("run.jsonl").display().to_string();
     for (system, options, status, verdict) in [

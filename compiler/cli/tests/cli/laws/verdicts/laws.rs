@@ -204,8 +204,9 @@ fn mixed_runs(input: &Input, rng: &mut Rng) -> Option<Instance> {
         0 => Input { old: Some(input.protocol.specification.clone()), ..input.plain() },
         _ => input.honest(),
     };
-    let mixed = first.with("--search", "mixed").with("--runs", "12");
-    same(first, mixed.with("--calm", pick(&["0", "40", "200"], rng)))
+    let mixed = first.with("--search", "mixed").with("--calm", pick(&["0", "40", "200"], rng));
+    // Only a long series resumes runs.
+    same(first, mixed.with("--runs", if rng.below(8) == 0 { "700" } else { "12" }))
 }
 
 fn limit(input: &Input, rng: &mut Rng) -> Option<Instance> {

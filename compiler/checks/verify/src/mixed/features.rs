@@ -1,0 +1,125 @@
+//! Features: coarse descriptions of a step, by which a corpus recognises that a run is unusual.
+//!
+//! Terms, ballots and indices grow without end, so each run has new values. But protocols only
+//! compare them. So a feature has the *rank* of such a number among those of the other nodes, for
+//! example "two terms behind". Features name no node, so symmetric steps have the same ones.
+
+use std::cmp::Ordering;
+
+use evc_interp::Branches;
+use evc_runtime::Value;
+use foldhash::fast::FixedState;
+use indexmap::IndexMap;
+
+use super::policy::{HeaderId, mix};
+
+/// The hash of a feature.
+pub(super) type Feature = u64;
+
+/// The hash of the path from a state to one of its numbers.
+type Path = u64;
+
+/// The depth below which the parts of a state are ignored, because a recursive value has ever new
+/// paths.
+const DEPTH_MAX: u32 = 8;
+
+/// The greatest number of fields of a step. Its features are pairs of them.
+const FIELDS_MAX: usize = 128;
+
+/// A number in the state of a node, after a step.
+struct Field {
+    path: Path,
+    /// Its distances to the greatest and the least number of all nodes, each up to 2.
+    rank: u64,
+    /// Its order to the number before the step.
+    change: Ordering,
+}
+
+/// The extractor of the features of one run.
+pub(super) struct Extractor {
+    /// The branches of the handlers, and of the classes that claims observe.
+    branches: Option<Branches>,
+    nodes: usize,
+    /// The latest number at each path, for each node.
+    numbers: IndexMap<Path, Vec<Option<i64>>, FixedState>,
+    /// The numbers of the node that has taken the last step.
+    fields: Vec<Field>,
+    /// The features so far, each with the length of the prefix that ends with its step.
+    pub(super) features: Vec<(Feature, u32)>,
+}
+
+impl Extractor {
+    pub(super) fn new(branches: Option<Branches>, nodes: usize) -> Self {
+        let numbers = IndexMap::default();
+        Self { branches, nodes, numbers, fields: Vec::new(), features: Vec::new() }
+    }
+
+    /// The hash of the branches that have run since the last call.
+    pub(super) fn take_branches(&self) -> u64 {
+        self.branches.as_ref().map_or(0, Branches::take)
+    }
+
+    /// Reads the variables of a node.
+    pub(super) fn read(&mut self, node: usize, variables: &[Value]) {
+        self.fields.clear();
+        self.read_parts(node, variables, 0, 0);
+    }
+
+    /// Adds the features of a step at the node that was read last: its set of branches, and each
+    /// rank together with each change of a number, and with all these changes.
+    pub(super) fn extract(&mut self, header: HeaderId, length: u32) {
+        self.features.push((self.take_branches(), length));
+        let changed = self.fields.iter().filter(|field| field.change.is_ne());
+        let changes = changed.map(|field| mix(header.into(), field.path ^ field.change as u64));
+        let together = changes.clone().reduce(mix).map(|hash| !hash);
+        for change in changes.chain(together) {
+            let feature = |field: &Field| (mix(change, field.path ^ field.rank), length);
+            self.features.extend(self.fields.iter().map(feature));
+        }
+    }
+
+    fn read_parts(&mut self, node: usize, parts: &[Value], path: Path, depth: u32) {
+        for (place, part) in (1..).zip(parts) {
+            self.read_value(node, part, mix(path, place), depth + 1);
+        }
+    }
+
+    /// Reads the integers in a value, and the sizes of its collections. A map with integer keys is
+    /// usually a log, so its last entry counts, too.
+    fn read_value(&mut self, node: usize, value: &Value, path: Path, depth: u32) {
+        let is_full = depth > DEPTH_MAX || self.fields.len() >= FIELDS_MAX;
+        let mut read_variant = |tag: u64, inner: &Value| {
+            self.read_number(node, 0, mix(path, tag));
+            self.read_value(node, inner, mix(!path, tag), depth + 1);
+        };
+        match value {
+            _ if is_full => {}
+            Value::Inl(inner) => read_variant(1, inner),
+            Value::Inr(inner) => read_variant(2, inner),
+            Value::Data(name, inner) => {
+                read_variant(name.as_str().bytes().map(u64::from).fold(0, mix), inner);
+            }
+            Value::Int(number) => self.read_number(node, *number, path),
+            Value::Tuple(parts) => self.read_parts(node, parts, path, depth),
+            Value::Record(record) => self.read_parts(node, record.values(), path, depth),
+            Value::List(all) | Value::Bag(all) => self.read_number(node, all.len() as i64, path),
+            Value::Map(map) => {
+                self.read_number(node, map.len() as i64, path);
+                if let Some((Value::Int(key), entry)) = map.iter().last() {
+                    self.read_number(node, *key, mix(path, 1));
+                    self.read_value(node, entry, mix(path, 2), depth + 1);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn read_number(&mut self, node: usize, number: i64, path: Path) {
+        let all = self.numbers.entry(path).or_insert_with(|| vec![None; self.nodes]);
+        let change = Some(number).cmp(&all[node].replace(number));
+        let others = || all.iter().flatten();
+        let lag = others().max().map_or(0, |most| most.abs_diff(number).min(2));
+        let lead = others().min().map_or(0, |least| least.abs_diff(number).min(2));
+        self.fields.push(Field { path, rank: 3 * lag + lead, change });
+    }
+}
