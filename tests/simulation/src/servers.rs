@@ -195,6 +195,10 @@ impl Cluster {
             let lived = self.live(&server, program, if is_intact { kept } else { 0 }).await;
             let has_lost_power = server.state().end == Some(End::PowerLoss);
             kept = if has_lost_power { 0 } else { list.applied() };
+            if let Err(Failure::MachineAhead { .. }) = lived {
+                list = List::new(&self.judge, &server.effort);
+                kept = 0;
+            }
             self.bury(&server, lived);
             let downtime = self.world.dice.pick(&[10, 500, 4000]);
             sleep(self.world.dice.millis(downtime)).await;
@@ -278,6 +282,10 @@ impl Cluster {
                 if state.is_irreparable {
                     state.mishap = Some(Mishap::LostDisk);
                 }
+            }
+            // The damaged file had the only copy of fetched commands, apart from the state machine.
+            Err(Failure::MachineAhead { .. }) if state.has_rot => {
+                self.judge.count("state machines emptied");
             }
             Err(failure) => self.judge.require(false, format_args!("{}: {failure}", server.name)),
         }

@@ -211,7 +211,7 @@ enum Search {
     Random,
     /// Random runs, each followed by a short depth-first search
     Swarm,
-    /// Long random runs with a few disturbances each, in constant memory; never says `verified`
+    /// Long random runs with a few disturbances each, in bounded memory; never says `verified`
     Mixed,
 }
 

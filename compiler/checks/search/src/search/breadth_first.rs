@@ -45,8 +45,8 @@ const THREADS_MAX: usize = 1 << 10;
 /// The number of components whose actions are computed together.
 const ACTION_BATCH: usize = 1 << 12;
 
-/// The number of states whose missing steps are computed together.
-const STEP_BATCH: usize = 1 << 10;
+/// The greatest number of states whose missing steps are computed together.
+const BULK_MAX: usize = 1 << 10;
 
 /// The maximum number of steps for which partial-order reduction postpones a choice.
 const POSTPONED_MAX: u32 = 100;
@@ -139,6 +139,13 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
         end => end,
     };
     search.report(end)
+}
+
+/// The number of states of the next bulk, after the steps of `done` states have taken `bytes`. No
+/// limit can stop a bulk, so it should need only a small part of the `room` that is left.
+fn bulk_size(done: usize, bytes: u64, room: u64) -> usize {
+    let fitting = room / 16 / (bytes / done.max(1) as u64 + 1);
+    (fitting.min(3 * done as u64) as usize).clamp(1, BULK_MAX)
 }
 
 /// Why a search ends before it has visited everything.
@@ -498,14 +505,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.successor_batches.split_last_mut().expect("the last is for deferred states");
         let visited_bytes = self.visited.bytes();
         let deferred: Vec<_> = others.iter().flat_map(|batch| &batch.deferred).collect();
+        let first_bytes = self.cache.bytes();
+        let mut computed = 0;
         for (done, &at) in deferred.iter().enumerate() {
-            if done.is_multiple_of(STEP_BATCH) && self.transactions.is_none() {
-                let mut jobs = Vec::new();
-                for later in deferred[done..].iter().take(STEP_BATCH) {
-                    let row = self.visited.row(sources[**later]);
-                    self.collapsed.add_jobs(&row, &self.cache, &mut jobs);
-                }
-                self.cache.compute_ahead(jobs);
+            if done == computed && self.transactions.is_none() {
+                let bytes = self.cache.bytes();
+                let room = self.options.memory_max_bytes.saturating_sub(visited_bytes + bytes);
+                computed += bulk_size(done, bytes - first_bytes, room);
+                let bulk = deferred.iter().take(computed).skip(done);
+                let rows = bulk.map(|at| self.visited.row(sources[**at]));
+                self.cache.compute_ahead(self.collapsed.jobs(rows, &self.cache));
             }
             let source = sources[*at];
             let only = only.and_then(|only| only[*at]);

@@ -26,6 +26,9 @@ const DEPTH_MAX: u32 = 8;
 /// The greatest number of fields of a step. Its features are pairs of them.
 const FIELDS_MAX: usize = 128;
 
+/// The number of features after which a run has no further ones, to limit its memory.
+const FEATURES_MAX: usize = 1 << 18;
+
 /// A number in the state of a node, after a step.
 struct Field {
     path: Path,
@@ -68,6 +71,9 @@ impl Extractor {
     /// Adds the features of a step at the node that was read last: its set of branches, and each
     /// rank together with each change of a number, and with all these changes.
     pub(super) fn extract(&mut self, header: HeaderId, length: u32) {
+        if self.features.len() >= FEATURES_MAX {
+            return;
+        }
         self.features.push((self.take_branches(), length));
         let changed = self.fields.iter().filter(|field| field.change.is_ne());
         let changes = changed.map(|field| mix(header.into(), field.path ^ field.change as u64));

@@ -83,26 +83,30 @@ impl CollapsedStates {
         uncached.map(|(node, _, component)| (node, component)).collect()
     }
 
-    /// Adds the jobs for the components of a state that have no known local transitions yet.
-    pub(crate) fn add_jobs<P: Process>(
+    /// The jobs for the components in `rows` that have no known local transitions yet.
+    pub(crate) fn jobs<P: Process>(
         &self,
-        row: &[u32],
+        rows: impl Iterator<Item = impl AsRef<[u32]>>,
         cache: &TransitionCache<'_, P>,
-        jobs: &mut Vec<Job>,
-    ) {
-        for (node, table) in self.node_columns() {
-            let number = component_at(row, node.column());
-            let component = table.row(number);
-            let state = NodeState::of(component);
-            if table.local_transitions(number).is_none()
-                && cache.is_ready(state)
-                && !cache.has_uncached_actions(component)
-            {
-                let flights = next(cache, component).into_iter();
-                jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
-                jobs.push(Job::Actions(node, state.process()));
+    ) -> Vec<Job> {
+        let mut seen = BTreeSet::new();
+        let mut jobs = Vec::new();
+        for row in rows {
+            for (node, table) in self.node_columns() {
+                let number = component_at(row.as_ref(), node.column());
+                if table.local_transitions(number).is_some() || !seen.insert((node, number)) {
+                    continue;
+                }
+                let component = table.row(number);
+                let state = NodeState::of(component);
+                if cache.is_ready(state) && !cache.has_uncached_actions(component) {
+                    let flights = next(cache, component).into_iter();
+                    jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
+                    jobs.push(Job::Actions(node, state.process()));
+                }
             }
         }
+        jobs
     }
 
     /// Computes the local transitions of a component. The steps of its actions may have been
