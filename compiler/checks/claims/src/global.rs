@@ -22,6 +22,9 @@ use crate::step::{Observed, Seen};
 const ABOUT_EVENTS: &str = "its body is about events, but a search knows only states: keep the \
                             values that the body needs in the observed class";
 
+/// Why a step begins with values that no node has.
+const UNOBSERVED: &str = "its class changes between two events, as it can in a takeover";
+
 /// The values of a class at each node, in order.
 type State = Vec<(Loc, Vec<Value>)>;
 
@@ -154,7 +157,7 @@ impl GlobalInvariant {
     /// step without observations changes nothing.
     ///
     /// # Errors
-    /// If the values of that state do not decide the invariant.
+    /// If the values of that state are unknown, or do not decide the invariant.
     pub fn after(&mut self, number: u32, seen: &Seen) -> Result<Option<u32>, Refused> {
         let mut state = self.states[number as usize].clone();
         let is_source = |(node, values): &&mut (Loc, Vec<Value>)| match self.changes.is_anonymous {
@@ -162,7 +165,8 @@ impl GlobalInvariant {
             false => *node == seen.loc,
         };
         let Some(after) = seen.values.first() else { return Ok(Some(number)) };
-        let (_, values) = state.iter_mut().find(is_source).expect("the step is one of a node");
+        let source = state.iter_mut().find(is_source);
+        let (_, values) = source.ok_or_else(|| Refused::new(UNOBSERVED))?;
         values.clone_from(after);
         state.sort();
         if let Some(known) = self.numbers.get(&state) {

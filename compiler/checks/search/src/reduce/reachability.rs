@@ -291,7 +291,7 @@ impl<P: Process> LocalReachability<P> {
         Some(Counts { rows: count, messages: to.len() })
     }
 
-    /// Computes the steps of the first of some rows in bulk, and returns the index after these rows.
+    /// Computes the steps of the first of some rows in bulk, and returns the index after them.
     /// A bulk cannot be stopped, so it is small beside the steps so far.
     fn compute_ahead(
         &mut self,

@@ -52,7 +52,7 @@ impl Corpus {
         }
     }
 
-    /// A short prefix with a rare feature, by tournament selection; `None` if there are no features.
+    /// A short prefix with a rare feature, by tournament selection; `None` if there is none.
     pub(super) fn choose(&mut self, rng: &mut Rng) -> Option<&[Operation]> {
         let count = self.entries.len() as u64;
         let candidates = (0..count.min(1 << rng.within(1, 7))).map(|_| rng.below(count) as usize);

@@ -3,7 +3,7 @@ use crate::model::Network;
 use crate::observer::NullObserver;
 use crate::tests::fixtures::{freely, pair, ring};
 
-fn steps<P: Process>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
+fn steps<P: Process<Msg: Sync> + Sync>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
     let reachability = LocalReachability::new(
         system,
         &mut NullObserver(Monitor::default()),
