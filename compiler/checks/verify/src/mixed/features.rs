@@ -116,16 +116,25 @@ impl Extractor {
                     self.read_value(node, entry, mix(path, 2), depth + 1);
                 }
             }
-            _ => {}
+            Value::Unit
+            | Value::Bool(_)
+            | Value::Tok(_)
+            | Value::Loc(_)
+            | Value::Str(_)
+            | Value::Real(_)
+            | Value::Msg(_)
+            | Value::Function(_)
+            | Value::Signed(_)
+            | Value::Digest(_) => {}
         }
     }
 
     fn read_number(&mut self, node: usize, number: i64, path: Path) {
         let all = self.numbers.entry(path).or_insert_with(|| vec![None; self.nodes]);
         let change = Some(number).cmp(&all[node].replace(number));
-        let others = || all.iter().flatten();
-        let lag = others().max().map_or(0, |most| most.abs_diff(number).min(2));
-        let lead = others().min().map_or(0, |least| least.abs_diff(number).min(2));
+        let others = || all.iter().flatten().copied();
+        let lag = others().fold(number, i64::max).abs_diff(number).min(2);
+        let lead = others().fold(number, i64::min).abs_diff(number).min(2);
         self.fields.push(Field { path, rank: 3 * lag + lead, change });
     }
 }
