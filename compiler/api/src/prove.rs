@@ -18,4 +18,6 @@ mod verdicts;
 
 pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
 pub use report::{Learned, Report, Section};
-pub use steps::{Draft, Settings, misplaced_word, prove, prove_draft, prove_each};
+pub use steps::{Draft, Settings, prove, prove_draft, prove_each};
+
+pub use crate::proof::misplaced_word;

@@ -5,6 +5,7 @@ use evc_chart::sequence::Violated;
 use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, Reference, Vacuity, Verdict};
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
+use evc_runtime::trace::Trace;
 use evc_sim::{Verdicts, assuming};
 
 /// A line for each verdict.
@@ -74,6 +75,12 @@ pub fn marked(title: String, violation: &Violation) -> Violated {
         Shown::Value(_) | Shown::Opaque => None,
     });
     Violated { title, events: seen.chain(variables).collect() }
+}
+
+/// The mark for a lemma that is false at the last event of a run.
+pub fn marked_lemma(name: &str, trace: &Trace) -> Violated {
+    let last = trace.records().last().map(|record| (record.event, name.to_owned()));
+    Violated { title: format!("violates lemma {name}"), events: last.into_iter().collect() }
 }
 
 /// The events that show a violation, and the values of its variables.

@@ -15,6 +15,7 @@ mod emitted;
 mod explanation;
 mod explorer;
 mod json;
+mod lemmas;
 mod mixed;
 mod reach;
 mod report;

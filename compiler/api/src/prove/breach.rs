@@ -5,15 +5,12 @@ use std::path::Path;
 
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
-use evc_hir::ty::Scheme;
-use evc_hir::{Def, DefId, DefKind, Direction, Expr};
 use evc_prove::Assumption;
-use evc_reference::judge::Supposition;
-use evc_reference::{Claim, Run, Vacuity, Verdict};
+use evc_reference::Run;
 use evc_runtime::Value;
 use evc_runtime::trace::Trace;
 
-use crate::deployment::read;
+use crate::proof::{first_internal_output, truth};
 
 /// How a run relates to the assumptions of the proof.
 pub enum Breach {
@@ -47,7 +44,7 @@ pub fn breach(
             // A configuration has no other decider than equality.
             Assumption::Decider(_) => Some(true),
             Assumption::InternalToNodes => {
-                Some(!trace.is_some_and(|trace| sends_internal_outside(deployment, trace)))
+                Some(trace.and_then(|trace| first_internal_output(deployment, trace)).is_none())
             }
             Assumption::DistinctLocations => Some(!deployment.values.iter().any(repeats_location)),
             Assumption::DistinctValues => Some(!deployment.values.iter().any(repeats_value)),
@@ -66,50 +63,6 @@ pub fn breach(
         (true, false) => Breach::Possible(unknown),
         (true, true) => Breach::Absent,
     }
-}
-
-/// The truth of a proposition on a run. It has none if it needs a parameter or a word that only
-/// proofs have, or values that do not occur.
-pub fn truth(
-    proposition: &Expr,
-    with_proof: &Analysis,
-    files: &dyn Files,
-    config: &Path,
-    run: &Run,
-) -> Option<bool> {
-    let mut analysis = with_proof.clone();
-    let claim = Claim::Definition(DefId(u32::try_from(analysis.hir.defs.len()).ok()?));
-    analysis.hir.defs.push(Def {
-        name: "the assumption".into(),
-        kind: DefKind::Let,
-        scheme: Scheme { generics: Vec::new(), ty: proposition.ty },
-        body: proposition.clone(),
-        include: None,
-        doc: None,
-        span: proposition.span,
-    });
-    let reference = read(files, analysis, config).ok()?.deployment.ok()?.reference().ok()?;
-    match reference.judge(run, &[claim]).pop()? {
-        Verdict::Held(samples) | Verdict::Vacuous(Vacuity::Nothing(samples)) => {
-            samples.is_empty().then_some(true)
-        }
-        Verdict::Violated(_) => Some(false),
-        // The judge looks at the constraint of each parameter of a proposition first.
-        Verdict::Vacuous(Vacuity::Supposition(Supposition::Constraint(name), _)) => {
-            let parameter =
-                with_proof.hir.params.iter().find(|parameter| parameter.name == name)?;
-            (parameter.constraint.as_ref()? == proposition).then_some(false)
-        }
-        Verdict::Vacuous(Vacuity::Supposition(..)) | Verdict::NotEvaluated(_) => None,
-    }
-}
-
-fn sends_internal_outside(deployment: &Deployment, trace: &Trace) -> bool {
-    let messages = deployment.analysis.hir.messages.iter().zip(deployment.headers());
-    let internal = messages.filter(|(message, _)| message.direction == Direction::Internal);
-    let headers: BTreeSet<_> = internal.map(|(_, header)| header).collect();
-    let mut sends = trace.records().iter().flat_map(|record| &record.sends);
-    sends.any(|send| send.external && headers.contains(&send.header))
 }
 
 fn repeats_location(value: &Value) -> bool {

@@ -3,7 +3,6 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use evc_base::Diagnostic;
 use evc_config::{Byzantine, Limits};
 use evc_deduce::Deduction;
 use evc_driver::{Analysis, Memory};
@@ -23,6 +22,7 @@ use super::verdicts::{Verdicts, withdraw};
 use crate::discovery;
 use crate::error::{Diagnostics, Error, Result, suggestion};
 use crate::host::Host;
+use crate::proof::{proof_path, with_proof};
 use crate::specification::{Specification, lower};
 use crate::verify::Case;
 
@@ -120,16 +120,6 @@ pub fn prove_draft(
     })
 }
 
-/// The error for the first word of a proof file that stands where the prover cannot use it.
-#[doc(hidden)]
-pub fn misplaced_word(analysis: &Analysis) -> Option<Diagnostic> {
-    let Analysis { hir, sources, .. } = analysis;
-    if !analysis.is_sound() || !evc_deduce::applies(hir, sources) {
-        return None;
-    }
-    evc_deduce::check(hir, sources).err().map(|error| *error)
-}
-
 /// Why a proof has no verdicts.
 enum Stop {
     /// The solver was ended, because it did not answer in time.
@@ -163,7 +153,7 @@ impl Prover<'_> {
         let analysis = &specification.analysis;
         let system = lower(analysis)?;
         // The errors in the proof come before all that takes time.
-        let path = Path::new(specification.path()).with_extension("proof").display().to_string();
+        let path = proof_path(specification.path());
         let written = match specification.files.load(&path) {
             _ if settings.only_same => None,
             Ok(text) => Some(text),
@@ -322,14 +312,7 @@ impl Prover<'_> {
 
     /// Analyses the specification with the text of its proof.
     fn with_proof(&self, path: &str, text: &str) -> Result<Analysis> {
-        let files = &*self.specification.files;
-        let analysis =
-            evc_driver::analyse_with_proof(files, self.specification.path(), path, text)?;
-        let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
-        Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
-        Diagnostics::new(&analysis.sources, misplaced_word(&analysis).into_iter().collect())
-            .into_warnings()?;
-        Ok(analysis)
+        with_proof(&*self.specification.files, self.specification.path(), path, text)
     }
 
     /// The task for the specification, which may have been analysed again with a proof.

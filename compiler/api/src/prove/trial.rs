@@ -8,9 +8,7 @@ use std::path::{Path, PathBuf};
 
 use evc_config::{Failures, Limits, Recoveries};
 use evc_deployment::{Deployment, Reading};
-use evc_driver::config::Configuration;
 use evc_driver::{Analysis, Files};
-use evc_hir::Direction;
 use evc_prove::{Assumption, Findings, Judgement, Verdict};
 use evc_reference::{Claim, Reference};
 use evc_verify::{Settings, Status};
@@ -20,6 +18,7 @@ use crate::deployment::read;
 use crate::discovery;
 use crate::error::{Error, Result};
 use crate::host::{Host, diagnose};
+use crate::proof::{keep_inputs, restarts_fresh};
 use crate::verify::Case;
 
 /// The maximum number of states of the search.
@@ -205,28 +204,5 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
 /// Whether `evc verify` lets a node of a deployment restart without its state.
 pub fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
     deployment.allow(deployment.configuration.verify.failures.clone())?;
-    let environment = &deployment.environment;
-    let mut crashing =
-        deployment.config.internal().filter(|node| environment.crashes.includes(*node));
-    Ok(environment.crashes.count > 0 && crashing.any(|node| !environment.kept.contains(&node)))
-}
-
-/// Removes the messages from outside that are no inputs, and returns their names.
-pub fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
-    let Configuration { hir, messages, clients, .. } = configuration;
-    let mut removed = Vec::new();
-    for list in clients.iter_mut().map(|client| &mut client.requests).chain([messages]) {
-        list.retain(|initial| {
-            let Some((id, _)) = &initial.message else { return true };
-            let message = &hir[*id];
-            let is_input =
-                message.direction == Direction::Input || message.input_of.contains(&None);
-            removed.extend((!is_input).then(|| message.name.to_string()));
-            is_input
-        });
-    }
-    clients.retain(|client| !client.requests.is_empty());
-    removed.sort();
-    removed.dedup();
-    removed
+    Ok(restarts_fresh(deployment))
 }

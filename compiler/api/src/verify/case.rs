@@ -11,7 +11,7 @@ use evc_verify::{Conclusion, End, Findings, Found, Length, Scope, Status};
 use super::upgrade::Upgrade;
 use crate::answer::Answer;
 use crate::drawing::Drawing;
-use crate::verdicts::marked;
+use crate::verdicts::{marked, marked_lemma};
 
 /// A search that has ended.
 pub struct Case {
@@ -112,6 +112,9 @@ impl Case {
                 }
                 None => marked(format!("violates {kind} {name}"), violation),
             }
+        });
+        let violated = violated.or_else(|| {
+            Some(marked_lemma(&self.findings.false_lemma.as_ref()?.name, &found.trace))
         });
         let schedule = match found.length {
             Length::Shortest => "shortest",

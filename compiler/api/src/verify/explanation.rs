@@ -4,7 +4,7 @@ use evc_base::{counted, joined};
 use evc_chart::sequence::{self, Chart};
 use evc_reference::Claim;
 use evc_reference::judge::Violation;
-use evc_verify::{End, Found, Length};
+use evc_verify::{End, FalseLemma, Found, Length};
 
 use super::case::Case;
 use super::covered::named;
@@ -32,6 +32,8 @@ impl Case {
         let claim = found.claim.as_ref();
         let claim =
             claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
+        let lemma = self.findings.false_lemma.as_ref().map(|lemma| ("lemma", lemma.name.clone()));
+        let claim = claim.or(lemma);
         emitted::test(&self.scope.deployment, found, claim, &self.explanation(found)).map(Some)
     }
 
@@ -42,6 +44,16 @@ impl Case {
                 reach::explanation(goal, violation, found)
             }
             Some((claim, violation)) => self.violation(*claim, violation, found),
+            None if let Some(FalseLemma { name, words, facts, .. }) =
+                &self.findings.false_lemma =>
+            {
+                let facts =
+                    if facts.is_empty() { "" } else { &format!("Here {}.\n", joined(facts)) };
+                format!(
+                    "This run violates the lemma `{name}`: {words}.\n{facts}Either the lemma is \
+                     wrong, or further steps can violate a claim that rests on it.\n"
+                )
+            }
             None => {
                 let fault = found.trace.records().iter().rev().find_map(|record| {
                     let fault = record.fault.as_ref().or(record.offer_fault.as_ref())?;

@@ -70,7 +70,7 @@ struct Sample {
 /// A counterexample, or a run to the goal.
 #[derive(Serialize)]
 struct Run {
-    /// The violated claim; `None` for a fault or a goal.
+    /// The violated claim or lemma; `None` for a fault or a goal.
     claim: Option<String>,
     explanation: String,
     trace: Vec<Raw>,
@@ -112,13 +112,22 @@ impl Case {
     pub(crate) fn json(&self) -> Search<'_> {
         let coverage = self.coverage();
         let claims = self.findings.claims.iter().filter(|_| self.goal.is_none());
+        let lemma = self.findings.false_lemma.as_ref().map(|lemma| lemma.name.clone());
         let run = self.findings.found.as_ref().map(|found| {
             let claim = found.claim.as_ref().filter(|_| self.goal.is_none());
             Run {
-                claim: claim.map(|(claim, _)| self.reference.name(*claim)),
+                claim: claim.map(|(claim, _)| self.reference.name(*claim)).or(lemma.clone()),
                 explanation: self.explanation(found).trim_end().to_owned(),
                 trace: json::trace(&found.trace),
             }
+        });
+        let lemma = lemma.map(|claim| Claim {
+            claim,
+            kind: "lemma",
+            verdict: "violated",
+            reason: None,
+            tried: Vec::new(),
+            assumptions: Vec::new(),
         });
         Search {
             liars: self.liars().iter().map(|liar| liar.name()).collect(),
@@ -131,7 +140,7 @@ impl Case {
                 Conclusion::Cut(limit, _) => Some(limit.to_string()),
                 _ => None,
             },
-            claims: claims.map(|judgement| self.claim(judgement)).collect(),
+            claims: claims.map(|judgement| self.claim(judgement)).chain(lemma).collect(),
             unreached: self.unreached(),
             run,
             mixed: self.findings.mixed.map(|counts| self.mixed(counts)),

@@ -31,6 +31,7 @@ impl Case {
         let stall = self.findings.stall.as_ref().map(|stall| stall.seed);
         let Some(seed) = self.findings.seed.or(stall) else { return String::new() };
         let how = match self.scope.bounds.mixing.is_alone() {
+            _ if self.findings.false_lemma.is_some() => ": the same command repeats it".to_owned(),
             _ if self.findings.is_resumed => {
                 " by resuming an earlier one: the same command repeats it".to_owned()
             }

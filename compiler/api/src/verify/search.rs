@@ -3,9 +3,10 @@
 use evc_reference::{Claim, Reference};
 use evc_runtime::remote::Remote;
 use evc_runtime::stack;
-use evc_verify::{Engines, Findings, Scope, Supervisor, Unhandled, VerifyError};
+use evc_verify::{Engines, Findings, Lemmas, Scope, Share, Supervisor, Unhandled, VerifyError};
 
 use super::case::Case;
+use super::lemmas::ProofFile;
 use super::report::Report;
 use super::settings::{Engine, Settings, scope};
 use crate::deployment::Deployment;
@@ -39,7 +40,16 @@ pub fn verify_each(
             supervisor.resume();
             let reference = scope.deployment.reference()?;
             let claims = task.claims(&reference)?;
-            let findings = find(&scope, &reference, &claims, settings.engine, &*supervisor, host)?;
+            // A draft of a proof must not change the verdict of an exhaustive search.
+            let checks_lemmas = scope.bounds.mixing.share == Share::All
+                && task.goal.is_none()
+                && scope.upgrade.is_none();
+            let proof = || ProofFile::of(&scope.deployment, &*deployment.files, host);
+            let proof = checks_lemmas.then(proof).flatten();
+            let lemmas = proof.as_ref().map(|proof| proof as &dyn Lemmas);
+            let engine = settings.engine;
+            let findings =
+                find_with(&scope, &reference, &claims, lemmas, engine, &*supervisor, host)?;
             supervisor.pause();
             let goal = task.goal().map(str::to_owned);
             let case = Case { scope, reference, findings, goal, upgrade: settings.upgrade.clone() };
@@ -66,10 +76,23 @@ pub fn find(
     supervisor: &dyn Supervisor,
     host: &dyn Host,
 ) -> Result<Findings> {
+    find_with(scope, reference, claims, None, engine, supervisor, host)
+}
+
+/// Like [`find`], and mixed runs also check some lemmas.
+fn find_with(
+    scope: &Scope,
+    reference: &Reference,
+    claims: &[Claim],
+    lemmas: Option<&dyn Lemmas>,
+    engine: Engine,
+    supervisor: &dyn Supervisor,
+    host: &dyn Host,
+) -> Result<Findings> {
     let deployment = &scope.deployment;
     let find = |generated: Option<&Remote>| {
         let unhandled = Unhandled::with_claims(!claims.is_empty());
-        let engines = Engines { supervisor, generated, unhandled };
+        let engines = Engines { supervisor, generated, unhandled, lemmas };
         evc_verify::verify(&engines, scope, reference, claims).map_err(|error| match error {
             VerifyError::NotLowered(found) => {
                 Diagnostics::new(&deployment.analysis.sources, found).into()

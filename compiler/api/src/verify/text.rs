@@ -66,6 +66,14 @@ impl Case {
             }
             text.push_str(&format!("{kind} {name}: {}\n", Palette::led(colour, &words)));
         }
+        if let Some(lemma) = &findings.false_lemma {
+            let verdict = Palette::led(palette.bad, "violated");
+            text.push_str(&format!("lemma {}: {verdict}\n", lemma.name));
+        } else if findings.lemma_runs > 0 {
+            let verdict = Palette::led(palette.unsure, "no violation found");
+            let runs = counted(findings.lemma_runs, "run");
+            text.push_str(&format!("lemmas of the proof: {verdict} in {runs}\n"));
+        }
         if claims.is_empty() && self.goal.is_none() {
             text.push_str(&self.unclaimed());
         }

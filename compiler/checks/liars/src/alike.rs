@@ -12,6 +12,7 @@ use evc_runtime::{Loc, Value};
 use evc_search::{Fact, Lie, Lies};
 
 use super::listeners::Listeners;
+use super::renaming::LocationRenaming;
 use super::signed::signatures;
 
 /// The effects of a message on the nodes to which liars send it.
@@ -44,12 +45,13 @@ pub(super) fn distinct(
         }
         all.push((lie.clone(), needs));
     }
+    let renaming = LocationRenaming { facts: numbers.clone() };
     let liars = liars.to_vec();
     let learns = move |msg: &Message| {
         let signed = signatures(&msg.body, &liars, true).into_iter();
         signed.filter_map(|value| numbers.get(&value).copied()).collect()
     };
-    Lies::new(all, Arc::new(learns)).standing_for(alike)
+    Lies::new(all, Arc::new(learns)).standing_for(alike).renamed_by(renaming)
 }
 
 /// A number for each value that others have signed and that lies need. Values have the same number

@@ -3,7 +3,8 @@
 //! A liar has its keys, and knows whatever any process has sent. `evc_search` lets it send any
 //! message that it can make; this crate determines which these are. There are infinitely many, so
 //! liars use the values that occur in runs without liars (`domain`), and the values with which
-//! honest processes answer lies. Of messages with the same effect, liars send one (`alike`).
+//! honest processes answer lies. Of messages with the same effect, liars send one (`alike`). If
+//! there are far too many, they send a `sample`.
 //!
 //! A liar must be able to send whatever its node sends when it is honest, so a verification gives
 //! it these messages to [imitate](Liars::imitate). Every list on the way from the values to the
@@ -29,6 +30,7 @@ use listeners::Listeners;
 pub use listing::{Gap, Listing};
 pub use lying::Lying;
 pub use signed::signatures;
+pub use universe::BODIES;
 use universe::{Outcome, Repertoire, Universe};
 
 mod alike;
@@ -38,6 +40,8 @@ mod listeners;
 mod listing;
 mod lying;
 mod observations;
+mod renaming;
+mod sample;
 mod signed;
 pub mod simulated;
 mod universe;
@@ -70,11 +74,16 @@ impl<'a> Liars<'a> {
         bodies_max: usize,
     ) -> Outcome<Self> {
         let listeners = observed.map(|observed| Listeners::new(deployment, observed));
-        let universe = Universe::new(deployment, system, listeners.transpose()?.flatten())?;
-        let known = Arc::new(universe.repertoire(bodies_max)?);
+        let mut universe = Universe::new(deployment, system, listeners.transpose()?.flatten())?;
+        let known = Arc::new(universe.first_repertoire(bodies_max)?);
         let tried = Arc::clone(&known);
         let honest = Some(Gap::HonestRuns);
         Ok(Self { universe, bodies_max, tried, known, honest, uses_other_places: false })
+    }
+
+    /// Whether they send only a sample of their lies, so that no search can be complete.
+    pub fn are_sampled(&self) -> bool {
+        self.universe.is_sampled
     }
 
     /// The lies for a search.
@@ -150,7 +159,13 @@ impl<'a> Liars<'a> {
         };
         let liars = self.universe.deployment.liars.clone();
         let uses_other_places = self.uses_other_places;
-        Lying { liars, bodies: repertoire.bodies.clone(), values, uses_other_places }
+        Lying {
+            liars,
+            bodies: repertoire.bodies.clone(),
+            values,
+            uses_other_places,
+            is_sample: self.are_sampled(),
+        }
     }
 }
 

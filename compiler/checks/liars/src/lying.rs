@@ -23,6 +23,7 @@ pub struct Lying {
     /// The reason why the bodies may lack some values that occur in runs.
     pub(crate) values: Option<Gap>,
     pub(crate) uses_other_places: bool,
+    pub(crate) is_sample: bool,
 }
 
 impl Lying {
@@ -49,6 +50,7 @@ impl Lying {
             let cut = if gap.is_some() { " of more" } else { "" };
             let _ = write!(text, "{} {count}{cut} `{header}`", if at == 0 { ":" } else { "," });
         }
+        text.extend(self.is_sample.then_some("; this is a sample, so no search can be complete"));
         text
     }
 }

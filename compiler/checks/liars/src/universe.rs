@@ -13,8 +13,9 @@ use crate::domain::small::{Supply, has_small_values};
 use crate::domain::{Common, Domain};
 use crate::filtered::Filtered;
 use crate::listeners::Listeners;
-use crate::listing::Listing;
+use crate::listing::{Gap, Listing};
 use crate::lying::Tried;
+use crate::sample;
 use crate::signed::signatures;
 
 /// The number of simulated runs without liars, which give liars their first values.
@@ -23,7 +24,20 @@ const RUNS: u64 = 12;
 /// The number of steps of each of them.
 const STEPS: usize = 300;
 
+/// The default limit of the bodies of each header.
+pub const BODIES: usize = 1_000;
+
+/// The number of headers with signed parts beyond that limit at which liars give up listing their
+/// bodies, and take a sample. Certificates made of these would take minutes to list.
+const CUT_HEADERS_MAX: usize = 3;
+
+/// The number of combinations of parts that a sample has for each header.
+const SAMPLED_COMBINATIONS: usize = 64;
+
 pub(crate) type Outcome<T> = Result<T, DeploymentError>;
+
+/// Bodies of a message, each with the nodes to which liars send it.
+type Bodies = Listing<(Value, Vec<Loc>)>;
 
 /// The known values of the messages that can exist.
 pub(crate) struct Universe<'a> {
@@ -32,6 +46,10 @@ pub(crate) struct Universe<'a> {
     pub(crate) schema: Messages,
     /// For each message of the system, the domain of its bodies.
     domains: Vec<Domain>,
+    /// For each message of the system, its bodies that have occurred.
+    occurred: Vec<BTreeSet<Value>>,
+    /// Whether liars send a sample of the bodies.
+    pub(crate) is_sampled: bool,
     /// The messages that liars send, by index: inputs, internal messages, and others that their
     /// nodes send to other nodes.
     sent: BTreeSet<usize>,
@@ -68,6 +86,8 @@ impl<'a> Universe<'a> {
             system,
             schema: program.schema(),
             domains: vec![Domain::default(); system.messages.len()],
+            occurred: vec![BTreeSet::new(); system.messages.len()],
+            is_sampled: false,
             sent: (0..system.messages.len()).filter(is_sent).collect(),
             common: Common::new(system, &deployment.liars),
             given: BTreeSet::new(),
@@ -130,6 +150,7 @@ impl<'a> Universe<'a> {
     /// Adds a message that occurs.
     pub(crate) fn add(&mut self, header: &Header, body: &Value) {
         let Some(index) = self.index(header) else { return };
+        self.occurred[index].insert(body.clone());
         self.domains[index].add(body, &self.system.messages[index].ty, &mut self.common);
     }
 
@@ -147,17 +168,34 @@ impl<'a> Universe<'a> {
         }
     }
 
+    /// The first lies, with at most `bodies_max` bodies for each header. If the default limit cuts
+    /// many lists, no search can cover them, and the lies from now on are a sample.
+    pub(crate) fn first_repertoire(&mut self, bodies_max: usize) -> Outcome<Repertoire> {
+        let mut all = Vec::new();
+        let mut cut_headers = 0;
+        for index in &self.sent {
+            let bodies = self.bodies(*index, bodies_max);
+            cut_headers += usize::from(is_signed_and_cut(&bodies));
+            if cut_headers == CUT_HEADERS_MAX && bodies_max == BODIES {
+                self.is_sampled = true;
+                self.listeners = None;
+                return self.repertoire(bodies_max);
+            }
+            all.push(bodies);
+        }
+        self.lies(all)
+    }
+
     /// The lies with at most `bodies_max` bodies for each header.
     pub(crate) fn repertoire(&self, bodies_max: usize) -> Outcome<Repertoire> {
+        self.lies(self.sent.iter().map(|index| self.bodies(*index, bodies_max)))
+    }
+
+    /// The lies with some bodies for each message that liars send.
+    fn lies(&self, all: impl IntoIterator<Item = Bodies>) -> Outcome<Repertoire> {
         let followed = MessageFilter::new(self.deployment, self.schema.clone())?;
-        // A claim may observe messages at a node that has no process.
-        let honest: Vec<Loc> = self.deployment.config.internal().collect();
-        // With a filter, equivalent lies must not be merged: the representative might be filtered
-        // out.
-        let listeners = self.listeners.as_ref().filter(|_| followed.is_none());
         let mut repertoire = Repertoire { lies: Vec::new(), bodies: Vec::new() };
-        for index in &self.sent {
-            let bodies = self.bodies(*index, &honest, listeners, bodies_max);
+        for (index, bodies) in self.sent.iter().zip(all) {
             let (bodies, gap) = bodies.parts();
             let mut count = 0;
             for (body, nodes) in bodies {
@@ -182,17 +220,21 @@ impl<'a> Universe<'a> {
         Ok(repertoire)
     }
 
-    /// At most `most` bodies of a message, each with the nodes to which liars send it. The list is
-    /// complete if it has all that make a difference.
-    fn bodies(
-        &self,
-        index: usize,
-        honest: &[Loc],
-        listeners: Option<&Listeners>,
-        most: usize,
-    ) -> Listing<(Value, Vec<Loc>)> {
+    /// At most `most` bodies of a message. The list is complete if it has all that make a
+    /// difference.
+    fn bodies(&self, index: usize, most: usize) -> Bodies {
+        // A claim may observe messages at a node that has no process.
+        let honest: Vec<Loc> = self.deployment.config.internal().collect();
+        let to_all = |body| (body, honest.clone());
+        // With a filter, equivalent lies must not be merged: the representative might be filtered
+        // out.
+        let has_filter = !self.deployment.configuration.only.is_empty();
+        let listeners = self.listeners.as_ref().filter(|_| !has_filter);
         let domain = &self.domains[index];
-        let bodies = domain.values(&self.common, most).map(|body| (body, honest.to_vec()));
+        let bodies = domain.values(&self.common, most).map(to_all);
+        if self.is_sampled && is_signed_and_cut(&bodies) {
+            return self.sample(index, most).map(to_all);
+        }
         let listener = |to: &Loc| listeners.and_then(|listeners| listeners.at(*to, index));
         let listening: Option<Vec<_>> = honest.iter().map(listener).collect();
         let is_needed = bodies.gap().is_some() && !self.schema.authenticates();
@@ -210,12 +252,29 @@ impl<'a> Universe<'a> {
         if is_worse { bodies } else { effective }
     }
 
+    /// At most `most` bodies of a message: some that have occurred, and a few combinations.
+    fn sample(&self, index: usize, most: usize) -> Listing<Value> {
+        let few = self.domains[index].values(&self.common, SAMPLED_COMBINATIONS.min(most));
+        few.and_then(|few| {
+            let liars = &self.deployment.liars;
+            let others = sample::bodies(&self.occurred[index], liars, most - few.len());
+            Listing::all(BTreeSet::from_iter(few.into_iter().chain(others)))
+        })
+    }
+
     /// The liar that sends a message: one that the message mentions, if there is such.
     fn teller(&self, msg: &Message) -> Loc {
         let liars = &self.deployment.liars;
         let named = liars.iter().find(|liar| mentions(&msg.body, **liar));
         *named.or(liars.first()).expect("there are liars")
     }
+}
+
+/// Whether some bodies have signed parts, and their limit has left out others.
+fn is_signed_and_cut(bodies: &Bodies) -> bool {
+    let (bodies, gap) = bodies.parts();
+    gap == Some(Gap::Bodies)
+        && bodies.iter().any(|(body, _)| !signatures(body, &[], false).is_empty())
 }
 
 /// Whether a value contains a location.

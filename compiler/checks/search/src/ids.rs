@@ -44,7 +44,7 @@ ids! {
     /// Identifies a distinct process of a `TransitionCache`.
     pub(crate) ProcessId;
     /// Identifies a distinct message of a `TransitionCache`.
-    /// Boot messages come first, in the order of their nodes.
+    /// Boot messages come first, in the order of their nodes, then initial messages, then lies.
     pub(crate) MessageId;
     /// Identifies a distinct message to a location that is not a node.
     pub(crate) OutputId;

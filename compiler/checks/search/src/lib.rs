@@ -119,7 +119,7 @@ mod walk;
 pub use automaton::Automaton;
 pub use flight::{DeliveryConstraint, Flight};
 pub use ids::LabelId;
-pub use lies::{Fact, Learning, Lie, Lies};
+pub use lies::{Fact, Learning, Lie, Lies, Permutation, Renaming};
 pub use liveness::check::LivenessCheck;
 pub use liveness::convergence::StateJudge;
 pub use liveness::response::Keeping;

@@ -33,6 +33,18 @@ pub type Fact = u32;
 /// The facts in a message that a process sends.
 pub type Learning<M> = dyn Fn(&M) -> Vec<Fact> + Send + Sync;
 
+/// A permutation of locations. Those without an entry are fixed.
+pub type Permutation = BTreeMap<Loc, Loc>;
+
+/// The effect of permutations on lies and facts. It is a guess, which symmetry reduction checks.
+pub trait Renaming<M>: Send + Sync {
+    /// The image of a message, in a form that equivalent messages share.
+    fn message(&self, msg: &M, permutation: &Permutation) -> M;
+
+    /// The image of each fact; `None` if some fact has none.
+    fn facts(&self, permutation: &Permutation) -> Option<BTreeMap<Fact, Fact>>;
+}
+
 /// The messages that liars can send.
 #[derive(Clone)]
 pub struct Lies<M> {
@@ -41,7 +53,8 @@ pub struct Lies<M> {
     need_facts: bool,
     /// A map from each message that has the same effect on a node as a lie to the message of that
     /// lie.
-    alike: Arc<BTreeMap<(Loc, M), M>>,
+    pub(crate) alike: Arc<BTreeMap<(Loc, M), M>>,
+    pub(crate) renaming: Option<Arc<dyn Renaming<M>>>,
     /// The lies by destination and message, if they replace messages in flight.
     replacing: BTreeSet<(Loc, M)>,
 }
@@ -50,7 +63,14 @@ impl<M> Lies<M> {
     /// These lies, each with the facts that it needs. `learns` returns the facts in a message.
     pub fn new(all: Vec<(Lie<M>, BTreeSet<Fact>)>, learns: Arc<Learning<M>>) -> Self {
         let need_facts = all.iter().any(|(_, needs)| !needs.is_empty());
-        Self { all, learns, need_facts, alike: Arc::default(), replacing: BTreeSet::new() }
+        let replacing = BTreeSet::new();
+        Self { all, learns, need_facts, alike: Arc::default(), renaming: None, replacing }
+    }
+
+    /// The same lies, with which a search may use symmetry.
+    #[must_use]
+    pub fn renamed_by(self, renaming: impl Renaming<M> + 'static) -> Self {
+        Self { renaming: Some(Arc::new(renaming)), ..self }
     }
 
     /// The same lies, which also stand for other messages. `alike` maps a node and such a message

@@ -123,7 +123,7 @@ pub struct Thresholds {
     pub local_steps: u64,
     /// The number of visited states at which that analysis is first tried again.
     pub reanalysis_states: u64,
-    /// The number of local transitions after which the analysis for a refinement gives up.
+    /// The number of local transitions after which the last analysis for a refinement gives up.
     pub refinement_steps: u64,
     /// The number of visited states at which a search begins again with saturation.
     pub saturation_states: u64,

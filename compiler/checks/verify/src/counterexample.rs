@@ -72,7 +72,7 @@ pub struct Found {
     pub end: End,
     /// The nodes that stop for good. The trace has a crash for each.
     pub stopped: Vec<Loc>,
-    /// The violated claim, with the reason; `None` if a step faults.
+    /// The violated claim, with the reason; `None` if a step faults, or a lemma is false.
     pub claim: Option<(Claim, Violation)>,
 }
 

@@ -18,6 +18,15 @@ use crate::task::Observable;
 /// The minimum budget of an analysis, in steps between residuals.
 const WORK_MIN: u64 = 200_000;
 
+/// The number of branches of a program whose step takes about as long as a state of a search.
+const BRANCHES_FOR_STATE: u64 = 200;
+
+/// The estimated cost of a process step, in states of a search. A step of Raft takes as long as
+/// twenty steps of a small protocol.
+pub(crate) fn step_cost(observable: &Observable) -> u64 {
+    (observable.step_log.program_size / BRANCHES_FOR_STATE).max(1)
+}
+
 /// The limits of an analysis.
 #[derive(Clone, Copy)]
 pub(crate) struct Effort {
@@ -26,14 +35,12 @@ pub(crate) struct Effort {
     /// The number of steps between residuals for each claim.
     pub(crate) work: u64,
     pub(crate) bytes: u64,
-    /// Whether an analysis with lower limits has given up, so that this one probably does, too.
-    pub(crate) is_retry: bool,
 }
 
 impl Effort {
-    /// The limits of a first analysis, for a number of process steps and of bytes.
+    /// The limits for a number of process steps and of bytes.
     pub(crate) fn new(steps: u64, bytes: u64) -> Self {
-        Self { steps, work: steps.max(WORK_MIN), bytes, is_retry: false }
+        Self { steps, work: steps.max(WORK_MIN), bytes }
     }
 }
 
@@ -49,11 +56,20 @@ pub(crate) fn within(
 
 type Explored = Result<LocalReachability<DifferentialProcess>, GivenUp>;
 
-/// The two explorations of an analysis: the exact one, and that for any network.
+/// The messages with which an exploration steps a process.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Precision {
+    /// Each message arrives any number of times.
+    AnyNetwork,
+    /// Initial messages and those of a node to itself arrive only as often as they were sent.
+    Exact,
+}
+
+/// The explorations of an analysis, one for each precision.
 pub(crate) struct Exploration<'a> {
     bounds: &'a Bounds,
     observable: &'a Observable,
-    effort: Effort,
+    pub(crate) effort: Effort,
     meter: &'a mut dyn Meter,
     /// The exact exploration, if it was made before an observer has asked for it.
     exact: Option<Explored>,
@@ -72,18 +88,18 @@ impl<'a> Exploration<'a> {
     /// Whether one of the explorations may end within the limit of steps. The exact one has fewer
     /// steps, so it answers for both.
     pub(crate) fn may_succeed(&mut self) -> bool {
-        let exact = self.explore(true);
+        let exact = self.explore(Precision::Exact);
         !matches!(self.exact.insert(exact), Err(GivenUp { steps }) if *steps == self.effort.steps)
     }
 
     /// An exploration with the labels of an observer, if it stays within the limits.
     pub(crate) fn observed(
         &mut self,
-        is_exact: bool,
+        precision: Precision,
         observer: &mut dyn Observer<DifferentialProcess>,
     ) -> Option<LocalReachability<DifferentialProcess>> {
-        let known = self.exact.take_if(|_| is_exact);
-        let reachability = known.unwrap_or_else(|| self.explore(is_exact)).ok()?;
+        let known = self.exact.take_if(|_| precision == Precision::Exact);
+        let reachability = known.unwrap_or_else(|| self.explore(precision)).ok()?;
         let steps = reachability.steps();
         reachability.relabelled(observer, &mut |_| {
             self.meter.analysis(steps);
@@ -91,7 +107,7 @@ impl<'a> Exploration<'a> {
         })
     }
 
-    fn explore(&mut self, is_exact: bool) -> Explored {
+    fn explore(&mut self, precision: Precision) -> Explored {
         let Observable { system, observations, step_log, .. } = self.observable;
         let mut blind = Blind { observations, rules: Monitor::default() };
         let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
@@ -107,7 +123,7 @@ impl<'a> Exploration<'a> {
                 system,
                 &mut blind,
                 steps_max,
-                is_exact,
+                precision == Precision::Exact,
                 threads,
                 &mut goes_on,
             )

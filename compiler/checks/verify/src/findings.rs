@@ -14,6 +14,7 @@ use crate::confirmation::Confirmed;
 use crate::counterexample::{Found, MERGED, Stall};
 use crate::evidence::{Applies, Evidence};
 use crate::first_limit::FirstLimit;
+use crate::lemmas::FalseLemma;
 use crate::lockstep::Miscompilation;
 use crate::mixing::{RunCounts, SingleRun};
 use crate::monitor::Application;
@@ -176,6 +177,10 @@ pub struct Findings {
     pub claims: Vec<Judgement>,
     /// A counterexample, if one was found.
     pub found: Option<Found>,
+    /// The lemma that `found` violates, if it violates no claim and has no fault.
+    pub false_lemma: Option<FalseLemma>,
+    /// The number of mixed runs on which lemmas were checked.
+    pub lemma_runs: u64,
     /// Whether `found` is a random run that contradicts a claim verified by a search.
     pub is_contradicted: bool,
     /// The coverage of the mixed runs, if there were any.
@@ -396,6 +401,7 @@ impl Findings {
     pub(crate) fn reject(&mut self, miscompilation: Miscompilation) {
         self.withdraw("the compiled program differs from the definition");
         self.found = None;
+        self.false_lemma = None;
         self.remarks.unshown = None;
         self.confirmation = Some(Err(miscompilation));
     }

@@ -20,7 +20,8 @@
 //! | `forgetting` | a fault or a violation, in states that it compares by their views |
 //! | `random_runs` | a violation that the searches have missed |
 //!
-//! Long random runs (`mixed`) take turns with a large search (`large_search`), or replace it.
+//! Long random runs (`mixed`) take turns with a large search (`large_search`), or replace it. Then
+//! they also check the `lemmas` of a proof.
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes begin
 //! with another version. `growth` measures some mixed runs, to explain why a search does not end.
@@ -108,6 +109,7 @@ mod hypotheses;
 mod instances;
 mod interpreted;
 mod large_search;
+mod lemmas;
 mod liveness;
 mod local;
 mod lockstep;
@@ -150,6 +152,7 @@ pub use error::{Conflict, Outcome, VerifyError};
 pub use evc_liars::{Gap, Lying};
 pub use fairness::is_due;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
+pub use lemmas::{FalseLemma, LemmaJudge, Lemmas};
 pub use lockstep::{Difference, Miscompilation};
 pub use mixing::{Mixing, RunCounts, Share, SingleRun};
 pub use plan::verify;

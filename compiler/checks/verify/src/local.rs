@@ -12,7 +12,7 @@ use evc_search::{
 };
 
 use crate::bounds::{Bounds, ReductionKind};
-use crate::exploration::{Effort, Exploration};
+use crate::exploration::{Effort, Exploration, Precision};
 use crate::monitor::ClaimMonitor;
 use crate::occurring::Occurring;
 use crate::process::DifferentialProcess;
@@ -20,7 +20,7 @@ use crate::supervisor::Meter;
 use crate::task::{Observable, ObservationFilter, Task};
 
 /// The limits if the system has at most [`FEW_STATES`] states.
-const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20, is_retry: false };
+const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20 };
 
 /// The usual memory limit of an analysis before a search.
 pub(crate) const BYTES_MAX: u64 = 128 << 20;
@@ -62,44 +62,64 @@ impl Local {
             }
             None => Effort::new(steps, BYTES_MAX),
         };
-        Self::with_effort(bounds, observable, monitor, effort, meter)
+        Self::best(bounds, &mut Exploration::new(bounds, observable, effort, meter), monitor)
+    }
+
+    /// A further attempt with higher limits, which probably gives up, too. So it begins with the
+    /// exact analysis, which has fewer steps.
+    pub(crate) fn retry(
+        bounds: &Bounds,
+        exploration: &mut Exploration<'_>,
+        monitor: &mut ClaimMonitor,
+    ) -> Option<Self> {
+        if !exploration.may_succeed() {
+            return None;
+        }
+        let mut marked = monitor.clone();
+        match Self::new(bounds, exploration, Precision::Exact, monitor, &mut marked) {
+            // The other analysis would prove no more.
+            Some(exact) if !proves_all(bounds, &marked) => {
+                *monitor = marked;
+                Some(exact)
+            }
+            _ => Self::best(bounds, exploration, monitor),
+        }
     }
 
     /// Analyses each process, and marks the claims that hold whatever messages arrive, in any order
     /// and number. If this takes too much effort, returns `None` and leaves the monitor as it is.
-    pub(crate) fn with_effort(
+    fn best(
         bounds: &Bounds,
-        observable: &Observable,
+        exploration: &mut Exploration<'_>,
         monitor: &mut ClaimMonitor,
-        effort: Effort,
-        meter: &mut dyn Meter,
     ) -> Option<Self> {
-        let proves = bounds.reductions.contains(&ReductionKind::Proof);
-        let mut exploration = Exploration::new(bounds, observable, effort, meter);
-        if effort.is_retry && !exploration.may_succeed() {
-            return None;
-        }
-        let mut observers =
-            [monitor.for_proof(effort.work), monitor.for_proof(effort.work)].into_iter();
-        let mut analyse = |is_exact: bool, monitor: &mut ClaimMonitor| {
-            let mut observer = observers.next().expect("there are two analyses");
-            let reachability = exploration.observed(is_exact, &mut observer)?.into();
-            let mut local = Self { reachability, monitor: observer };
-            if proves {
-                local.prove(monitor);
-            }
-            Some(local)
-        };
-        let local = analyse(false, monitor);
-        match &local {
-            Some(analysis) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
-                monitor.is_proved = analysis.monitor.observations.fault.is_none()
-                    && (analysis.reachability.faults() == 0 || bounds.faults == Faults::Allowed);
-                local
+        let unmarked = &monitor.clone();
+        match Self::new(bounds, exploration, Precision::AnyNetwork, unmarked, monitor) {
+            Some(local) if proves_all(bounds, monitor) => {
+                monitor.is_proved = local.monitor.observations.fault.is_none()
+                    && (local.reachability.faults() == 0 || bounds.faults == Faults::Allowed);
+                Some(local)
             }
             // The exact analysis proves more, but only for the budgets of this network.
-            _ => analyse(true, monitor).or(local),
+            local => Self::new(bounds, exploration, Precision::Exact, unmarked, monitor).or(local),
         }
+    }
+
+    /// One analysis of the claims of `unmarked`. It marks those that it proves in `monitor`.
+    fn new(
+        bounds: &Bounds,
+        exploration: &mut Exploration<'_>,
+        precision: Precision,
+        unmarked: &ClaimMonitor,
+        monitor: &mut ClaimMonitor,
+    ) -> Option<Self> {
+        let mut observer = unmarked.for_proof(exploration.effort.work);
+        let reachability = exploration.observed(precision, &mut observer)?.into();
+        let mut local = Self { reachability, monitor: observer };
+        if bounds.reductions.contains(&ReductionKind::Proof) {
+            local.prove(monitor);
+        }
+        Some(local)
     }
 
     /// Marks the claims that this analysis proves.
@@ -168,6 +188,12 @@ impl Local {
         let visibility = self.monitor.visibility(&monitor.claims);
         bounds.has_partial_order().then(|| Ample::new(&self.reachability, quotient, visibility))?
     }
+}
+
+/// Whether proofs are enabled, and all claims of a monitor have one.
+fn proves_all(bounds: &Bounds, monitor: &ClaimMonitor) -> bool {
+    bounds.reductions.contains(&ReductionKind::Proof)
+        && monitor.claims.iter().all(|claim| claim.is_proved)
 }
 
 /// Whether a system has at most [`FEW_STATES`] states.

@@ -17,6 +17,7 @@
 //! | `worker` | the processes with monitors for their claims, and the runs of one thread |
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
 //! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
+//! | `refutation` | a run in which a lemma is false, shortened |
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
@@ -34,6 +35,7 @@ mod instrumented;
 mod monitors;
 mod policy;
 mod portfolio;
+mod refutation;
 mod residual_monitor;
 mod runner;
 mod scheduler;

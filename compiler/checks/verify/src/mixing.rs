@@ -66,7 +66,7 @@ impl Default for Mixing {
 pub(crate) enum Origin {
     /// It depends only on this seed.
     Seed(u64),
-    /// It has resumed another run, so only the whole series repeats it.
+    /// It has resumed another run, or was chosen for its features. Only its series repeats it.
     Corpus,
 }
 

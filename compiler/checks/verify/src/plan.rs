@@ -157,12 +157,16 @@ impl<'a> Plan<'a> {
     fn new(mut whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
         let instances = Instances::new(&whole, claims);
         whole.observes_whole_values = instances.has_general();
+        let portfolio = || match &liars {
+            Some(liars) if liars.are_sampled() => Portfolio::for_incomplete_search(claims),
+            _ => Portfolio::new(claims, LARGE_STATES),
+        };
         let mut plan = Self {
             rounds: VecDeque::new(),
             findings: Findings::default(),
             earlier: None,
             instances,
-            portfolio: Portfolio::accompanies(&whole).then(|| Portfolio::new(claims, LARGE_STATES)),
+            portfolio: Portfolio::accompanies(&whole).then(portfolio),
             whole,
             instantiated: None,
             liars,

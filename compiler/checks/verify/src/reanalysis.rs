@@ -9,7 +9,7 @@ use std::ops::ControlFlow;
 use evc_search::Progress;
 
 use crate::bounds::Bounds;
-use crate::exploration::Effort;
+use crate::exploration::{Effort, Exploration, step_cost};
 use crate::local::Local;
 use crate::monitor::ClaimMonitor;
 use crate::supervisor::Meter;
@@ -28,7 +28,7 @@ pub(crate) struct Reanalysis {
     monitor: ClaimMonitor,
     /// The limit of local transitions in the last attempt.
     steps: u64,
-    /// The number of visited states at which the next attempt is made.
+    /// The number of visited states at which the next attempt is made, if steps are cheap.
     states: u64,
     /// The analysis, once an attempt has succeeded.
     local: Option<Local>,
@@ -57,14 +57,19 @@ impl Reanalysis {
         progress: &Progress,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        if progress.states < self.states || self.local.is_some() {
+        let affordable = self.states.saturating_mul(step_cost(observable));
+        // A search that would reach its limit of states has nothing to lose.
+        let due =
+            affordable.min(bounds.states_max.map_or(u64::MAX, |max| self.states.max(max / 2)));
+        if progress.states < due || self.local.is_some() {
             return ControlFlow::Continue(());
         }
         self.steps = self.steps.saturating_mul(STEPS_GROWTH);
         self.states = self.states.saturating_mul(STATES_GROWTH);
         let bytes = bounds.memory_max_bytes.saturating_sub(progress.memory_bytes);
-        let effort = Effort { is_retry: true, ..Effort::new(self.steps, bytes) };
-        self.local = Local::with_effort(bounds, observable, &mut self.monitor, effort, meter);
+        let effort = Effort::new(self.steps, bytes);
+        let mut exploration = Exploration::new(bounds, observable, effort, meter);
+        self.local = Local::retry(bounds, &mut exploration, &mut self.monitor);
         if self.is_useful(bounds) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 

@@ -19,6 +19,8 @@ pub(crate) struct Reductions {
     pub(crate) ample: Option<Ample<DifferentialProcess>>,
     pub(crate) symmetry: Option<Symmetry<DifferentialProcess>>,
     saturation: Option<Saturation>,
+    /// The method of the last search.
+    method: Option<Method>,
     /// The values of the local analysis from which they come, if the task needs all values.
     pub(crate) analysed: Option<Occurring>,
 }
@@ -34,6 +36,7 @@ impl Reductions {
 
     /// Those that a search with that method uses.
     pub(crate) fn of(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
+        self.method = Some(method);
         let orders = match method {
             Method::Reduced
                 if self.ample.is_none()
@@ -61,7 +64,10 @@ impl Reductions {
 
     /// The remarks on them after a search that has visited so many states.
     pub(crate) fn remarks(&self, schema: &Messages, states: u64) -> Remarks {
-        let describe = |symmetry| symmetry_report::describe(symmetry, schema, states);
+        let describe = |symmetry| match self.method {
+            Some(Method::Transactions) => Some(symmetry_report::TRANSACTIONS.to_owned()),
+            _ => symmetry_report::describe(symmetry, schema, states),
+        };
         Remarks {
             symmetry: self.symmetry.as_ref().and_then(describe),
             is_saturated: self.saturation.as_ref().is_some_and(Saturation::is_used),

@@ -11,6 +11,7 @@
 //! order and symmetry reduce only the steps that it does not see, such as those of replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 use std::rc::Rc;
 
 use evc_claims::{Changes, GlobalInvariant, Linearizable, Observed, Refused, Samples, Seen};
@@ -28,7 +29,7 @@ use crate::counterexample::{End, Suspect};
 use crate::distributed::Distributed;
 use crate::error::{Outcome, input};
 use crate::evidence::{Applies, Evidence};
-use crate::exploration::{Effort, Exploration, within};
+use crate::exploration::within;
 use crate::findings::{Ending, Role, Searched};
 use crate::local::BYTES_MAX;
 use crate::observations::Observations;
@@ -39,21 +40,41 @@ use crate::refined_step::{RefinedStep, taken};
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
+use attempts::Attempt;
+
+mod attempts;
 
 /// The maximum number of states of a refined specification.
 const STATES_MAX: u64 = 4_000_000;
-
-/// The maximum number of steps for which the processes of a system are explored alone in a trial.
-const LOCAL_STEPS_OF_TRIAL: u64 = 4_000;
-
-/// The maximum memory for exploring processes alone, in bytes.
-const LOCAL_BYTES_MAX: u64 = 512 << 20;
 
 /// The data that the rounds share.
 pub(crate) struct Refinement {
     observable: Observable,
     steps: Steps,
     reductions: Reductions,
+    /// The next attempt at the local analysis, if all so far have failed.
+    attempt: Option<Attempt>,
+}
+
+/// A local analysis. It takes steps that no run has, so it has an observer of its own.
+struct Analysis {
+    steps: Steps,
+    reachability: Option<Rc<LocalReachability<DifferentialProcess>>>,
+}
+
+impl Analysis {
+    /// Makes an attempt, if there is one. Returns the next attempt if it has failed.
+    fn attempt(
+        &mut self,
+        attempt: Option<Attempt>,
+        task: &Task<'_>,
+        observable: &Observable,
+        meter: &mut dyn Meter,
+    ) -> Option<Attempt> {
+        let made = attempt?.make(&task.bounds, observable, &mut self.steps, meter);
+        self.reachability = made.map(Rc::new);
+        attempt?.next().filter(|_| self.reachability.is_none())
+    }
 }
 
 /// The observer that maps the steps of a system to those of an automaton.
@@ -135,17 +156,16 @@ impl Refinement {
         if let Some(searched) = search.false_initially(task, claim)? {
             return Ok(searched.into());
         }
-        if round.reason != Reason::Corrected {
-            search.reductions = search.reduce(task, round, meter);
+        if !matches!(round.reason, Reason::Corrected | Reason::Analysed) {
+            let first = Self::analyses(task).then(|| Attempt::first(&task.bounds, round));
+            let mut analysis = search.empty_analysis(task, claim);
+            search.attempt = analysis.attempt(first, task, &search.observable, meter);
+            search.reductions = search.reduce(task, round, analysis, meter);
         }
-        let Self { observable, steps, reductions } = search;
-        let options = round.options(&task.bounds);
-        let reduction = reductions.of(round.method);
-        let mut progress = |progress: &Progress| meter.watch(progress);
-        let report =
-            evc_search::refine(&observable.system, steps, reduction, &options, &mut progress);
-        let Report { verdict, coverage } = report.map_err(input)?;
-        observable.check()?;
+        let Some(Report { verdict, coverage }) = search.search(task, round, meter)? else {
+            return Ok(Ending::Again(Reason::Analysed));
+        };
+        let Self { observable, steps, reductions, .. } = search;
         let values = Some(reductions.gather(steps.observations.occurring()));
         let mut searched = Searched { coverage, values, ..Searched::default() };
         let fault = steps.observations.obstacle();
@@ -202,6 +222,48 @@ impl Refinement {
         Ok(searched.into())
     }
 
+    /// Searches once. Returns `None` if an analysis has succeeded meanwhile, and has given new
+    /// reductions.
+    fn search(
+        &mut self,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Option<Report<Message>>> {
+        let mut analysis = self.empty_analysis(task, round.claims[0]);
+        let Self { observable, steps, reductions, attempt } = self;
+        let options = round.options(&task.bounds);
+        let reduction = reductions.of(round.method);
+        let mut progress = |progress: &Progress| {
+            meter.watch(progress)?;
+            if attempt.is_some_and(|attempt| attempt.is_due(observable, progress)) {
+                *attempt = analysis.attempt(*attempt, task, observable, meter);
+            }
+            analysis.reachability.iter().try_for_each(|_| ControlFlow::Break(()))
+        };
+        let report =
+            evc_search::refine(&observable.system, steps, reduction, &options, &mut progress);
+        let report = report.map_err(input)?;
+        observable.check()?;
+        if let Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) = report.verdict
+            && matches!(limit, Limit::States(_) | Limit::Memory(_) | Limit::Depth(_))
+        {
+            *attempt = analysis.attempt(attempt.map(Attempt::last), task, observable, meter);
+        }
+        if analysis.reachability.is_none() {
+            return Ok(Some(report));
+        }
+        steps.forget();
+        self.reductions = self.reduce(task, round, analysis, meter);
+        Ok(None)
+    }
+
+    fn empty_analysis(&self, task: &Task<'_>, claim: Claim) -> Analysis {
+        let mut steps = Steps::new(task, claim, self.observable.observations.clone());
+        steps.changes.clone_from(&self.steps.changes);
+        Analysis { steps, reachability: None }
+    }
+
     fn new(task: &Task<'_>, claim: Claim, meter: &mut dyn Meter) -> Outcome<Result<Self, Refused>> {
         let observable = match Self::observed(&task.reference, claim) {
             Ok(observed) => task.observe(&observed, task.bounds.network)?,
@@ -240,6 +302,7 @@ impl Refinement {
             observable,
             steps: Steps { specification: Some(spec), ..steps },
             reductions: Reductions::default(),
+            attempt: None,
         }))
     }
 
@@ -268,16 +331,17 @@ impl Refinement {
     }
 
     /// Finds the reductions for a round. A trial only merges processes.
-    fn reduce(&self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Reductions {
+    fn reduce(
+        &self,
+        task: &Task<'_>,
+        round: &Round,
+        Analysis { mut steps, reachability }: Analysis,
+        meter: &mut dyn Meter,
+    ) -> Reductions {
         let bounds = &task.bounds;
         let is_large = round.trial.is_none() && round.method == Method::Reduced;
-        // The analyses take steps that no run has, which the observer of the search must not see.
-        let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
-        steps.changes.clone_from(&self.steps.changes);
         let mut reductions = Reductions::default();
-        if Self::analyses(task)
-            && let Some(reachability) = self.local_reachability(task, round, &mut steps, meter)
-        {
+        if let Some(reachability) = reachability {
             reductions.analysed = task.needs_all_values().then(|| steps.observations.occurring());
             // Each label takes other steps, so none stands for another.
             let visibility = vec![Visibility::Global; steps.seen.len()];
@@ -301,24 +365,6 @@ impl Refinement {
                 Some(Symmetry::new(&self.observable.system, quotient, &mut steps, &mut goes_on));
         }
         reductions
-    }
-
-    /// The local reachability of the processes, unless it takes too much effort.
-    fn local_reachability(
-        &self,
-        Task { bounds, .. }: &Task<'_>,
-        round: &Round,
-        steps: &mut Steps,
-        meter: &mut dyn Meter,
-    ) -> Option<Rc<LocalReachability<DifferentialProcess>>> {
-        let steps_max = bounds.local_max.unwrap_or(bounds.thresholds.refinement_steps);
-        let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(LOCAL_STEPS_OF_TRIAL));
-        let bytes_max = bounds.local_max.map_or(LOCAL_BYTES_MAX, |_| u64::MAX);
-        let effort = Effort::new(steps_max, bytes_max);
-        let mut exploration = Exploration::new(bounds, &self.observable, effort, meter);
-        let reachability =
-            [false, true].into_iter().find_map(|is_exact| exploration.observed(is_exact, steps));
-        reachability.map(Rc::new)
     }
 }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use evc_config::{Byzantine, Failures, Limits, Verify};
 use evc_deployment::{Deployment, Quota};
+use evc_liars::BODIES;
 use evc_runtime::sim::Recovery;
 use evc_search::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy};
 
@@ -15,9 +16,6 @@ use crate::bounds::{Bounds, ReductionKind, Thresholds};
 use crate::error::{Conflict, Outcome};
 use crate::mixing::Mixing;
 use crate::scope::Scope;
-
-/// The number of bodies that liars try for each header.
-const BODIES: u32 = 1_000;
 
 /// How often liars get new values from each source.
 const NEW_LIES: usize = 3;
@@ -140,7 +138,7 @@ impl Settings {
             keeping: settings.keeping.unwrap_or(Keeping::Always),
             faults: if settings.allows_faults { Faults::Allowed } else { Faults::Violations },
             lag: limits.lag.unwrap_or(LAG),
-            bodies: limits.bodies.unwrap_or(BODIES) as usize,
+            bodies: limits.bodies.map_or(BODIES, |bodies| bodies as usize),
             new_lies_max: NEW_LIES,
             honest_states_max: states_max.unwrap_or(HONEST_STATES),
             due_max: DUE,

@@ -23,6 +23,8 @@ const FAULTS_MAX: usize = 64;
 pub(crate) struct StepLog {
     /// The counters of the programs.
     branches: Vec<Branches>,
+    /// The number of the branches that the programs had before their first step.
+    pub(crate) program_size: u64,
     /// The greatest digest that can still enter the sample.
     threshold: AtomicU64,
     entries: Mutex<Entries>,
@@ -55,8 +57,10 @@ impl StepLog {
     /// An empty step log for processes that run these programs, which must count their branches.
     pub(crate) fn new<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Arc<Self> {
         let counter = |program: &Program| program.branches().expect("it counts them").clone();
+        let branches: Vec<Branches> = programs.into_iter().map(counter).collect();
         Arc::new(Self {
-            branches: programs.into_iter().map(counter).collect(),
+            program_size: branches.iter().map(Branches::total).sum(),
+            branches,
             threshold: AtomicU64::new(u64::MAX),
             entries: Mutex::default(),
         })

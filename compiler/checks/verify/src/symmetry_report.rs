@@ -12,6 +12,10 @@ use crate::process::DifferentialProcess;
 /// The number of states at which users may begin to ask why a search is so large.
 const STATES_MANY: u64 = 1_000;
 
+/// The line for a search in transactions.
+pub const TRANSACTIONS: &str = "no symmetry: a large search with liars merges the internal steps \
+                                of each node instead, unless it has `--without order`";
+
 /// Describes the symmetry that reduced a search, or for a large search why there was none.
 pub fn describe(
     symmetry: &Symmetry<DifferentialProcess>,
@@ -56,8 +60,8 @@ fn why(obstacle: &Obstacle<Message>, schema: &Messages) -> String {
             format!("the properties treat {one} and {other} differently")
         }
         Obstacle::Network => "the initial messages differ".to_owned(),
-        Obstacle::Lies => "evc does not look for it if there are liars".to_owned(),
-        Obstacle::Untested => "a limit of time or memory ended the test for it".to_owned(),
+        Obstacle::Lies(one, other) => format!("the lies treat {one} and {other} differently"),
+        Obstacle::Untested => "a limit kept evc from testing all permutations".to_owned(),
     }
 }
 

@@ -23,6 +23,7 @@ use crate::bounds::{Bounds, ReductionKind};
 use crate::confirmation::{ProgramUnderTest, Recording, Recordings};
 use crate::error::{Outcome, VerifyError, input};
 use crate::fairness;
+use crate::lemmas::Lemmas;
 use crate::lowerings::{self, Lowerings};
 use crate::observations::{Observations, SharedOutputs, reference_message};
 use crate::observed_fault::{FaultClassifier, has_report};
@@ -48,6 +49,8 @@ pub struct Engines<'a> {
     pub generated: Option<&'a Remote>,
     /// The treatment of messages that no process handles.
     pub unhandled: Unhandled,
+    /// The lemmas that mixed runs check, if any.
+    pub lemmas: Option<&'a dyn Lemmas>,
 }
 
 /// The verification of a deployment.
@@ -58,6 +61,7 @@ pub(crate) struct Task<'a> {
     /// The specification without observations.
     pub(crate) plain: Program,
     pub(crate) supervisor: &'a dyn Supervisor,
+    pub(crate) lemmas: Option<&'a dyn Lemmas>,
     generated: Option<&'a Remote>,
     unhandled: Unhandled,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
@@ -120,6 +124,7 @@ impl<'a> Task<'a> {
             reference,
             bounds: bounds.clone(),
             supervisor: engines.supervisor,
+            lemmas: engines.lemmas,
             generated: engines.generated,
             unhandled: engines.unhandled,
             upgrade: upgrade.as_ref(),

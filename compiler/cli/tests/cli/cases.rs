@@ -74,6 +74,8 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     liars_reported,
     #[ignore = "slow"]
+    liars_symmetry,
+    #[ignore = "slow"]
     liars_values,
     #[ignore = "slow"]
     lies,

@@ -38,6 +38,11 @@ impl Branches {
         self.0.count.load(Relaxed)
     }
 
+    /// The number of all branches of the program, taken or not.
+    pub fn total(&self) -> u64 {
+        self.0.probes.load(Relaxed)
+    }
+
     /// Empties the set, and returns its hash. No other thread may run the program meanwhile.
     pub fn take(&self) -> u64 {
         self.0.epoch.fetch_add(1, Relaxed);

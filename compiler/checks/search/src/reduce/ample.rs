@@ -134,10 +134,17 @@ impl<P: Process> Ample<P> {
                 *selection = dependencies.select(&choices, collapsed, row, &mut buffers);
             }
         });
-        let complete = |(row, selection): (&Cow<'_, [u32]>, Selection)| {
-            selection.unwrap_or_else(|_| self.select(cache, collapsed, row, observer))
-        };
-        rows.iter().zip(selections).map(complete).collect()
+        let mut selected = Vec::with_capacity(rows.len());
+        for (rows, selections) in rows.chunks(PART).zip(selections.chunks(PART)) {
+            let both = || rows.iter().zip(selections);
+            let open = both().filter(|(_, selection)| selection.is_err()).map(|(row, _)| row);
+            cache.compute_ahead(collapsed.jobs(open, cache));
+            selected.extend(both().map(|(row, selection)| match selection {
+                Ok(message) => *message,
+                Err(_) => self.select(cache, collapsed, row, observer),
+            }));
+        }
+        selected
     }
 
     /// Removes the successors of a state that need not be explored.

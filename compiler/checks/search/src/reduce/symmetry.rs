@@ -13,10 +13,12 @@ use evc_runtime::{Loc, Process};
 
 use crate::flight::DeliveryConstraint;
 use crate::ids::{Id as _, IdVec, MessageId, NodeId, NodeState};
+use crate::lies::Lies;
 use crate::model::Outputs;
 use crate::observer::Observer;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::symmetry::automorphism::Automorphism;
+use crate::reduce::symmetry::lie_images::LieIndex;
 use crate::reduce::symmetry::orbits::{Orbits, Rejection};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::expand::StateExpander;
@@ -27,12 +29,20 @@ use crate::system::System;
 
 pub(crate) mod automorphism;
 pub(crate) mod canonical;
+mod lie_images;
 pub(crate) mod orbits;
 #[cfg(test)]
 mod tests;
 
 /// The number of states on which automorphisms are tested.
 const TRIED_STATES: u32 = 1_000;
+
+/// The number of process steps after which no further state is tried. With liars, a single state
+/// can need thousands.
+const TRIED_STEPS: usize = 2_000;
+
+/// The maximum number of lies that are renamed, for all automorphisms together.
+const RENAMED_MAX: usize = 50_000;
 
 /// The maximum number of automorphisms that are tested: as many as seven nodes have.
 const TRIED_MAX: usize = 5_040;
@@ -44,6 +54,10 @@ const FIRST_STEPS: usize = 50;
 /// identity. There is a limit because the search computes the image of each state under all of
 /// them.
 const USED_MAX: usize = 119;
+
+/// The same with liars: as many as four nodes have. Each process then has many steps, and each set
+/// of facts is a component, so there are far more images.
+const USED_WITH_LIES_MAX: usize = 23;
 
 /// Why nodes are not interchangeable.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,9 +75,9 @@ pub enum Obstacle<M> {
     Monitor(Loc, Loc),
     /// The network turns sent messages into others.
     Network,
-    /// The system has lies, which no automorphism maps.
-    Lies,
-    /// No permutation was tested, because outputs are kept or the test was stopped.
+    /// The lies, or the facts that they need, distinguish them.
+    Lies(Loc, Loc),
+    /// Their permutations were not tested, because of a limit or because outputs are kept.
     Untested,
 }
 
@@ -76,8 +90,8 @@ pub struct Symmetry<P: Process> {
     /// The obstacles, by the first node that a rejected automorphism moves and the image of that
     /// node.
     obstacles: BTreeMap<(NodeId, NodeId), Obstacle<P::Msg>>,
-    /// The reason, if no permutation was tested.
-    untested: Option<Obstacle<P::Msg>>,
+    /// Whether a limit has left out some permutations.
+    is_limited: bool,
 }
 
 impl<P: Process> Symmetry<P> {
@@ -100,24 +114,40 @@ impl<P: Process> Symmetry<P> {
             locs: system.initial().nodes.iter().map(|node| node.loc).collect(),
             messages: initial.flights.iter().map(|(flight, _)| cache.message(*flight)).collect(),
             obstacles: BTreeMap::new(),
-            untested: Some(if system.has_lies() { Obstacle::Lies } else { Obstacle::Untested }),
+            is_limited: true,
         };
-        let is_free = system.outputs == Outputs::Forgotten && !system.has_lies();
-        let tried = is_free.then(|| with_first_steps(cache, &initial, observer, goes_on)).flatten();
-        if let Some(mut cache) = tried {
-            symmetry.untested = None;
-            symmetry.orbits.automorphisms = automorphisms(&elements);
-            symmetry
-                .orbits
-                .automorphisms
-                .iter_mut()
-                .for_each(|automorphism| automorphism.begin(&initial));
-            symmetry.orbits.follow(FIRST_STEPS, &mut cache, observer);
-            symmetry.orbits.choose(USED_MAX, elements.ids());
-            symmetry.orbits.follow(usize::MAX, &mut cache, observer);
+        if system.outputs != Outputs::Forgotten {
+            return symmetry;
+        }
+        let mut orbits = Orbits::default();
+        orbits.automorphisms = automorphisms(&elements);
+        let candidates = orbits.automorphisms.len();
+        if system.has_lies() {
+            orbits.choose(RENAMED_MAX / system.lies.all().len(), elements.ids());
+            symmetry.add_lies(&mut orbits, &system.lies, &initial);
+        }
+        if let Some(mut cache) = with_first_steps(cache, &initial, observer, goes_on) {
+            orbits.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(&initial));
+            orbits.follow(FIRST_STEPS, &mut cache, observer);
+            let used = if system.has_lies() { USED_WITH_LIES_MAX } else { USED_MAX };
+            orbits.choose(used, elements.ids());
+            orbits.follow(usize::MAX, &mut cache, observer);
+            symmetry.is_limited = orbits.tested() < candidates;
+            symmetry.orbits = orbits;
             symmetry.note(&cache);
         }
         symmetry
+    }
+
+    /// Extends some automorphisms to lies, and rejects those that do not permute them.
+    fn add_lies(&self, orbits: &mut Orbits, lies: &Lies<P::Msg>, initial: &PackedState) {
+        let index = LieIndex::new(lies);
+        orbits.keep(Rejection::Lies, |automorphism| {
+            let pair = |(node, loc): (NodeId, &Loc)| (*loc, self.locs[automorphism.node(node)]);
+            let permutation = self.locs.entries().map(pair).collect();
+            let images = index.as_ref().and_then(|it| it.images(&permutation, &initial.facts));
+            images.map(|images| automorphism.add_lies(images)).is_some()
+        });
     }
 
     /// Extends the automorphisms to everything that a search has computed. Returns whether all of
@@ -152,6 +182,7 @@ impl<P: Process> Symmetry<P> {
                 Rejection::Message => Some(Obstacle::Network),
                 Rejection::Beginning => Some(Obstacle::Beginning(loc(moved.0), loc(moved.1))),
                 Rejection::Monitor => Some(Obstacle::Monitor(loc(moved.0), loc(moved.1))),
+                Rejection::Lies => Some(Obstacle::Lies(loc(moved.0), loc(moved.1))),
             };
             // One message that two nodes handle differently is the clearest reason.
             let known = self.obstacles.get(&moved);
@@ -201,7 +232,10 @@ impl<P: Process> Symmetry<P> {
         let mut locs = self.locs.iter().copied();
         let first = locs.next()?;
         let other = locs.find(|other| is_apart(first, *other))?;
-        known.or(self.untested.clone()).or(Some(Obstacle::Beginning(first, other)))
+        known.or(Some(match self.is_limited {
+            true => Obstacle::Untested,
+            false => Obstacle::Beginning(first, other),
+        }))
     }
 }
 
@@ -217,7 +251,8 @@ fn with_first_steps<'s, P: Process>(
     let mut found = Successors::default();
     rows.number(&first);
     for state in 0..TRIED_STATES {
-        if u64::from(state) == rows.len() {
+        let (cache, _) = expander.parts();
+        if u64::from(state) == rows.len() || cache.step_count() > TRIED_STEPS {
             break;
         }
         if goes_on(expander.bytes()).is_break() {

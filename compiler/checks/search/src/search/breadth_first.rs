@@ -179,9 +179,10 @@ pub(super) struct Search<'a, P: Process> {
     done: usize,
     /// The number of states in each shard before the current depth, and including it.
     bounds: ([u32; SHARDS], [u32; SHARDS]),
-    /// The results of each thread; the last entry is for the states that were deferred for a
+    /// The results of each chunk; the last entry is for the states that were deferred for a
     /// missing cache entry.
     successor_batches: Vec<SuccessorBatch>,
+    threads: usize,
     /// The number of states in the next batch.
     size: usize,
     /// The number of explored states at the last progress report.
@@ -224,7 +225,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             level: Vec::new(),
             done: 0,
             bounds: ([0; SHARDS], [0; SHARDS]),
-            successor_batches: (0..=threads).map(|_| SuccessorBatch::default()).collect(),
+            successor_batches: (0..=workers::chunks(threads))
+                .map(|_| SuccessorBatch::default())
+                .collect(),
+            threads,
             size: FIRST,
             reported: None,
             last_progress: Progress::default(),
@@ -263,9 +267,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let Some(symmetry) = symmetry.filter(|_| self.has_begun()) else { return };
         let mut initial = PackedState::default();
         self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
-        symmetry.orbits.begin(&initial, self.cache.has_deadlines());
+        symmetry.orbits.begin(&initial, &self.cache);
         while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            symmetry.orbits.begin(&initial, self.cache.has_deadlines());
+            symmetry.orbits.begin(&initial, &self.cache);
         }
         self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
         if self.symmetry.is_some() {
@@ -413,7 +417,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             transactions: self.transactions.as_ref(),
             saturates,
         };
-        workers::explore(&sources, only.as_deref(), context, successor_batches);
+        workers::explore(&sources, only.as_deref(), context, successor_batches, self.threads);
         deferred.clear();
         match successor_batches
             .iter()
@@ -432,7 +436,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Continue(());
         }
         let sizes = self.visited.sizes();
-        workers::add(&mut self.visited, &self.successor_batches, self.options.threads);
+        workers::add(&mut self.visited, &self.successor_batches, self.threads);
         self.note_depth(&sizes, depth);
         self.finish_batch()?;
         self.check_invariants(&sizes)?;
@@ -453,7 +457,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.collapsed.with_uncached_actions(rows, &self.cache).into_iter().collect();
         for part in components.chunks(ACTION_BATCH) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
-            let steps = workers::compute_actions(part, &actions, self.successor_batches.len() - 1);
+            let steps = workers::compute_actions(part, &actions, self.threads);
             for (&(node, component), steps) in part.iter().zip(steps) {
                 self.collapsed.compute_transitions(
                     node,
@@ -489,7 +493,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     ) -> Option<Vec<Option<MessageId>>> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
-        let threads = self.successor_batches.len() - 1;
+        let threads = self.threads;
         Some(ample.ample_messages(&mut self.cache, &self.collapsed, &rows, self.observer, threads))
     }
 
@@ -514,7 +518,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 computed += bulk_size(done, bytes - first_bytes, room);
                 let bulk = deferred.iter().take(computed).skip(done);
                 let rows = bulk.map(|at| self.visited.row(sources[**at]));
-                self.cache.compute_ahead(self.collapsed.jobs(rows, &self.cache));
+                let mut jobs = self.collapsed.jobs(rows, &self.cache);
+                self.symmetry.iter().for_each(|it| it.orbits.add_images(&mut jobs, &self.cache));
+                self.cache.compute_ahead(jobs);
             }
             let source = sources[*at];
             let only = only.and_then(|only| only[*at]);

@@ -25,6 +25,15 @@ use crate::threads::in_parallel;
 /// For fewer states, waking threads costs more than it saves.
 const SHARED_MIN: usize = 256;
 
+/// The least number of states or components that a thread takes at a time.
+const CHUNK_MIN: usize = 64;
+
+/// The number of chunks into which the states of a batch are divided. States differ in their cost,
+/// so there are more chunks than threads. But each shard has to visit each chunk.
+pub(crate) fn chunks(threads: usize) -> usize {
+    if threads == 1 { 1 } else { (2 * threads).max(16) }
+}
+
 /// The read-only data with which a thread expands states.
 #[derive(Clone, Copy)]
 pub(crate) struct ExpansionContext<'a> {
@@ -344,13 +353,14 @@ impl SuccessorBatch {
     }
 }
 
-/// Explores states, each thread a part of them. With partial-order reduction, `only` has for each
+/// Explores states, a chunk into each batch. With partial-order reduction, `only` has for each
 /// state the message whose choices are an ample set, if not all choices are needed.
 pub(crate) fn explore(
     sources: &[StateId],
     only: Option<&[Option<MessageId>]>,
     context: ExpansionContext<'_>,
     successor_batches: &mut [SuccessorBatch],
+    threads: usize,
 ) {
     let explore = |first: usize, sources: &[StateId], successor_batch: &mut SuccessorBatch| {
         successor_batch.clear();
@@ -365,23 +375,16 @@ pub(crate) fn explore(
         }
         successor_batch.partition(context.visited.size());
     };
-    let explore = &explore;
-    let is_shared = sources.len() >= SHARED_MIN && successor_batches.len() > 1;
-    let part = if is_shared {
-        sources.len().div_ceil(successor_batches.len())
-    } else {
-        sources.len().max(1)
-    };
-    let parts = sources.len().div_ceil(part);
-    successor_batches.iter_mut().skip(parts).for_each(SuccessorBatch::clear);
-    let threads = parts;
-    let parts = sources.chunks(part).enumerate().zip(successor_batches);
-    in_parallel(threads, parts, |((at, sources), successor_batch)| {
-        explore(at * part, sources, successor_batch)
+    let size = sources.len().div_ceil(successor_batches.len()).max(CHUNK_MIN);
+    let chunks = sources.chunks(size).enumerate();
+    successor_batches.iter_mut().skip(chunks.len()).for_each(SuccessorBatch::clear);
+    let threads = threads.min(chunks.len() / 2);
+    in_parallel(threads, chunks.zip(successor_batches), |((at, sources), successor_batch)| {
+        explore(at * size, sources, successor_batch)
     });
 }
 
-/// Computes the steps of the actions of components, each thread a part of them.
+/// Computes the steps of the actions of components.
 pub(crate) fn compute_actions<P: Process<Msg: Sync> + Sync>(
     components: &[(NodeId, ComponentId)],
     actions: &Actions<'_, P>,
@@ -392,7 +395,7 @@ pub(crate) fn compute_actions<P: Process<Msg: Sync> + Sync>(
         actions.steps(*node, process)
     };
     let threads = if components.len() >= SHARED_MIN { threads } else { 1 };
-    let parts = components.chunks(components.len().div_ceil(threads).max(1));
+    let parts = components.chunks(CHUNK_MIN);
     let mut found: Vec<Vec<Steps<P>>> = parts.clone().map(|_| Vec::new()).collect();
     in_parallel(threads, parts.zip(&mut found), |(part, found)| {
         found.extend(part.iter().map(steps))
@@ -418,7 +421,7 @@ pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], t
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     // One shard after the other, so that its index and its newest rows stay in the cache.
     in_parallel(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
-        for successors in successor_batches {
+        for successors in successor_batches.iter().filter(|batch| batch.len() > 0) {
             let (states, hashes) = successors.partition.of_shard(number, size);
             shard.add_all(states, hashes);
         }

@@ -200,7 +200,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         for node in known.locs.ids() {
             known.intern_input(Pending::Boot(node));
         }
-        known.intern_lies();
         let mut packed =
             PackedState { facts: state.facts.iter().copied().collect(), ..PackedState::default() };
         for node in state.nodes.iter() {
@@ -214,6 +213,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             let flight = known.intern_input(Pending::Flight(to, flight.clone()));
             (0..count).for_each(|_| packed.add(flight, u32::MAX));
         }
+        known.intern_lies();
         (known, packed)
     }
 

@@ -1,14 +1,18 @@
 //! Blocks: consecutive runs on one thread, which share the caches of their monitors.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use evc_interp::Message;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Verdict};
+use evc_search::Choice;
 
 use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
+use super::refutation::Refutation;
 use super::runner::Alarm;
 use super::triage::Finding;
 use super::worker::{Ended, RunKind, Worker};
@@ -23,6 +27,18 @@ const WORK_FOR_STEP: u64 = 80;
 
 /// The work of replaying one step in the simulator.
 const REPLAY_WORK: u64 = 600;
+
+/// The number of runs of a block on which lemmas are checked, and the number of their steps that
+/// count. The check of one run takes as long as a hundred runs.
+const LEMMA_RUNS: usize = 4;
+const LEMMA_STEPS: usize = 400;
+
+/// A run on which lemmas may be checked.
+struct Candidate {
+    /// The number of features that it has added to the corpus, relative to its length.
+    novelty: usize,
+    choices: Vec<Choice<Message>>,
+}
 
 /// The result of judging a claim on runs that do not violate it. Later variants take precedence.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,6 +59,8 @@ pub(super) struct Block {
     pub(super) judged: BTreeMap<Claim, Judged>,
     /// The finding that has ended the block, with the origin of its run.
     pub(super) finding: Option<(Origin, Finding)>,
+    /// The number of runs on which lemmas were checked.
+    pub(super) lemma_runs: u64,
     /// The corpus after its runs.
     pub(super) corpus: Corpus,
     /// The work of the definition so far.
@@ -64,11 +82,13 @@ impl Block {
         // A prefix has a meaning only for the program that has made it.
         let mut has_first_program = true;
         let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
+        let mut candidates = Vec::new();
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
             let learns = has_first_program && number >= mixing.first_learning_run();
             let is_resumed = learns && number % worker.resumption_gap() == 1;
             let mut origin = if is_resumed { Origin::Corpus } else { Origin::Seed(seed) };
+            let known = block.corpus.len();
             let kind = match origin {
                 Origin::Corpus => RunKind::Resumed(&mut block.corpus),
                 Origin::Seed(_) => RunKind::Independent(learns.then_some(&mut block.corpus)),
@@ -91,6 +111,13 @@ impl Block {
                 run = worker.run(seed, headers, RunKind::Independent(None));
             }
             block.count(&worker, instrumented, &run);
+            if learns && task.lemmas.is_some() {
+                let choices = run.choices.iter().take(LEMMA_STEPS).cloned().collect();
+                let novelty = (block.corpus.len() - known) * LEMMA_STEPS / run.choices.len().max(1);
+                candidates.push(Candidate { novelty, choices });
+                candidates.sort_by_key(|candidate| Reverse(candidate.novelty));
+                candidates.truncate(LEMMA_RUNS);
+            }
             if finding.is_none() {
                 finding = block.judge(&mut worker, instrumented, run)?;
             }
@@ -100,7 +127,28 @@ impl Block {
             }
         }
         worker.check()?;
+        if block.finding.is_none() && !candidates.is_empty() && is_wanted() {
+            block.check_lemmas(task, &candidates, is_wanted)?;
+        }
         Ok(block)
+    }
+
+    fn check_lemmas(
+        &mut self,
+        task: &Task<'_>,
+        candidates: &[Candidate],
+        is_wanted: &dyn Fn() -> bool,
+    ) -> Outcome {
+        let lemmas = task.lemmas.expect("there are candidates only for lemmas");
+        let Some(judge) = lemmas.judge(None) else { return Ok(()) };
+        for Candidate { choices, .. } in candidates.iter().take_while(|_| is_wanted()) {
+            self.lemma_runs += 1;
+            if let Some(refutation) = Refutation::find(task, &judge, choices)? {
+                self.finding = Some((Origin::Corpus, refutation.shortened(task, lemmas)?));
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Records that a claim was judged, or why it was not.

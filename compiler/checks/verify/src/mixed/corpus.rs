@@ -34,6 +34,11 @@ pub(super) struct Corpus {
 }
 
 impl Corpus {
+    /// The number of features.
+    pub(super) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
     /// Adds the features of a run, each with the length of its prefix.
     pub(super) fn add(&mut self, run: &[Operation], features: &[(Feature, u32)]) {
         let run: Arc<[Operation]> = run[..run.len().min(LENGTH_MAX as usize)].into();

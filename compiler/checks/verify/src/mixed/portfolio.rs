@@ -31,6 +31,11 @@ const STEPS_FOR_STATE: u64 = 8;
 /// its full speed, and ends.
 const STEPS_MAX: u64 = 20_000_000;
 
+/// The work before the first turn, and the steps for each state, if a search cannot be complete. It
+/// then only serves to find shallow violations, and with liars each of its states costs many steps.
+const INCOMPLETE_FIRST_TURN: u64 = 1_000;
+const INCOMPLETE_STEPS_FOR_STATE: u64 = 1_000;
+
 /// The factor by which the work of the search may still grow after mixed runs have found a
 /// violation. It may still find a shortest one.
 const GRACE_FACTOR: u64 = 2;
@@ -41,6 +46,8 @@ pub(crate) struct Portfolio {
     series: Option<Series>,
     /// The work after which the next turn comes.
     next_turn: u64,
+    /// The number of steps for each state, if it is known that the search cannot be complete.
+    steps_for_state: Option<u64>,
     /// The error that has ended the runs.
     error: Option<VerifyError>,
 }
@@ -48,7 +55,19 @@ pub(crate) struct Portfolio {
 impl Portfolio {
     /// The portfolio whose first turn comes after some work.
     pub(crate) fn new(claims: &[Claim], next_turn: u64) -> Self {
-        Self { claims: claims.to_vec(), series: None, next_turn, error: None }
+        Self {
+            claims: claims.to_vec(),
+            series: None,
+            next_turn,
+            steps_for_state: None,
+            error: None,
+        }
+    }
+
+    /// The portfolio for a search that cannot be complete. The runs get nearly all the time.
+    pub(crate) fn for_incomplete_search(claims: &[Claim]) -> Self {
+        let steps_for_state = Some(INCOMPLETE_STEPS_FOR_STATE);
+        Self { steps_for_state, ..Self::new(claims, INCOMPLETE_FIRST_TURN) }
     }
 
     /// Whether mixed runs accompany the searches of a task.
@@ -77,9 +96,11 @@ impl Portfolio {
             let is_early = progress.waiting > progress.states / 2;
             let mut steps =
                 self.next_turn / if is_early { EARLY_STATES_FOR_STEP } else { STATES_FOR_STEP };
-            if grows && task.bounds.states_max.is_none() {
+            if let Some(rate) = self.steps_for_state.or(grows.then_some(STEPS_FOR_STATE))
+                && task.bounds.states_max.is_none()
+            {
                 let most = if task.supervisor.has_deadline() { u64::MAX } else { STEPS_MAX };
-                steps += (self.next_turn * STEPS_FOR_STATE).min(most);
+                steps += (self.next_turn * rate).min(most);
             }
             self.error = self.go_on(task, steps, meter).err();
             self.next_turn = if self.is_decisive() {

@@ -22,6 +22,7 @@ use super::worker::{RunKind, Worker};
 use crate::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
 use crate::findings::{Findings, Status};
+use crate::lemmas::FalseLemma;
 use crate::mixing::{Mixing, Origin, Share, SingleRun};
 use crate::observations::reference_message;
 use crate::supervisor::Meter;
@@ -76,8 +77,10 @@ pub(super) struct Series {
     /// The counterexample, with the seed of its run.
     found: Option<(u64, Found)>,
     stall: Option<Stall>,
-    /// Whether the run with the last finding has resumed another one.
-    is_resumed: bool,
+    /// The lemma that the counterexample violates, if it violates one.
+    false_lemma: Option<FalseLemma>,
+    /// The origin of the run with the last finding.
+    origin: Option<Origin>,
 }
 
 impl Series {
@@ -113,7 +116,8 @@ impl Series {
             sum,
             found: None,
             stall: None,
-            is_resumed: false,
+            false_lemma: None,
+            origin: None,
         })
     }
 
@@ -149,6 +153,7 @@ impl Series {
             }
             self.next = end;
             self.sum.counts += block.counts;
+            self.sum.lemma_runs += block.lemma_runs;
             block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
             if let Some((origin, finding)) = block.finding {
                 self.keep(origin, finding);
@@ -168,13 +173,17 @@ impl Series {
     }
 
     fn keep(&mut self, origin: Origin, finding: Finding) {
-        self.is_resumed = origin == Origin::Corpus;
+        self.origin = Some(origin);
         let seed = match origin {
             Origin::Seed(seed) => seed,
             Origin::Corpus => self.mixing.seed,
         };
         match finding {
             Finding::Violation(found) => self.found = Some((seed, *found)),
+            Finding::FalseLemma(found, lemma) => {
+                self.found = Some((seed, *found));
+                self.false_lemma = Some(lemma);
+            }
             Finding::Stall(stall) => {
                 self.stall = Some(Stall { seed, ..*stall });
                 // One suspicion is enough.
@@ -235,7 +244,9 @@ impl Series {
 
     /// Adds the results to the findings of other searches.
     pub(super) fn report(self, findings: &mut Findings) {
-        findings.is_resumed = self.is_resumed;
+        findings.is_resumed = self.origin == Some(Origin::Corpus);
+        findings.lemma_runs = self.sum.lemma_runs;
+        findings.false_lemma = self.false_lemma.filter(|_| findings.found.is_none());
         findings.record_mixed(self.sum.counts, self.found, self.stall);
     }
 

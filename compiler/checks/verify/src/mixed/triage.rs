@@ -16,6 +16,7 @@ use super::runner::Alarm;
 use super::worker::{Ended, Worker};
 use crate::counterexample::{End, Found, Length, Stall, Suspect};
 use crate::error::Outcome;
+use crate::lemmas::FalseLemma;
 
 /// The number of calm steps of a stall that are shown.
 const SHOWN_STEPS: usize = 12;
@@ -23,9 +24,10 @@ const SHOWN_STEPS: usize = 12;
 /// The number of calm steps of a stall that the definition judges.
 const JUDGED_STEPS: usize = 500;
 
-/// A confirmed alarm.
+/// A run that ends a block: a confirmed alarm, or the refutation of a lemma.
 pub(super) enum Finding {
     Violation(Box<Found>),
+    FalseLemma(Box<Found>, FalseLemma),
     Stall(Box<Stall>),
 }
 

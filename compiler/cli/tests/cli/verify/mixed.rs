@@ -69,6 +69,44 @@ fn resumed_runs_find_what_independent_ones_miss() {
 
 #[test]
 #[ignore = "slow"]
+fn mixed_runs_alone_check_the_lemmas_of_a_proof() {
+    let file = folder("mixed lemmas").join("lock.evml");
+    let text = fs::read_to_string(root().join("tests/verdicts/mixed-runs/lock.evml")).unwrap();
+    fs::write(&file, text.replace("place < 12", "place >= 0")).unwrap();
+    let verify = |bound: &str, options: &str| {
+        let lemma = format!("let near = forall l : Loc. value-at Lock'state l {bound} ;;");
+        fs::write(file.with_extension("proof"), lemma + "\nguarantee near\n").unwrap();
+        run(&format!("verify -c lock.toml {options}"), &[&file.display().to_string()])
+    };
+    let mixed = "--search mixed --runs 600";
+
+    let [one, many] = [1, 32].map(|threads| verify("< 2", &format!("{mixed} --threads {threads}")));
+    assert_eq!(one.status, Some(1), "{}{}", one.out, one.err);
+    assert!(one.out.contains("lemma near: violated\n"), "{}", one.out);
+    assert!(one.out.contains("schedule, 3 events\n"), "{}", one.out);
+    assert_eq!(many.out, one.out);
+    assert_eq!(verify("< 2", "--search breadth").status, Some(0));
+
+    let right = verify(">= 0", mixed);
+    assert_eq!(right.status, Some(3));
+    assert!(right.out.contains("proof: no violation found in 4 runs\n"), "{}", right.out);
+
+    let unreadable = verify("<", mixed);
+    assert_eq!(unreadable.status, Some(3));
+    assert!(unreadable.err.contains("it has errors"), "{}", unreadable.err);
+}
+
+#[test]
+#[ignore = "slow"]
+fn liars_with_too_many_lies_sign_the_messages_of_others() {
+    let found = run("verify tickets.evml -c tickets.toml --byzantine c", &[]);
+    assert_eq!(found.status, Some(1), "{}{}", found.out, found.err);
+    assert!(found.out.contains("receives ticket signed c (9, 9, 9, 9)"), "{}", found.out);
+    assert!(found.out.contains("this is a sample"), "{}", found.out);
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_simulator_replays_counterexamples_and_stalls() {
     let trace = folder("mixed traces").join("run.jsonl").display().to_string();
     for (system, options, status, verdict) in [

@@ -10,7 +10,9 @@
 //!
 //! With deadlines, an action and its image must also have the same urgency. A tick depends only on
 //! the urgencies before and after its step, so the image of a timing allows the images of the steps
-//! that the timing allows.
+//! that the timing allows. With liars, a step and its image must reveal corresponding facts.
+
+use std::collections::BTreeMap;
 
 use evc_runtime::Process;
 
@@ -18,18 +20,22 @@ use crate::bijection::{Bijection, LabelImages};
 use crate::ids::{
     ColumnId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages,
 };
+use crate::lies::Fact;
 use crate::observer::Observer;
+use crate::reduce::symmetry::lie_images::LieImages;
 use crate::space::channel::arrived;
 use crate::space::environment;
 use crate::space::packed::PackedState;
+use crate::space::steps::ahead::Job;
 use crate::space::steps::{Outcome, TransitionCache};
 
 /// A candidate automorphism, extended while a search finds processes and messages.
 #[derive(Clone)]
 pub(crate) struct Automorphism {
     /// The image of each message that no process has sent: the boot messages, which stand for their
-    /// nodes, and the initial messages.
+    /// nodes, the initial messages and the lies.
     first: IdVec<MessageId, MessageId>,
+    facts: BTreeMap<Fact, Fact>,
     /// For each node, the images of its processes.
     processes: IdVec<NodeId, Bijection<ProcessId>>,
     messages: Bijection<MessageId>,
@@ -42,7 +48,24 @@ impl Automorphism {
         let processes = IdVec::new();
         let messages = Bijection::new();
         let label_images = LabelImages::new();
-        Self { first, processes, messages, label_images }
+        Self { first, facts: BTreeMap::new(), processes, messages, label_images }
+    }
+
+    /// Extends it to the lies and the facts.
+    pub(super) fn add_lies(&mut self, LieImages { lies, facts }: LieImages) {
+        let first_lie = self.first.len();
+        for image in lies {
+            self.first.push(MessageId::new((first_lie + image) as u32));
+        }
+        self.facts = facts;
+    }
+
+    /// The images of some facts, sorted, if each has one.
+    fn facts(&self, facts: &[Fact]) -> Option<Vec<Fact>> {
+        let images = facts.iter().map(|fact| self.facts.get(fact).copied());
+        let mut images: Vec<Fact> = images.collect::<Option<_>>()?;
+        images.sort_unstable();
+        Some(images)
     }
 
     /// Prepares it for a search with new numbers of processes and messages. Labels keep their
@@ -56,7 +79,7 @@ impl Automorphism {
         });
         self.processes = processes.collect();
         self.messages = Bijection::new();
-        // Boot messages and initial messages have the same numbers in every search.
+        // These messages have the same numbers in every search.
         for (one, other) in self.first.entries() {
             self.messages.join(one, *other);
         }
@@ -99,6 +122,19 @@ impl Automorphism {
     /// The image of a message, if it is known.
     pub(crate) fn message(&self, message: MessageId) -> Option<MessageId> {
         self.messages.get(message)
+    }
+
+    /// The image of a job, if it is known.
+    pub(crate) fn job<P: Process>(&self, job: Job, cache: &TransitionCache<'_, P>) -> Option<Job> {
+        Some(match job {
+            Job::Actions(node, process) => {
+                Job::Actions(self.node(node), self.processes[node].get(process)?)
+            }
+            Job::Step(process, message) => {
+                let processes = &self.processes[cache.destination(message)];
+                Job::Step(processes.get(process)?, self.message(message)?)
+            }
+        })
     }
 
     /// Maps the actions that the initial processes offer. Returns whether they correspond.
@@ -166,6 +202,7 @@ impl Automorphism {
         let listens = |outcome: &Outcome| cache.listens(outcome.process);
         if one.effect.fault.is_some() != other.effect.fault.is_some()
             || listens(one) != listens(other)
+            || self.facts(&one.effect.facts).is_none_or(|facts| facts != other.effect.facts)
         {
             return false;
         }
@@ -201,11 +238,13 @@ impl Automorphism {
         cache: &mut TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
         let Some(node) = self.node_of(column) else {
-            let Some(timing) = environment::timing(component) else {
-                return Some(component.to_vec());
-            };
-            let image = cache.timing_image(timing, |action| self.message(action))?;
-            return Some(environment::with_timing(component, Some(image)));
+            let mut image = PackedState::default();
+            environment::unfold(component, &mut image);
+            image.facts = self.facts(&image.facts)?;
+            if let Some(timing) = &mut image.timing {
+                *timing = cache.timing_image(*timing, |action| self.message(action))?;
+            }
+            return Some(environment::of(&image));
         };
         let state = NodeState::of(component);
         let image = self.processes[node].get(state.process())?;

@@ -17,6 +17,7 @@ use crate::reduce::symmetry::canonical::Images;
 use crate::space::collapse::CollapsedStates;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
+use crate::space::steps::ahead::Job;
 
 /// Why an automorphism cannot be used.
 #[derive(Clone, Copy)]
@@ -29,6 +30,8 @@ pub(crate) enum Rejection {
     Beginning,
     /// The monitor treats the images of labels differently.
     Monitor,
+    /// Some lie or fact has no image.
+    Lies,
 }
 
 /// The automorphisms of a search, with the images of its components.
@@ -50,12 +53,17 @@ pub(crate) struct Orbits {
 }
 
 impl Orbits {
-    /// Prepares the automorphisms for another search. With deadlines, they also map the
-    /// component of the environment, which has the timing.
-    pub(crate) fn begin(&mut self, initial: &PackedState, has_deadlines: bool) {
+    /// Prepares the automorphisms for another search. They also map the component of the
+    /// environment, if that has a timing or facts.
+    pub(crate) fn begin<P: Process>(
+        &mut self,
+        initial: &PackedState,
+        cache: &TransitionCache<'_, P>,
+    ) {
+        let maps_environment = cache.has_deadlines() || cache.system().lies.need_facts();
         self.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(initial));
         self.images =
-            Images::new(&self.automorphisms, initial.nodes.len() + usize::from(has_deadlines));
+            Images::new(&self.automorphisms, initial.nodes.len() + usize::from(maps_environment));
         (self.followed, self.judged) = (0, None);
     }
 
@@ -96,6 +104,25 @@ impl Orbits {
         }
     }
 
+    /// Adds the images of the missing steps among some jobs, which [`Self::follow`] will need.
+    pub(crate) fn add_images<P: Process>(
+        &self,
+        jobs: &mut Vec<Job>,
+        cache: &TransitionCache<'_, P>,
+    ) {
+        jobs.retain(|job| cache.lacks(*job));
+        jobs.sort_unstable();
+        jobs.dedup();
+        for job in jobs.clone() {
+            jobs.extend(self.automorphisms.iter().filter_map(|it| it.job(job, cache)));
+        }
+    }
+
+    /// The number of automorphisms, with the rejected ones that were not taken.
+    pub(super) fn tested(&self) -> usize {
+        self.automorphisms.len() + self.rejected.len()
+    }
+
     /// Takes the automorphisms that were removed.
     pub(crate) fn rejected(&mut self) -> Vec<(Automorphism, Rejection)> {
         std::mem::take(&mut self.rejected)
@@ -116,7 +143,11 @@ impl Orbits {
     }
 
     /// Keeps the automorphisms for which `is_sound` returns true.
-    fn keep(&mut self, rejection: Rejection, mut is_sound: impl FnMut(&mut Automorphism) -> bool) {
+    pub(super) fn keep(
+        &mut self,
+        rejection: Rejection,
+        mut is_sound: impl FnMut(&mut Automorphism) -> bool,
+    ) {
         let rejected = self.automorphisms.extract_if(.., |automorphism| !is_sound(automorphism));
         self.rejected.extend(rejected.map(|automorphism| (automorphism, rejection)));
     }

@@ -17,6 +17,7 @@ use crate::tests::fixtures::{
 };
 
 mod deadlines;
+mod liars;
 
 fn run<P: Process<Msg: Sync> + Sync>(
     model: &Model<P>,

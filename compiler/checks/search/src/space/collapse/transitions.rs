@@ -102,7 +102,7 @@ impl CollapsedStates {
                 if cache.is_ready(state) && !cache.has_uncached_actions(component) {
                     let flights = next(cache, component).into_iter();
                     jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
-                    jobs.push(Job::Actions(node, state.process()));
+                    jobs.extend(cache.action_jobs(node, state.process()));
                 }
             }
         }

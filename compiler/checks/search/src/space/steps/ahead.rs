@@ -123,10 +123,9 @@ impl<P: Process<Msg: Sync> + Sync> TransitionCache<'_, P> {
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// Computes those of some entries that are missing.
-    pub(crate) fn compute_ahead(&mut self, mut jobs: Vec<Job>) {
-        let Some(Workers { threads, compute }) = self.workers else { return };
-        jobs.retain(|job| match *job {
+    /// Whether the entry of a job is missing.
+    pub(crate) fn lacks(&self, job: Job) -> bool {
+        match job {
             Job::Actions(_, process) => {
                 self.listens(process)
                     && self.offers.get(process).is_none_or(Option::is_none)
@@ -137,7 +136,25 @@ impl<P: Process> TransitionCache<'_, P> {
                     && self.step_known(process, pending).is_none()
                     && !self.ahead.steps.contains_key(&(process, pending))
             }
-        });
+        }
+    }
+
+    /// The jobs for the steps of the actions of a process, and for its offers if they are unknown.
+    pub(crate) fn action_jobs(
+        &self,
+        node: NodeId,
+        process: ProcessId,
+    ) -> impl Iterator<Item = Job> {
+        let known = self.offers.get(process).and_then(Option::as_ref);
+        let actions = known.into_iter().flat_map(|offers| &offers.actions);
+        let steps = actions.map(move |action| Job::Step(process, *action));
+        steps.chain(known.is_none().then_some(Job::Actions(node, process)))
+    }
+
+    /// Computes those of some entries that are missing.
+    pub(crate) fn compute_ahead(&mut self, jobs: Vec<Job>) {
+        let Some(Workers { threads, compute }) = self.workers else { return };
+        let mut jobs: Vec<Job> = jobs.into_iter().filter(|job| self.lacks(*job)).collect();
         jobs.sort_unstable();
         jobs.dedup();
         for Computed { steps, offers } in compute(&self.interned(), &jobs, threads) {

@@ -36,6 +36,10 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
         let name = reduced.reference.name(claim).to_string();
         let is_refinement =
             matches!(claim, Claim::Refinement(_)) || ["atomic", "two"].contains(&&*name);
+        // Most searches for a refinement would end before its analysis is tried again.
+        let is_early = is_refinement && !case.seed.is_multiple_of(3);
+        let thresholds = &mut reduced.scope.bounds.thresholds;
+        thresholds.local_steps = if is_early { thresholds.refinement_steps } else { local_steps };
         let findings = reduced.search(&[claim])?;
         let expected = plain.search(&[claim])?;
         same_verdict(&findings, &expected)
@@ -44,7 +48,7 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
         let remarks = &findings.remarks;
         let has_symmetry = remarks.symmetry.as_ref().is_some_and(|it| it.starts_with("symmetry"));
         let uses = [
-            (REANALYSIS, remarks.alone.is_some_and(|steps| steps > local_steps)),
+            (REANALYSIS, !is_early && remarks.alone.is_some_and(|steps| steps > local_steps)),
             (SATURATION, remarks.is_saturated),
             (SYMMETRY, is_refinement && has_symmetry),
             (ORDER, is_refinement && has_order(&mut reduced, claim, &findings)?),

@@ -1,0 +1,118 @@
+//! Proof files, and the runs that a proof is about.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use evc_base::Diagnostic;
+use evc_deployment::Deployment;
+use evc_driver::config::Configuration;
+use evc_driver::{Analysis, Files};
+use evc_hir::ty::Scheme;
+use evc_hir::{Def, DefId, DefKind, Direction, Expr};
+use evc_reference::judge::Supposition;
+use evc_reference::{Claim, Run, Vacuity, Verdict};
+use evc_runtime::trace::{Record, Trace};
+
+use crate::deployment::read;
+use crate::error::{Diagnostics, Result};
+
+/// The path of the proof of the specification in a file.
+pub fn proof_path(file: &str) -> String {
+    Path::new(file).with_extension("proof").display().to_string()
+}
+
+/// The specification in a `file`, with the `text` of its proof at a `path`.
+pub fn with_proof(files: &dyn Files, file: &str, path: &str, text: &str) -> Result<Analysis> {
+    let analysis = evc_driver::analyse_with_proof(files, file, path, text)?;
+    let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
+    Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
+    Diagnostics::new(&analysis.sources, misplaced_word(&analysis).into_iter().collect())
+        .into_warnings()?;
+    Ok(analysis)
+}
+
+/// The error for the first word of a proof file that stands where the prover cannot use it.
+#[doc(hidden)]
+pub fn misplaced_word(analysis: &Analysis) -> Option<Diagnostic> {
+    let Analysis { hir, sources, .. } = analysis;
+    if !analysis.is_sound() || !evc_deduce::applies(hir, sources) {
+        return None;
+    }
+    evc_deduce::check(hir, sources).err().map(|error| *error)
+}
+
+/// The truth of a proposition on a run. It has none if it needs a parameter or a word that only
+/// proofs have, or values that do not occur.
+pub fn truth(
+    proposition: &Expr,
+    with_proof: &Analysis,
+    files: &dyn Files,
+    config: &Path,
+    run: &Run,
+) -> Option<bool> {
+    let mut analysis = with_proof.clone();
+    let claim = Claim::Definition(DefId(u32::try_from(analysis.hir.defs.len()).ok()?));
+    analysis.hir.defs.push(Def {
+        name: "the assumption".into(),
+        kind: DefKind::Let,
+        scheme: Scheme { generics: Vec::new(), ty: proposition.ty },
+        body: proposition.clone(),
+        include: None,
+        doc: None,
+        span: proposition.span,
+    });
+    let reference = read(files, analysis, config).ok()?.deployment.ok()?.reference().ok()?;
+    match reference.judge(run, &[claim]).pop()? {
+        Verdict::Held(samples) | Verdict::Vacuous(Vacuity::Nothing(samples)) => {
+            samples.is_empty().then_some(true)
+        }
+        Verdict::Violated(_) => Some(false),
+        // The judge looks at the constraint of each parameter of a proposition first.
+        Verdict::Vacuous(Vacuity::Supposition(Supposition::Constraint(name), _)) => {
+            let parameter =
+                with_proof.hir.params.iter().find(|parameter| parameter.name == name)?;
+            (parameter.constraint.as_ref()? == proposition).then_some(false)
+        }
+        Verdict::Vacuous(Vacuity::Supposition(..)) | Verdict::NotEvaluated(_) => None,
+    }
+}
+
+/// Whether a node may restart without its state, which no proof covers.
+pub fn restarts_fresh(deployment: &Deployment) -> bool {
+    let environment = &deployment.environment;
+    let mut crashing =
+        deployment.config.internal().filter(|node| environment.crashes.includes(*node));
+    environment.crashes.count > 0 && crashing.any(|node| !environment.kept.contains(&node))
+}
+
+/// Removes the messages from outside that are no inputs, and returns their names.
+pub fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
+    let Configuration { hir, messages, clients, .. } = configuration;
+    let mut removed = Vec::new();
+    for list in clients.iter_mut().map(|client| &mut client.requests).chain([messages]) {
+        list.retain(|initial| {
+            let Some((id, _)) = &initial.message else { return true };
+            let message = &hir[*id];
+            let is_input =
+                message.direction == Direction::Input || message.input_of.contains(&None);
+            removed.extend((!is_input).then(|| message.name.to_string()));
+            is_input
+        });
+    }
+    clients.retain(|client| !client.requests.is_empty());
+    removed.sort();
+    removed.dedup();
+    removed
+}
+
+/// The index of the first event that sends an internal message to a client. A proof may assume
+/// that there is none.
+pub fn first_internal_output(deployment: &Deployment, trace: &Trace) -> Option<usize> {
+    let messages = deployment.analysis.hir.messages.iter().zip(deployment.headers());
+    let internal = messages.filter(|(message, _)| message.direction == Direction::Internal);
+    let headers: BTreeSet<_> = internal.map(|(_, header)| header).collect();
+    let has_one = |record: &Record| {
+        record.sends.iter().any(|send| send.external && headers.contains(&send.header))
+    };
+    trace.records().iter().position(has_one)
+}
