@@ -1,8 +1,8 @@
 //! Searches that users really make: `evc verify` without options that help it.
 //!
 //! Each must be verified within a number of states, which does not depend on the machine, and must
-//! visit the same states with any number of threads. The serial share follows from Amdahl's law: two
-//! threads take the serial time plus half of the other. So it needs two idle cores.
+//! visit the same states with any number of threads. The serial share follows from Amdahl's law:
+//! two threads take the serial time plus half of the other. So it needs two idle cores.
 
 use std::path::Path;
 use std::process::Command;
