@@ -158,7 +158,7 @@ impl<M: StateMachine> Applier<M> {
         Archive::sync_files(folder)?;
         let mut replica = Replica::new(machine, if is_first_start { 0 } else { applied });
         replica.restore(folder)?;
-        let replay = |position, batch: &Batch| replica.apply(position, batch, std::iter::empty());
+        let replay = |position, batch: &Batch| replica.apply(position, batch, |_, _| ());
         let archive = Archive::open(folder, recovery.synced(), snapshot_bytes, replay)?;
         let (sender, jobs) = mpsc::unbounded_channel();
         let progress = Arc::new(Progress::default());
@@ -334,14 +334,20 @@ impl<M: StateMachine> Applier<M> {
     /// Applies a batch if it is new, and answers its callers.
     fn apply(&mut self, position: u64, batch: &Batch, is_new: bool) -> Result<(), Failure> {
         let id = batch.id();
-        let own = (id.proposer == self.proposer).then(|| self.in_flight.take(id.number));
-        let waiters = own.into_iter().flatten();
-        if is_new {
-            return self.replica.apply(position, batch, waiters);
-        }
+        let own = (id.proposer == self.proposer).then_some(id.number);
+        // A caller stays in flight until its result is there, so that its deadline still ends the
+        // call behind a slow state machine.
+        let answer = |item, result| {
+            if let Some(waiter) = own.and_then(|number| self.in_flight.take_one(number, item)) {
+                waiter.answer(result);
+            }
+        };
+        let applied = if is_new { self.replica.apply(position, batch, answer) } else { Ok(()) };
         // A fetched snapshot has the batch, but not its replies.
-        waiters.flatten().for_each(|waiter| waiter.answer(Err(CallError::Unknown)));
-        Ok(())
+        for waiter in own.into_iter().flat_map(|number| self.in_flight.take(number)) {
+            waiter.answer(Err(CallError::Unknown));
+        }
+        applied
     }
 
     /// Starts the thread of a snapshot, if one is due.

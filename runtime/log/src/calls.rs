@@ -150,8 +150,13 @@ impl<R> InFlight<R> {
     }
 
     /// Removes the callers of a batch. A batch from before a restart has none.
-    pub fn take(&self, number: u64) -> impl Iterator<Item = Option<Waiter<R>>> + use<R> {
-        self.lock().remove(&number).into_iter().flatten()
+    pub fn take(&self, number: u64) -> impl Iterator<Item = Waiter<R>> + use<R> {
+        self.lock().remove(&number).into_iter().flatten().flatten()
+    }
+
+    /// Removes the caller of one item of a batch, if it still waits.
+    pub fn take_one(&self, number: u64, item: usize) -> Option<Waiter<R>> {
+        self.lock().get_mut(&number)?.get_mut(item)?.take()
     }
 
     /// Answers `Unknown` to the callers for which `is_lost` holds. It gets the batch number and the

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use crate::archive::Archive;
 use crate::batch::Batch;
-use crate::calls::Waiter;
 use crate::catalog::snapshot_path;
 use crate::command::decode;
 use crate::error::{CallError, Failure};
@@ -91,15 +90,14 @@ impl<M: StateMachine> Replica<M> {
         if own < agreed { Err(Failure::Outdated { own, agreed }) } else { Ok(()) }
     }
 
-    /// Applies the items of a batch, and answers their callers.
+    /// Applies the items of a batch, and calls `answer` with the index and the result of each.
     pub fn apply(
         &mut self,
         position: u64,
         batch: &Batch,
-        mut waiters: impl Iterator<Item = Option<Waiter<M::Reply>>>,
+        answer: impl Fn(usize, Result<M::Reply, CallError>),
     ) -> Result<(), Failure> {
         for (number, item) in batch.items().enumerate() {
-            let waiter = waiters.next().flatten();
             let result = match self.ledger.decide(item) {
                 Decision::Apply(_) if self.ledger.index() <= self.persisted => continue,
                 Decision::Apply(command) => Ok(self.execute(item, command)?),
@@ -117,9 +115,7 @@ impl<M: StateMachine> Replica<M> {
                     continue;
                 }
             };
-            if let Some(waiter) = waiter {
-                waiter.answer(result);
-            }
+            answer(number, result);
         }
         Ok(())
     }

@@ -75,28 +75,44 @@ async fn calls_are_limited_and_fail_without_an_effect_until_all_founders_run() {
     assert_eq!(first.propose(5).await, Err(CallError::Stopped));
 }
 
+/// A state machine that applies no command before the channel is closed.
+struct Stalled(mpsc::Receiver<()>);
+
+impl StateMachine for Stalled {
+    type Command = ();
+    type Reply = ();
+    type Snapshot = Vec<u8>;
+
+    fn apply(&mut self, _: u64, (): ()) -> io::Result<()> {
+        self.0.recv().unwrap_err();
+        Ok(())
+    }
+
+    fn snapshot(&mut self) -> io::Result<Vec<u8>> {
+        Ok(Vec::new())
+    }
+
+    fn restore(&mut self, _: u64, _: &mut dyn Read) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+#[tokio::test]
+async fn commands_in_a_slow_state_machine_end_at_their_deadlines() {
+    let mut cluster = Cluster::new(1);
+    cluster.settings.call_timeout = Duration::from_millis(200);
+    let (gate, stall) = mpsc::channel();
+    let log = cluster.open("s1", Stalled(stall)).await.unwrap();
+    while log.read(|_| ()).await.is_err() {}
+    for call in [log.propose(()), log.propose(())] {
+        assert!(matches!(call.await, Err(CallError::Unknown | CallError::NotSent)));
+    }
+    drop(gate);
+    while log.propose(()).await.is_err() {}
+}
+
 #[tokio::test]
 async fn a_read_behind_a_slow_state_machine_ends_at_its_deadline() {
-    /// A state machine that applies no command before the channel is closed.
-    struct Stalled(mpsc::Receiver<()>);
-    impl StateMachine for Stalled {
-        type Command = ();
-        type Reply = ();
-        type Snapshot = Vec<u8>;
-
-        fn apply(&mut self, _: u64, (): ()) -> io::Result<()> {
-            self.0.recv().unwrap_err();
-            Ok(())
-        }
-
-        fn snapshot(&mut self) -> io::Result<Vec<u8>> {
-            Ok(Vec::new())
-        }
-
-        fn restore(&mut self, _: u64, _: &mut dyn Read) -> io::Result<()> {
-            Ok(())
-        }
-    }
     let mut cluster = Cluster::new(2);
     let fast = cluster.open("s1", List::<()>::default()).await.unwrap();
     cluster.settings.call_timeout = Duration::from_millis(200);
