@@ -4,8 +4,10 @@
 //! mistakes by name, and `EVC_SEEDS` is the number of searches for each.
 
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
+use std::thread;
 use std::time::Duration;
 
 use evc_bench::{children_time, program};
@@ -67,18 +69,38 @@ fn copies() -> PathBuf {
 }
 
 /// The last search of `evc verify` on one thread, with its processor time. It is `null` if evc had
-/// to end it by force.
+/// to end it by force. It gets Ctrl-C when it notes a stall, as that note proposes.
 fn verify(folder: &Path, arguments: &str, more: &[&str]) -> (Json, Duration) {
     let mut command = Command::new(program());
     command.current_dir(folder).args(["verify", "--json", "--threads", "1"]);
     let before = children_time();
-    let output = command.args(arguments.split_whitespace()).args(more).output();
+    command.args(arguments.split_whitespace()).args(more);
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut child = child.expect("evc starts");
+    let notes = BufReader::new(child.stderr.take().expect("it is piped"));
+    let id = child.id();
+    let reader = thread::spawn(move || interrupt_at_stall(id, notes));
+    let output = child.wait_with_output().expect("evc ends");
     let time = children_time() - before;
-    let output = output.expect("evc starts");
+    let notes = reader.join().expect("the notes are text");
     let report: Option<Json> = serde_json::from_slice(&output.stdout).ok();
-    let report = report.unwrap_or_else(|| panic!("{command:?} has no report: {output:?}"));
+    let report = report.unwrap_or_else(|| panic!("{command:?} has no report: {notes:?}"));
     let searches = report.get("searches").and_then(Json::as_array).expect("a report lists them");
     (searches.last().cloned().unwrap_or(Json::Null), time)
+}
+
+/// Reads the standard error of a process, and interrupts it at the note of a stall.
+fn interrupt_at_stall(id: u32, notes: impl BufRead) -> Vec<String> {
+    let lines = notes.lines().map(|line| line.expect("it is text"));
+    let interrupt = |line: &String| {
+        if line.contains("seems to stall") {
+            Command::new("sh")
+                .args(["-c", &format!("kill -INT {id}")])
+                .status()
+                .expect("sh starts");
+        }
+    };
+    lines.inspect(interrupt).collect()
 }
 
 fn speed(name: &str, folder: &Path, arguments: &str) {

@@ -158,6 +158,11 @@ impl Automaton {
         matters.then(|| (is_ordered.then_some(event.loc), event.kind, bodies))
     }
 
+    /// The work for its transitions so far, as the number of formulas that were rewritten.
+    pub fn work(&self) -> u64 {
+        self.formulas.rewritings
+    }
+
     /// Whether a letter has an output. Outputs of different nodes can happen at one location.
     pub fn has_outputs(&self) -> bool {
         self.letters.iter().flatten().any(|event| event.kind != EventKind::Receipt)

@@ -148,6 +148,8 @@ pub struct Formulas {
     substituted: Table<(Formula, LocalId, Constant), Formula>,
     /// The normal forms of quantifiers over values.
     quantified: Table<Node, Formula>,
+    /// The number of times that a step has rewritten a formula.
+    pub(crate) rewritings: u64,
 }
 
 impl Formulas {
@@ -164,6 +166,7 @@ impl Formulas {
             reasons: Vec::new(),
             substituted: Table::default(),
             quantified: Table::default(),
+            rewritings: 0,
         };
         let constants = [formulas.intern(Node::False), formulas.intern(Node::True)];
         assert_eq!(constants, [Formula::FALSE, Formula::TRUE], "they are numbered first");

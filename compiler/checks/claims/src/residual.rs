@@ -46,6 +46,7 @@ impl Formulas {
         if is_closed && let Some(residual) = known.get(&formula) {
             return *residual;
         }
+        self.rewritings += 1;
         let residual = self.rewritten(formula, step, chosen, known);
         if is_closed {
             known.insert(formula, residual);

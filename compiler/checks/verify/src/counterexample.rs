@@ -147,11 +147,20 @@ impl Task<'_> {
 
     /// Replays and shortens a finite run that violates a claim or ends in a fault.
     pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        self.confirm_within(suspect, usize::MAX)
+    }
+
+    /// The same, but it shortens only a run with at most `length_max` choices.
+    pub(crate) fn confirm_within(
+        &self,
+        suspect: &Suspect<'_>,
+        length_max: usize,
+    ) -> Outcome<Result<Found, Refused>> {
         let report = |claim: Option<String>| {
             self.suspicion.iter().for_each(|it| it.judge(self.supervisor, claim.clone()));
         };
         report(Some(self.name(suspect.claim)));
-        let found = self.shortened(suspect)?;
+        let found = self.shortened(suspect, length_max)?;
         if found.is_ok() {
             self.suspect(suspect.claim);
         }
@@ -159,8 +168,13 @@ impl Task<'_> {
         Ok(found)
     }
 
-    fn shortened(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+    fn shortened(
+        &self,
+        suspect: &Suspect<'_>,
+        length_max: usize,
+    ) -> Outcome<Result<Found, Refused>> {
         let Suspect { network, claim, end, choices, is_shortest } = *suspect;
+        let is_too_long = choices.len() > length_max;
         let setup = self.setup(network);
         let judged = |trace: &Trace| {
             let run = self.run(trace)?;
@@ -191,7 +205,7 @@ impl Task<'_> {
         };
         // A breadth-first search makes no unnecessary choices, but may duplicate a message
         // needlessly.
-        let mut choices = if is_shortest {
+        let mut choices = if is_shortest || is_too_long {
             choices.to_vec()
         } else {
             evc_search::shorten(choices.to_vec(), violates)?
@@ -217,7 +231,7 @@ impl Task<'_> {
         let Replayed { trace, journal, .. } = replayed;
         let length = if is_shortest {
             Length::Shortest
-        } else if self.supervisor.is_over() {
+        } else if is_too_long || self.supervisor.is_over() {
             Length::Any
         } else {
             Length::Needed

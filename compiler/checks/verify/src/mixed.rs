@@ -10,6 +10,7 @@
 //! |---|---|
 //! | `policy` | the disturbances of one run, as the slowness of each message |
 //! | `scheduler` | the random phase of a run, which follows the policy |
+//! | `adversary` | the choice of lies in that phase |
 //! | `calm` | the second phase of some runs: without failures, so that requests can be served |
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
 //! | `features` | coarse descriptions of steps: their branches, and the order among the nodes |
@@ -27,6 +28,7 @@
 //! block begins with new caches and the corpus of its generation, so memory stays bounded, and no
 //! result depends on the number of threads.
 
+mod adversary;
 mod block;
 mod calm;
 mod corpus;

@@ -211,7 +211,8 @@ enum Search {
     Random,
     /// Random runs, each followed by a short depth-first search
     Swarm,
-    /// Long random runs with a few disturbances each, in bounded memory; never says `verified`
+    /// Long random runs with a few disturbances each, in bounded memory; also checks the lemmas of
+    /// a proof file; never says `verified`
     Mixed,
 }
 

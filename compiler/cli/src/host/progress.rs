@@ -145,6 +145,13 @@ impl Meter {
         now().duration_since(self.began).as_secs_f64()
     }
 
+    /// Prints a line that stays above the progress.
+    fn note(&self, text: &str) {
+        let start = if matches!(self.form, Form::OneLine) { "\r\x1b[K" } else { "" };
+        // If standard error is closed, progress is not shown; the search continues.
+        let _ = writeln!(std::io::stderr(), "{start}note: {text}");
+    }
+
     /// Prints a line of progress.
     fn show(&self, line: &str) {
         let (start, end) = match self.form {
@@ -246,8 +253,12 @@ impl evc_verify::Meter for Meter {
     }
 
     fn grows(&mut self, sentence: &str) {
-        let start = if matches!(self.form, Form::OneLine) { "\r\x1b[K" } else { "" };
-        // If standard error is closed, progress is not shown; the search continues.
-        let _ = writeln!(std::io::stderr(), "{start}note: the search may never end: {sentence}");
+        self.note(&format!("the search may never end: {sentence}"));
+    }
+
+    fn stalls(&mut self) {
+        self.note(
+            "a mixed run seems to stall. The search goes on; Ctrl-C ends it and shows the run",
+        );
     }
 }

@@ -36,6 +36,12 @@ mod verdict;
 /// The minimum number of states explored between two progress reports.
 const PROGRESS_STATES: u64 = 1024;
 
+/// The work after which the progress is also reported within a batch.
+const PROGRESS_WORK: u64 = 1 << 14;
+
+/// The number of images of a step that take as long as a state.
+const IMAGES_FOR_STATE: u64 = 8;
+
 /// The intended number of successors of a batch.
 const BATCH: usize = 1 << 15;
 
@@ -385,8 +391,27 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             depth,
             waiting: (self.level.len() - self.done) as u64 + next,
             memory_bytes: self.visited.bytes() + self.other_bytes(),
-            observer_work: self.observer.work(),
+            observer_work: self.other_work(),
         };
+        (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
+    }
+
+    /// The work that the number of states does not show, as a number of states.
+    fn other_work(&self) -> u64 {
+        let images = self.symmetry.as_ref().map_or(0, |it| it.orbits.automorphisms.len() as u64);
+        // Each process handles each lie, and each automorphism maps these steps.
+        let lies = if self.cache.has_lies() { self.cache.step_count() as u64 } else { 0 };
+        self.observer.work() + self.collapsed.work() + lies * (1 + images / IMAGES_FOR_STATE)
+    }
+
+    /// Reports the progress within a batch that has become costly.
+    fn watch_work(&mut self) -> ControlFlow<End> {
+        let work = self.other_work();
+        if work < self.last_progress.observer_work + PROGRESS_WORK {
+            return ControlFlow::Continue(());
+        }
+        self.last_progress.states = self.visited.len();
+        self.last_progress.observer_work = work;
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
@@ -505,19 +530,21 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         only: Option<&[Option<MessageId>]>,
         saturates: bool,
     ) -> ControlFlow<End> {
-        let (batch, others) =
-            self.successor_batches.split_last_mut().expect("the last is for deferred states");
+        let last = self.successor_batches.len() - 1;
         let visited_bytes = self.visited.bytes();
-        let deferred: Vec<_> = others.iter().flat_map(|batch| &batch.deferred).collect();
+        let deferred = self.successor_batches.iter().flat_map(|batch| &batch.deferred);
+        let deferred: Vec<usize> = deferred.copied().collect();
         let first_bytes = self.cache.bytes();
         let mut computed = 0;
-        for (done, &at) in deferred.iter().enumerate() {
+        for (done, at) in deferred.iter().enumerate() {
+            self.watch_work()?;
+            let batch = &mut self.successor_batches[last];
             if done == computed && self.transactions.is_none() {
                 let bytes = self.cache.bytes();
                 let room = self.options.memory_max_bytes.saturating_sub(visited_bytes + bytes);
                 computed += bulk_size(done, bytes - first_bytes, room);
                 let bulk = deferred.iter().take(computed).skip(done);
-                let rows = bulk.map(|at| self.visited.row(sources[**at]));
+                let rows = bulk.map(|at| self.visited.row(sources[*at]));
                 let mut jobs = self.collapsed.jobs(rows, &self.cache);
                 self.symmetry.iter().for_each(|it| it.orbits.add_images(&mut jobs, &self.cache));
                 self.cache.compute_ahead(jobs);
@@ -592,7 +619,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 break;
             }
         }
-        batch.partition(self.visited.size());
+        self.successor_batches[last].partition(self.visited.size());
         ControlFlow::Continue(())
     }
 

@@ -125,6 +125,8 @@ pub(crate) struct CollapsedStates {
     clock: Option<Clock>,
     /// The environment's component after a tick that may not happen, if there are deadlines.
     refused: Option<ComponentId>,
+    /// The work for long components, as a number of states.
+    work: u64,
 }
 
 impl CollapsedStates {
@@ -156,6 +158,7 @@ impl CollapsedStates {
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
             refused: None,
+            work: 0,
         };
         let row = table.fold(cache, initial);
         if cache.has_deadlines() {

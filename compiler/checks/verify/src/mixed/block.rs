@@ -93,6 +93,9 @@ impl Block {
                 Origin::Corpus => RunKind::Resumed(&mut block.corpus),
                 Origin::Seed(_) => RunKind::Independent(learns.then_some(&mut block.corpus)),
             };
+            if learns {
+                worker.monitors.ration(block.counts.steps);
+            }
             let mut run = worker.run(seed, headers, kind);
             let mut finding = None;
             while let Some(alarm) = run.alarm {
@@ -201,6 +204,7 @@ impl Block {
             }
         }
         let Some(claim) = violated else { return Ok(None) };
+        worker.monitors.wake(claim);
         worker.triage(&Ended { alarm: Some(Alarm::Violation(claim)), ..run })
     }
 }

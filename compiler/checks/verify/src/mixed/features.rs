@@ -32,7 +32,8 @@ const FEATURES_MAX: usize = 1 << 18;
 /// A number in the state of a node, after a step.
 struct Field {
     path: Path,
-    /// Its distances to the greatest and the least number of all nodes, each up to 2.
+    /// Its distances to the greatest and the least number of all nodes, each up to 2, and whether
+    /// several nodes have the greatest.
     rank: u64,
     /// Its order to the number before the step.
     change: Ordering,
@@ -133,8 +134,10 @@ impl Extractor {
         let all = self.numbers.entry(path).or_insert_with(|| vec![None; self.nodes]);
         let change = Some(number).cmp(&all[node].replace(number));
         let others = || all.iter().flatten().copied();
-        let lag = others().fold(number, i64::max).abs_diff(number).min(2);
+        let greatest = others().fold(number, i64::max);
+        let lag = greatest.abs_diff(number).min(2);
         let lead = others().fold(number, i64::min).abs_diff(number).min(2);
-        self.fields.push(Field { path, rank: 3 * lag + lead, change });
+        let is_shared = others().filter(|other| *other == greatest).count() > 1;
+        self.fields.push(Field { path, rank: 9 * u64::from(is_shared) + 3 * lag + lead, change });
     }
 }

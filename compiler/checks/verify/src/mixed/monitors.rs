@@ -2,7 +2,7 @@
 //!
 //! A monitor only raises alarms, which the definition of the language confirms or refutes. A
 //! monitor that fails is disabled for the rest of the run, and one with a false alarm for all
-//! further runs. The definition then judges its claim, on a sample of the runs.
+//! further runs. A costly one pauses. The definition then judges its claim, on a sample of the runs.
 
 use std::collections::BTreeSet;
 
@@ -17,6 +17,10 @@ use evc_runtime::{Header, Loc, Schema, Send};
 use super::residual_monitor::ResidualMonitor;
 use crate::observations::output;
 
+/// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
+const FIRST_WORK: u64 = 500_000;
+const WORK_FOR_STEP: u64 = 8;
+
 /// The monitor of one claim.
 pub(super) struct Monitor {
     claim: Claim,
@@ -25,6 +29,8 @@ pub(super) struct Monitor {
     follows: bool,
     /// Whether the definition has refuted it, so that it follows no further run.
     is_given_up: bool,
+    /// Whether it is over its budget.
+    pauses: bool,
     /// The headers of the outputs that the claim observes.
     headers: BTreeSet<Header>,
     /// Its part of the current step.
@@ -57,8 +63,15 @@ impl Monitor {
         };
         let seen = Seen { loc: Loc::new(""), values: Vec::new(), outputs: Vec::new() };
         let headers = reference.observed_headers(claim);
-        let mut monitor =
-            Self { claim, automaton, follows: true, is_given_up: false, headers, seen };
+        let mut monitor = Self {
+            claim,
+            automaton,
+            follows: true,
+            is_given_up: false,
+            pauses: false,
+            headers,
+            seen,
+        };
         monitor.seen.values = vec![Vec::new(); monitor.observed().len()];
         Ok(monitor)
     }
@@ -206,9 +219,28 @@ impl Monitors {
         self.all.iter_mut().for_each(|monitor| monitor.is_given_up |= monitor.claim == claim);
     }
 
+    /// Lets the monitors pause that have cost more than the budget for some steps, so that one claim
+    /// does not slow down the search for all others. A calm phase needs those of its obligations.
+    pub(super) fn ration(&mut self, steps: u64) {
+        if self.all.len() == 1 {
+            return;
+        }
+        for Monitor { automaton, pauses, .. } in &mut self.all {
+            *pauses = matches!(automaton, Kind::Residuals(it)
+                if !it.form().may_stay_open && it.work() > FIRST_WORK + WORK_FOR_STEP * steps);
+        }
+    }
+
+    /// Ends the pause of the monitor of a claim.
+    pub(super) fn wake(&mut self, claim: Claim) {
+        self.all.iter_mut().for_each(|monitor| monitor.pauses &= monitor.claim != claim);
+    }
+
     /// Begins a run of some nodes.
     pub(super) fn begin(&mut self, nodes: usize) -> Effects {
-        self.all.iter_mut().for_each(|monitor| monitor.follows = !monitor.is_given_up);
+        for monitor in &mut self.all {
+            monitor.follows = !monitor.is_given_up && !monitor.pauses;
+        }
         self.each(|monitor| monitor.begin(nodes))
     }
 

@@ -85,6 +85,7 @@ enum Selector {
     Link,
     HeaderAndReceiver,
     HeaderAndSender,
+    HeaderAndLink,
     Message,
     /// Each node is on one of two sides, and messages between the sides are held.
     Partition,
@@ -111,6 +112,56 @@ struct Jitter {
     slowness: u32,
 }
 
+/// An outage: a node runs ahead of the others and stops, and some kinds of message in flight are
+/// lost. So the others learn only a part of its last steps, and have to go on without the rest.
+#[derive(Clone, Copy)]
+pub(super) struct Outage {
+    /// The number of steps that the node takes alone.
+    pub(super) solo_steps: u32,
+    /// The share of the headers that are lost, in 64ths.
+    share: u64,
+    salt: u64,
+}
+
+impl Outage {
+    fn draw(rng: &mut Rng) -> Self {
+        let solo_steps = any(&[0, 16, 64, 64], rng);
+        Self { solo_steps, share: any(&[24, 32, 40, 64], rng), salt: rng.next_u64() }
+    }
+
+    /// Whether the messages with a header are lost.
+    pub(super) fn loses(self, header: HeaderId) -> bool {
+        mix(self.salt, header.into()) % 64 < self.share
+    }
+}
+
+/// The tactic of the liars in one run.
+#[derive(Clone, Copy)]
+pub(super) struct Tactic {
+    /// Whether they always try to prolong a run in which nothing else can happen.
+    pub(super) prolongs: bool,
+    /// Whether they avoid lies that get no answer. A node that stores a useless vote of a liar
+    /// usually ignores its next one.
+    pub(super) provokes: bool,
+    /// Whether further lies with the same header follow a lie at once.
+    pub(super) has_bursts: bool,
+    /// The share of the headers that they use, in 64ths.
+    pub(super) share: u64,
+}
+
+impl Tactic {
+    const STEADY: Self = Self { prolongs: true, provokes: false, has_bursts: false, share: 64 };
+
+    pub(super) fn draw(rng: &mut Rng) -> Self {
+        Self {
+            prolongs: rng.below(2) == 0,
+            provokes: rng.below(2) == 0,
+            has_bursts: rng.below(2) == 0,
+            share: any(&[32, 64], rng),
+        }
+    }
+}
+
 /// The kinds of policy.
 #[derive(Clone, Copy)]
 enum Family {
@@ -119,17 +170,20 @@ enum Family {
     Holds,
     Uniform,
     Jitter,
+    /// Each link loses some kinds of message for a while, with all their repetitions.
+    Losses,
 }
 
 impl Family {
     /// A random family. Runs with jitter are short, so there are more of them. They lose no message
-    /// and would rarely stall, so a run with a calm phase has no jitter.
+    /// and would rarely stall, so a run with a calm phase has losses instead.
     fn draw(rng: &mut Rng, is_calm: bool) -> Self {
-        match rng.below(if is_calm { 9 } else { 19 }) {
+        match rng.below(if is_calm { 14 } else { 19 }) {
             0..3 => Self::SlowHeaders,
             3..5 => Self::Partition,
             5..7 => Self::Holds,
             7..9 => Self::Uniform,
+            _ if is_calm => Self::Losses,
             _ => Self::Jitter,
         }
     }
@@ -152,8 +206,10 @@ pub(super) struct Policy {
     /// The mean numbers of steps between two crashes, and between two lies.
     pub(super) crash_gap: u64,
     pub(super) lie_gap: u64,
-    /// Whether a liar always prolongs a run in which nothing else can happen.
-    pub(super) lies_prolong: bool,
+    /// The tactic of liars, unless they draw one.
+    pub(super) tactic: Option<Tactic>,
+    /// The outage before a calm phase. Without one, nodes stop at random steps.
+    pub(super) outage: Option<Outage>,
     /// The least slowness of timers, actions and messages from outside.
     spontaneous_slowness: u32,
     /// The further slowness of messages from outside. If it is great, each request finds the system
@@ -185,7 +241,8 @@ impl Policy {
             duplication: any(&[0, 0, 1, 6], rng),
             crash_gap: any(&[8, 32, 128, 512], rng),
             lie_gap: any(&[2, 8, 32], rng),
-            lies_prolong: false,
+            tactic: None,
+            outage: (is_calm && rng.below(4) > 0).then(|| Outage::draw(rng)),
             spontaneous_slowness: any(&[0, 0, 1, 1, 2, 3], rng),
             request_slowness: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
             stale_slowness: 0,
@@ -210,6 +267,15 @@ impl Policy {
             }
             Family::Holds => {
                 policy.holds = (0..rng.within(1, 2)).map(|_| Hold::draw(rng)).collect()
+            }
+            Family::Losses => {
+                policy.holds = vec![Hold {
+                    selector: Selector::HeaderAndLink,
+                    share: any(&[16, 24, 32, 40], rng),
+                    phase: 1 << rng.within(6, 9),
+                    slowness_min: CUT,
+                }];
+                policy.loss = 64;
             }
             Family::Uniform | Family::SlowHeaders => policy.is_uniform = true,
             Family::Jitter => {
@@ -255,7 +321,8 @@ impl Policy {
             // A crash resets a node, so it comes early or not at all.
             crash_gap: any(&[8, u64::MAX], rng),
             lie_gap: any(&[2, 8, 32], rng),
-            lies_prolong: true,
+            tactic: Some(Tactic::STEADY),
+            outage: None,
             spontaneous_slowness: 0,
             request_slowness: 0,
             stale_slowness: 0,
@@ -347,6 +414,7 @@ impl Hold {
             Selector::Link => mix(from?, to),
             Selector::HeaderAndReceiver => mix(header, to),
             Selector::HeaderAndSender => mix(header, from?),
+            Selector::HeaderAndLink => mix(header, mix(from?, to)),
             Selector::Message => attributes.number as u64,
             Selector::Partition => 0,
         };

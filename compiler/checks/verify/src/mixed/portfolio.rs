@@ -7,7 +7,7 @@
 use std::ops::ControlFlow;
 
 use evc_reference::Claim;
-use evc_search::Progress;
+use evc_search::{Coverage, Progress};
 
 use super::series::Series;
 use crate::error::{Outcome, VerifyError};
@@ -33,8 +33,12 @@ const STEPS_MAX: u64 = 20_000_000;
 
 /// The work before the first turn, and the steps for each state, if a search cannot be complete. It
 /// then only serves to find shallow violations, and with liars each of its states costs many steps.
-const INCOMPLETE_FIRST_TURN: u64 = 1_000;
-const INCOMPLETE_STEPS_FOR_STATE: u64 = 1_000;
+const INCOMPLETE_FIRST_TURN: u64 = 10_000;
+const INCOMPLETE_STEPS_FOR_STATE: u64 = 32;
+
+/// The most work that counts for one state. A system with few states and a costly claim gains
+/// nothing from runs, on which that claim is as costly.
+const WORK_FOR_STATE_MAX: u64 = 256;
 
 /// The factor by which the work of the search may still grow after mixed runs have found a
 /// violation. It may still find a shortest one.
@@ -48,6 +52,8 @@ pub(crate) struct Portfolio {
     next_turn: u64,
     /// The number of steps for each state, if it is known that the search cannot be complete.
     steps_for_state: Option<u64>,
+    /// The progress of the search at the last turn.
+    progress: Progress,
     /// The error that has ended the runs.
     error: Option<VerifyError>,
 }
@@ -60,6 +66,7 @@ impl Portfolio {
             series: None,
             next_turn,
             steps_for_state: None,
+            progress: Progress::default(),
             error: None,
         }
     }
@@ -89,10 +96,12 @@ impl Portfolio {
         grows: bool,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        while progress.work() >= self.next_turn {
+        let work = progress.work().min(progress.states * WORK_FOR_STATE_MAX);
+        while work >= self.next_turn {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }
+            self.progress = *progress;
             let is_early = progress.waiting > progress.states / 2;
             let mut steps =
                 self.next_turn / if is_early { EARLY_STATES_FOR_STEP } else { STATES_FOR_STEP };
@@ -119,6 +128,12 @@ impl Portfolio {
 
     /// Adds the results of the runs to those of the searches.
     pub(crate) fn report(&mut self, findings: &mut Findings) -> Outcome {
+        // The runs may have made the repetition of a round pointless, so that none has a coverage.
+        if self.is_decisive() && findings.coverage.states == 0 {
+            let Progress { states, transitions, depth, waiting: unexplored, .. } = self.progress;
+            findings.coverage =
+                Coverage { states, transitions, depth, unexplored, ..Coverage::default() };
+        }
         self.series.take().into_iter().for_each(|series| series.report(findings));
         self.error.take().map_or(Ok(()), Err)
     }

@@ -67,6 +67,11 @@ impl ResidualMonitor {
         self.automaton.form
     }
 
+    /// The [work](Automaton::work) in all runs so far.
+    pub(super) fn work(&self) -> u64 {
+        self.automaton.work()
+    }
+
     /// Whether a verdict has depended on which values occur.
     pub(super) fn is_sampled(&self) -> bool {
         !self.samples.is_empty()

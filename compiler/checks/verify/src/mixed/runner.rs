@@ -38,6 +38,16 @@ impl Alarm {
     }
 }
 
+/// The effect of a message on its receiver, from the weakest to the strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Reaction {
+    Nothing,
+    /// Only its state changes.
+    Change,
+    /// It sends something, or faults.
+    Answer,
+}
+
 /// The data that the schedulers keep for some pending work.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Tag {
@@ -194,13 +204,18 @@ impl<'a> Runner<'a> {
         Ok(())
     }
 
-    /// Whether a node would change, send something or fault if it handled a message now.
-    pub(super) fn reacts(&self, node: usize, msg: &Message) -> bool {
+    /// The reaction of a node if it handled a message now.
+    pub(super) fn reaction(&self, node: usize, msg: &Message) -> Reaction {
         let before = self.walk.process(node).expect("only processes get messages");
         let mut after = before.clone();
         let mut fx = Effects::new();
-        after.step(msg.clone(), &mut fx).is_err()
-            || fx.sends().iter().any(|send| !self.monitors.is_observation(&send.msg))
-            || after != *before
+        let faults = after.step(msg.clone(), &mut fx).is_err();
+        if faults || fx.sends().iter().any(|send| !self.monitors.is_observation(&send.msg)) {
+            Reaction::Answer
+        } else if after == *before {
+            Reaction::Nothing
+        } else {
+            Reaction::Change
+        }
     }
 }

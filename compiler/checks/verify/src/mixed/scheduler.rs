@@ -7,8 +7,9 @@ use evc_search::{Stops, Transition, Work};
 use foldhash::quality::FixedState;
 use indexmap::IndexMap;
 
-use super::policy::{Attributes, Headers, Policy, header};
-use super::runner::{Alarm, Job, Runner};
+use super::adversary::Adversary;
+use super::policy::{Attributes, Headers, Outage, Policy, header};
+use super::runner::{Alarm, Job, Reaction, Runner};
 
 /// The greatest slowness that makes a difference. The sum of all weights fits into 64 bits.
 const SLOWEST: u32 = 44;
@@ -27,8 +28,11 @@ const DEFERRAL_STEPS: u32 = 12;
 /// One in this many requests and lies arrives although it has no effect: claims may observe it.
 const NO_OP_GAP: u64 = 32;
 
-/// The number of lies that are tried at one step.
-const LIES_TRIED: usize = 8;
+/// The number of headers that liars try if nothing else can happen.
+const LAST_HEADERS_TRIED: usize = 12;
+
+/// The mean number of attempts to stop a node during a random phase.
+const STOPS_FOR_RUN: u64 = 2;
 
 /// The continuation of a run after its random phase.
 #[derive(Clone, Copy)]
@@ -48,12 +52,15 @@ pub(super) struct Scheduler<'a, 'r> {
     runner: &'a mut Runner<'r>,
     rng: &'a mut Rng,
     policy: &'a Policy,
+    adversary: Option<Adversary>,
     continuation: Continuation<'a>,
     /// The headers of the delivered messages, if the caller collects them.
     headers: Option<&'a mut Headers>,
     /// For each message of the run, by its hash, whether it has been delivered. The order of the
     /// entries numbers the messages, so the run does not depend on the values of hashes.
     messages: IndexMap<u64, bool, FixedState>,
+    /// The only node that does its jobs, if there is one.
+    solo: Option<usize>,
     /// The number of the current step.
     step: u32,
     /// The number of steps since a message was delivered for the first time.
@@ -70,9 +77,19 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         continuation: Continuation<'a>,
         headers: Option<&'a mut Headers>,
     ) -> Self {
-        let messages = IndexMap::default();
-        let sums = Vec::new();
-        Self { runner, rng, policy, continuation, headers, messages, step: 0, idle_steps: 0, sums }
+        Self {
+            adversary: Adversary::new(runner, policy, rng),
+            runner,
+            rng,
+            policy,
+            continuation,
+            headers,
+            messages: IndexMap::default(),
+            solo: None,
+            step: 0,
+            idle_steps: 0,
+            sums: Vec::new(),
+        }
     }
 
     /// The run so far.
@@ -83,12 +100,27 @@ impl<'a, 'r> Scheduler<'a, 'r> {
     /// Extends the run to at most `length` steps, and then adds its continuation. With
     /// [`Continuation::Nothing`], a further call can extend it again.
     pub(super) fn run(&mut self, length: u32) -> Result<(), Alarm> {
-        let is_limited = matches!(self.continuation, Continuation::Nothing);
-        if !self.policy.is_uniform && !is_limited {
+        if !self.policy.is_uniform && !matches!(self.continuation, Continuation::Nothing) {
             self.boot()?;
         }
+        self.extend(length)?;
+        match (self.continuation, self.policy.outage) {
+            (Continuation::Drain, _) => self.drain(),
+            (Continuation::Calm(_), Some(outage)) => self.end_with(outage),
+            (Continuation::Nothing | Continuation::Calm(_), _) => Ok(()),
+        }
+    }
+
+    /// Extends the run to at most `length` steps.
+    fn extend(&mut self, length: u32) -> Result<(), Alarm> {
+        let is_limited = matches!(self.continuation, Continuation::Nothing);
+        let has_stops =
+            matches!(self.continuation, Continuation::Calm(_)) && self.policy.outage.is_none();
         while self.step < length && self.idle_steps <= IDLE_STEPS_MAX {
-            self.stop(length);
+            if has_stops && self.rng.below(length.into()) < STOPS_FOR_RUN {
+                let victim = self.victim();
+                self.runner.stopped.extend(victim);
+            }
             let total = self.weigh()?;
             if is_limited && self.runner.choices.len() >= length as usize {
                 break;
@@ -105,10 +137,30 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             self.make(transition)?;
             self.step += 1;
         }
-        match self.continuation {
-            Continuation::Drain => self.drain(),
-            Continuation::Nothing | Continuation::Calm(_) => Ok(()),
+        Ok(())
+    }
+
+    /// Ends the random phase with an outage, as far as the bounds allow stops and losses.
+    fn end_with(&mut self, outage: Outage) -> Result<(), Alarm> {
+        if let Some(victim) = self.victim() {
+            self.solo = Some(victim);
+            self.idle_steps = 0;
+            self.extend(self.step + outage.solo_steps)?;
+            self.runner.stopped.push(victim);
         }
+        while let Some(victim) = self.victim().filter(|_| self.rng.below(2) == 0) {
+            self.runner.stopped.push(victim);
+        }
+        let is_lost = |runner: &Runner<'_>, index: usize| {
+            let job = &runner.walk.pending()[index];
+            job.is_between_nodes()
+                && outage.loses(header(job.msg()))
+                && runner.walk.allows(Transition::Lose(index))
+        };
+        while let Some(index) = (0..self.jobs().len()).rfind(|it| is_lost(self.runner, *it)) {
+            self.runner.make(Transition::Lose(index))?;
+        }
+        Ok(())
     }
 
     fn jobs(&self) -> &[Job] {
@@ -123,18 +175,17 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         Ok(())
     }
 
-    /// Stops a random node for good. That happens about twice in `length` steps, as far as the
-    /// bounds allow.
-    fn stop(&mut self, length: u32) {
-        let Continuation::Calm(stops) = self.continuation else { return };
-        if self.runner.stopped.len() >= stops.count as usize || self.rng.below(length.into()) >= 2 {
-            return;
+    /// A random node that may stop for good.
+    fn victim(&mut self) -> Option<usize> {
+        let Continuation::Calm(stops) = self.continuation else { return None };
+        if self.runner.stopped.len() >= stops.count as usize {
+            return None;
         }
         let Runner { stopped, .. } = &*self.runner;
         let may_stop =
             |node: &usize| stops.includes(self.runner.locs()[*node]) && !stopped.contains(node);
         let nodes: Vec<usize> = (0..self.runner.locs().len()).filter(may_stop).collect();
-        self.runner.stopped.extend(nodes.get(self.rng.below(nodes.len() as u64) as usize));
+        nodes.get(self.rng.below(nodes.len() as u64) as usize).copied()
     }
 
     /// Computes the weights of all jobs, and returns their sum. New messages may get lost here.
@@ -143,7 +194,9 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         let mut total = 0;
         while let Some(job) = self.jobs().get(self.sums.len()) {
             let index = self.sums.len();
-            let is_ready = self.runner.walk.is_ready(job) && !self.runner.stopped.contains(&job.to);
+            let is_ready = self.runner.walk.is_ready(job)
+                && !self.runner.stopped.contains(&job.to)
+                && self.solo.is_none_or(|node| node == job.to);
             if is_ready && job.tag.slowdown.until <= self.step && self.renew(index) {
                 self.discard(index)?;
                 if self.runner.walk.system().network().waits() {
@@ -249,22 +302,22 @@ impl<'a, 'r> Scheduler<'a, 'r> {
                 return Some(Transition::Crash(*node));
             }
         }
-        let lies = self.runner.walk.system().lies().all();
-        let is_certain = is_last && self.policy.lies_prolong;
-        if lies.is_empty() || !(is_certain || is_due(self.rng, self.policy.lie_gap)) {
+        let adversary = self.adversary.as_mut()?;
+        if let Some(lie) = adversary.go_on(self.runner, self.rng) {
+            return Some(lie);
+        }
+        let is_certain = is_last && adversary.tactic.prolongs;
+        if !(is_certain || is_due(self.rng, self.policy.lie_gap)) {
             return None;
         }
-        (0..LIES_TRIED).find_map(|_| {
-            let index = self.rng.below(lies.len() as u64) as usize;
-            let (lie, _) = &lies[index];
-            let node = self.runner.walk.node(lie.to).expect("lies go to nodes");
-            let is_told = self.runner.walk.allows(Transition::Lie(index))
-                && !self.runner.stopped.contains(&node)
-                && (is_last
-                    || self.rng.below(NO_OP_GAP) == 0
-                    || self.runner.reacts(node, &lie.msg));
-            is_told.then_some(Transition::Lie(index))
-        })
+        let least = match self.rng.below(NO_OP_GAP) {
+            0 => Reaction::Nothing,
+            _ if adversary.tactic.provokes && !is_last => Reaction::Answer,
+            _ => Reaction::Change,
+        };
+        let headers = std::iter::repeat_n(least, if is_last { LAST_HEADERS_TRIED } else { 1 });
+        let last_resort = (is_last && self.rng.below(4) > 0).then_some(Reaction::Nothing);
+        headers.chain(last_resort).find_map(|least| adversary.lie(self.runner, self.rng, least))
     }
 
     /// Lets the requests that were put off be chosen again. Returns whether there are any.
@@ -284,7 +337,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         let job = &self.runner.walk.pending()[index];
         if let Some(msg) = job.msg().filter(|_| job.from.is_none())
             && self.rng.below(NO_OP_GAP) > 0
-            && !self.runner.reacts(job.to, msg)
+            && self.runner.reaction(job.to, msg) == Reaction::Nothing
         {
             self.runner.walk.tag(index).deferred_until = self.step + DEFERRAL_STEPS;
             return None;

@@ -156,6 +156,9 @@ impl Series {
             self.sum.lemma_runs += block.lemma_runs;
             block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
             if let Some((origin, finding)) = block.finding {
+                if matches!(finding, Finding::Stall(_)) && !self.mixing.is_alone() {
+                    meter.stalls();
+                }
                 self.keep(origin, finding);
                 // The later blocks may have ended early.
                 self.ahead.clear();

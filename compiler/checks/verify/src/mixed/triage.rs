@@ -24,6 +24,13 @@ const SHOWN_STEPS: usize = 12;
 /// The number of calm steps of a stall that the definition judges.
 const JUDGED_STEPS: usize = 500;
 
+/// The number of calm steps in each of the many runs that shorten a stall.
+const BRIEF_CALM_STEPS: u32 = 1_500;
+
+/// The length up to which the definition shortens a run after the monitors. It rarely removes a
+/// step, and its time grows with the cube of the length.
+const SHORTENED_AGAIN_MAX: usize = 48;
+
 /// A run that ends a block: a confirmed alarm, or the refutation of a lemma.
 pub(super) enum Finding {
     Violation(Box<Found>),
@@ -35,11 +42,23 @@ impl Worker<'_> {
     /// The finding of a run with an alarm; `None` if the definition refutes it.
     pub(super) fn triage(&mut self, suspect: &Ended) -> Outcome<Option<Finding>> {
         // The monitors may accept a shorter run for which the definition has another verdict.
-        let shorter = self.shortened(suspect);
-        match shorter.map(|shorter| self.confirm(&shorter)).transpose()?.flatten() {
+        let shorter = self.shortened_stall(suspect).or_else(|| self.shortened(suspect));
+        match shorter.map(|run| self.confirm(&run, SHORTENED_AGAIN_MAX)).transpose()?.flatten() {
             Some(finding) => Ok(Some(finding)),
-            None => self.confirm(suspect),
+            None => self.confirm(suspect, usize::MAX),
         }
+    }
+
+    /// A stall that is shortened with brief calm phases, if it also stalls with a whole one.
+    fn shortened_stall(&mut self, suspect: &Ended) -> Option<Ended> {
+        let Some(Alarm::Stall { .. }) = suspect.alarm else { return None };
+        let whole = self.calm_steps;
+        self.calm_steps = whole.min(BRIEF_CALM_STEPS);
+        let shorter = self.shortened(suspect);
+        self.calm_steps = whole;
+        let Ended { seed, choices, calm_from, stopped, .. } = shorter?;
+        let run = self.rerun(seed, &choices[..calm_from?], &stopped, Some(Latency::Random));
+        run.alarm.is_some().then_some(run)
     }
 
     /// A run with an alarm of the same kind, without the choices and stops that it does not need.
@@ -62,10 +81,12 @@ impl Worker<'_> {
             let is_over = self.task.supervisor.is_over();
             (!is_over).then(|| self.rerun(suspect.seed, choices, stopped, calm)).filter(is_alike)
         };
-        // A run that ends needs no calm phase to end again.
-        let mut best = rerun(&first_phase(suspect), &suspect.stopped).or_else(|| {
-            matches!(alarm, Alarm::End(_)).then(|| rerun(&suspect.choices, &suspect.stopped))?
-        })?;
+        // The alarm may depend on the latencies of the first calm steps, so these may have to stay.
+        let first = first_phase(suspect).len();
+        let all = suspect.choices.len();
+        let longer = |length: &usize| (*length < all).then(|| all.min(2 * length + 1));
+        let mut lengths = std::iter::successors(Some(first), longer);
+        let mut best = lengths.find_map(|it| rerun(&suspect.choices[..it], &suspect.stopped))?;
         let Ok(_) = evc_search::shorten::<_, Infallible>(first_phase(&best), |choices| {
             let Some(run) = rerun(choices, &suspect.stopped) else { return Ok(None) };
             best = run;
@@ -78,7 +99,8 @@ impl Worker<'_> {
         Some(best)
     }
 
-    fn confirm(&self, run: &Ended) -> Outcome<Option<Finding>> {
+    /// Lets the definition judge a run, and shorten one with at most `length_max` choices.
+    fn confirm(&self, run: &Ended, length_max: usize) -> Outcome<Option<Finding>> {
         let task = self.task;
         let network = network(task);
         let alarm = run.alarm.expect("the run has an alarm");
@@ -95,7 +117,7 @@ impl Worker<'_> {
                 let choices = &replayed.choices;
                 let candidate =
                     Suspect { network, claim: alarm.claim(), end, choices, is_shortest: false };
-                if is_real { task.confirm(&candidate)?.ok() } else { None }
+                if is_real { task.confirm_within(&candidate, length_max)?.ok() } else { None }
             }
             Alarm::Cycle { claim, steps } => self.confirm_cycle(run, claim, steps)?,
             Alarm::Stall { claim, since } => {

@@ -65,7 +65,7 @@ pub(super) struct Worker<'a> {
     /// Whether half of the runs are made for a calm phase.
     has_calm_runs: bool,
     /// The number of steps of a calm phase; 0 if these runs end before it.
-    calm_steps: u32,
+    pub(super) calm_steps: u32,
 }
 
 impl<'a> Worker<'a> {
@@ -146,7 +146,12 @@ impl<'a> Worker<'a> {
             Some(depth) => (Continuation::Nothing, depth),
             None if !is_calm => (Continuation::Drain, policy.length),
             None if prefix.is_some() => (Continuation::Calm(&bounds.stops), policy.length),
-            None => (Continuation::Calm(&bounds.stops), any(&LENGTHS_BEFORE_CALM, rng)),
+            None => {
+                let most = any(&LENGTHS_BEFORE_CALM, rng);
+                // An outage can come at any step, also before a short protocol has ended.
+                let length = policy.outage.map_or(most, |_| rng.within(1, most.into()) as u32);
+                (Continuation::Calm(&bounds.stops), length)
+            }
         };
         let branches = self.branches.clone();
         let first_phase = |runner: &mut Runner<'_>| {

@@ -12,8 +12,10 @@ use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::Observable;
 
-/// The maximum number of local transitions in a trial.
+/// The maximum number of local transitions in a trial, and their memory in bytes. A process that
+/// grows with each message would otherwise take quadratic time.
 const STEPS_OF_TRIAL: u64 = 4_000;
+const BYTES_OF_TRIAL: u64 = 4 << 20;
 
 /// The factor by which the limit of local transitions grows with each attempt.
 const STEPS_GROWTH: u64 = 5;
@@ -27,6 +29,8 @@ pub(super) struct Attempt {
     /// The limit of local transitions of this attempt, and of the last one.
     steps: u64,
     steps_max: u64,
+    /// The limit of memory.
+    bytes: u64,
     /// The exploration that is tried first.
     precision: Precision,
 }
@@ -37,7 +41,9 @@ impl Attempt {
         let steps_max = bounds.local_max.unwrap_or(bounds.thresholds.refinement_steps);
         let steps_max = round.trial.map_or(steps_max, |_| steps_max.min(STEPS_OF_TRIAL));
         let steps = bounds.local_max.unwrap_or(bounds.thresholds.local_steps).min(steps_max);
-        Self { steps, steps_max, precision: Precision::AnyNetwork }
+        let bytes = round.trial.map_or(BYTES_MAX, |_| BYTES_OF_TRIAL);
+        let bytes = bounds.local_max.map_or(bytes, |_| u64::MAX);
+        Self { steps, steps_max, bytes, precision: Precision::AnyNetwork }
     }
 
     /// The attempt after this one has failed, if there is one.
@@ -64,7 +70,7 @@ impl Attempt {
         observer: &mut dyn Observer<DifferentialProcess>,
         meter: &mut dyn Meter,
     ) -> Option<LocalReachability<DifferentialProcess>> {
-        let effort = Effort::new(self.steps, bounds.local_max.map_or(BYTES_MAX, |_| u64::MAX));
+        let effort = Effort::new(self.steps, self.bytes);
         let mut exploration = Exploration::new(bounds, observable, effort, meter);
         let other = match self.precision {
             Precision::AnyNetwork => Precision::Exact,

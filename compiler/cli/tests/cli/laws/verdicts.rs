@@ -396,6 +396,7 @@ fn no_run_violates_a_proved_lemma() {
     let tally = compare(0..24, "lemmas", LEMMAS);
     assert_eq!(tally.differences, 0, "see above");
     assert!(tally.verdicts.contains_key(lemmas::REFUTED), "{tally:#?}");
+    assert!(tally.verdicts.contains_key(lemmas::REFUTED_BY_MIXED), "{tally:#?}");
     for word in lemmas::WORDS {
         for result in ["proved", "violated"] {
             assert!(tally.verdicts.contains_key(&format!("{word}: {result}")), "{tally:#?}");

@@ -107,6 +107,22 @@ fn liars_with_too_many_lies_sign_the_messages_of_others() {
 
 #[test]
 #[ignore = "slow"]
+fn a_liar_splits_eight_nodes_within_few_runs() {
+    let found = run("verify echoes.evml -c echoes.toml --search mixed --runs 200", &[]);
+    assert!(found.out.contains("same_bit: violated\n"), "{}{}", found.out, found.err);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_search_notes_a_stall_and_goes_on() {
+    let ended =
+        run("verify relay.evml -c numbered.toml --drop 1 --calm 200 --max-states 250000", &[]);
+    assert!(ended.err.contains("note: a mixed run seems to stall"), "{}", ended.err);
+    assert!(ended.out.contains("Covered 250000 states"), "{}", ended.out);
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_simulator_replays_counterexamples_and_stalls() {
     let trace = folder("mixed traces").join("run.jsonl").display().to_string();
     for (system, options, status, verdict) in [

@@ -166,7 +166,7 @@ impl Automorphism {
         let mut both = offers.actions.iter().zip(&other.actions);
         offers.fault.is_some() == other.fault.is_some()
             && offers.actions.len() == other.actions.len()
-            && offers.urgencies == other.urgencies
+            && offers.urgencies.iter().eq(&other.urgencies)
             && both.all(|(action, other)| self.messages.join(*action, *other))
     }
 
@@ -202,12 +202,15 @@ impl Automorphism {
         let listens = |outcome: &Outcome| cache.listens(outcome.process);
         if one.effect.fault.is_some() != other.effect.fault.is_some()
             || listens(one) != listens(other)
-            || self.facts(&one.effect.facts).is_none_or(|facts| facts != other.effect.facts)
+            || self.facts(&one.effect.facts).is_none_or(|it| it.iter().ne(&other.effect.facts))
         {
             return false;
         }
         if !(one.effect.labels.is_empty() && other.effect.labels.is_empty()) {
             self.label_images.insert((one.effect.labels.clone(), other.effect.labels.clone()));
+        }
+        if one.effect.flights.is_empty() && other.effect.flights.is_empty() {
+            return self.processes[node].join(one.process, other.process);
         }
         let sent = |outcome: &Outcome, to: NodeId| -> Vec<MessageId> {
             let sent = outcome.effect.flights.iter().copied();

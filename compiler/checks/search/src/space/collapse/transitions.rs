@@ -23,7 +23,15 @@ use crate::space::steps::ahead::Job;
 use crate::space::steps::ticks::Ticked;
 use crate::space::steps::{Effect, Outcome, TransitionCache};
 
+/// The number of messages in a new component that take as long as a state.
+const MESSAGES_FOR_STATE: usize = 64;
+
 impl CollapsedStates {
+    /// The work for long components, as a number of states.
+    pub(crate) fn work(&self) -> u64 {
+        self.work
+    }
+
     /// Computes a missing cache entry.
     pub(crate) fn compute<P: Process>(
         &mut self,
@@ -121,6 +129,7 @@ impl CollapsedStates {
     ) {
         let row = self.component(node, component).to_vec();
         let local_transitions = self.local_transitions(node, &row, steps, cache, observer);
+        self.work += (row.len() / MESSAGES_FOR_STATE * local_transitions.len()) as u64;
         self.columns[node.column()].know(component, &local_transitions);
     }
 

@@ -15,6 +15,7 @@ use evc_verify::Scope;
 use super::case::{Case, Compared};
 use super::oracle::Runs;
 use super::verification::{Verification, told};
+use crate::command::{end_of, evc};
 
 /// The intrinsics of proofs. A result is counted for each one in its lemma.
 pub const WORDS: [&str; 8] = [
@@ -33,6 +34,12 @@ pub const REFUTED: &str = "false on a run";
 
 /// The number of the runs on which it tries that.
 const REFUTED_RUNS: usize = 4;
+
+/// The result for a lemma that `evc verify --search mixed` finds to be false.
+pub const REFUTED_BY_MIXED: &str = "false on a mixed run";
+
+/// One in this many protocols gets such runs.
+const MIXED_GAP: u64 = 8;
 
 /// Checks that no run violates the twin of a proved lemma, nor a proved refinement, and that one
 /// violates the twin of a lemma that is called false. Returns the results.
@@ -71,6 +78,7 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let (_, lemmas) = case.input.protocol.proofs.last().expect("there is a proof");
     let nodes: &Vec<Loc> = &deployment.config.internal().collect();
     let clients: &Vec<Loc> = &deployment.config.external().collect();
+    let mixed = case.seed.is_multiple_of(MIXED_GAP).then(|| mixed_report(case));
     let mut results = Vec::new();
     for (name, violation) in selected.iter().zip(violations) {
         let judgement = findings.judgements.iter().find(|own| own.name == *name);
@@ -84,6 +92,19 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
                 return Err(format!("no run violates the twin of {refutation:?}"));
             }
             results.push(REFUTED.to_owned());
+        }
+        if mixed.as_ref().is_some_and(|out| out.contains(&format!("lemma {name}: violated"))) {
+            let twin = name.replace("lemma", "twin");
+            let is_proved = judgement.is_some_and(|it| matches!(it.verdict, Verdict::Proved));
+            let verdicts = replay(case);
+            // A twin about the end of a run has no verdict on a cut one.
+            let fits = |verdict| verdicts.contains(&format!("{twin}: {verdict}"));
+            if is_proved || !["violated", "not evaluated"].into_iter().any(fits) {
+                return Err(format!(
+                    "a mixed run refutes {name}, but it is proved or its twin holds"
+                ));
+            }
+            results.push(REFUTED_BY_MIXED.to_owned());
         }
         let result = match (&judgement.expect("it was selected").verdict, violation) {
             (Verdict::Proved | Verdict::Vacuous | Verdict::NoStep, Some(run)) => {
@@ -100,4 +121,21 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
         results.extend(words.map(|word| format!("{word}: {result}")));
     }
     Ok(results)
+}
+
+/// The report of mixed runs on the lemmas alone. A violated twin would end them earlier.
+fn mixed_report(case: &Case) -> String {
+    let mut input = case.input.clone();
+    for text in input.protocol.refined.iter_mut().chain([&mut input.protocol.specification]) {
+        let lines = text.lines().filter(|line| !line.starts_with("guarantee twin"));
+        *text = lines.map(|line| format!("{line}\n")).collect();
+    }
+    let options = ["--search", "mixed", "--runs", "520", "--trace", &case.path("mixed.jsonl")];
+    end_of(evc(&["verify"]).args(case.variant(input, "alone").words(&options)), b"").out
+}
+
+/// The verdicts on the twins for the counterexample of these runs.
+fn replay(case: &Case) -> String {
+    let trace = format!("--replay={}", case.path("mixed.jsonl"));
+    end_of(&mut evc(&["sim", &case.path("f.evml"), "-c", &case.path("f.toml"), &trace]), b"").out
 }
