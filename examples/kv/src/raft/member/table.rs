@@ -8,6 +8,7 @@
 
 use std::io::{self, Read, Write};
 use std::num::NonZero;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use evc_log::WriteTo;
@@ -23,6 +24,9 @@ const CLASSES: usize = 4096;
 
 /// The memory of an entry besides its key and its value, roughly.
 const ENTRY_BYTES: u64 = 108;
+
+/// The length from which a value is large.
+const LARGE_BYTES: usize = 1 << 10;
 
 /// The data of a member.
 #[derive(Clone)]
@@ -41,10 +45,38 @@ pub struct Table {
 
 #[derive(Clone)]
 struct Entry {
-    value: Arc<[u8]>,
+    value: Value,
     /// The index of the script that has changed it last.
     version: u64,
     expiry: Option<NonZero<u64>>,
+}
+
+/// A value that clones of the table share. The length of a large one is often a power of two. With
+/// the counts of an `Arc` in front, the allocator would round it up by a quarter.
+#[derive(Clone)]
+enum Value {
+    Small(Arc<[u8]>),
+    Large(Arc<Vec<u8>>),
+}
+
+impl From<&[u8]> for Value {
+    fn from(bytes: &[u8]) -> Self {
+        match bytes.len() {
+            ..LARGE_BYTES => Self::Small(bytes.into()),
+            _ => Self::Large(bytes.to_vec().into()),
+        }
+    }
+}
+
+impl Deref for Value {
+    type Target = [u8];
+
+    fn deref(&self) -> &[u8] {
+        match self {
+            Self::Small(bytes) => bytes,
+            Self::Large(bytes) => bytes,
+        }
+    }
 }
 
 /// A key as it is stored. Nearly all comparisons end at the hashes, without following a pointer.
@@ -139,7 +171,7 @@ impl Table {
 
     /// Changes the expiry of a key; `false` if there is no such key.
     pub fn expire(&mut self, key: &[u8], expiry: Option<u64>) -> bool {
-        let Some(value) = self.live(key).map(|entry| Arc::clone(&entry.value)) else {
+        let Some(value) = self.live(key).map(|entry| entry.value.clone()) else {
             return false;
         };
         let expiry = expiry.and_then(NonZero::new);
