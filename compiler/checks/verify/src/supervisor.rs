@@ -49,7 +49,7 @@ pub trait Meter {
     /// Receives the progress of mixed runs.
     fn runs(&mut self, _counts: &RunCounts) {}
 
-    /// Receives the news that a mixed run seems to stall. That is no verdict, so the search goes on.
+    /// Receives the news that a mixed run seems to stall. The search goes on.
     fn stalls(&mut self) {}
 
     /// Whether analyses that only shorten the search may continue.

@@ -2,7 +2,7 @@
 //!
 //! A monitor only raises alarms, which the definition of the language confirms or refutes. A
 //! monitor that fails is disabled for the rest of the run, and one with a false alarm for all
-//! further runs. A costly one pauses. The definition then judges its claim, on a sample of the runs.
+//! further runs. A costly one pauses. The definition then judges its claim on a sample of the runs.
 
 use std::collections::BTreeSet;
 
@@ -219,7 +219,7 @@ impl Monitors {
         self.all.iter_mut().for_each(|monitor| monitor.is_given_up |= monitor.claim == claim);
     }
 
-    /// Lets the monitors pause that have cost more than the budget for some steps, so that one claim
+    /// Lets the monitors pause that have exceeded the budget for some steps, so that one claim
     /// does not slow down the search for all others. A calm phase needs those of its obligations.
     pub(super) fn ration(&mut self, steps: u64) {
         if self.all.len() == 1 {
