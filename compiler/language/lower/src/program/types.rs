@@ -23,6 +23,11 @@ pub(crate) struct Types {
     pub records: BTreeMap<Ty, SmolStr>,
     /// For each type parameter, the parameter that decides its equality.
     pub deciders: BTreeMap<SmolStr, hir::ParamId>,
+    /// The closed types of the records without generic types. The type of a large state occurs in
+    /// most expressions.
+    ground_records: BTreeMap<TyId, Ty>,
+    /// The number of times that a conversion has met a generic type.
+    generics_met: u64,
 }
 
 impl Types {
@@ -77,12 +82,22 @@ impl<'a> Lowering<'a> {
     pub(crate) fn ty(&mut self, ty: TyId, env: &Env<'a>) -> Ty {
         let hir = self.hir;
         match hir.types.view(ty) {
-            View::Generic(generic) => env.generic(generic).unwrap_or(Ty::Unit),
+            View::Generic(generic) => {
+                self.types.generics_met += 1;
+                env.generic(generic).unwrap_or(Ty::Unit)
+            }
             View::Var => Ty::Unit,
             View::Con(Con::Record(fields), args) => {
+                if let Some(known) = self.types.ground_records.get(&ty) {
+                    return known.clone();
+                }
+                let generics_met = self.types.generics_met;
                 let types = args.iter().map(|arg| self.ty(*arg, env)).collect();
                 let record = Ty::Record(fields.clone(), types);
                 self.name_record(&record, ty);
+                if self.types.generics_met == generics_met {
+                    self.types.ground_records.insert(ty, record.clone());
+                }
                 record
             }
             View::Con(con, args) => self.constructor(con, args, env),
