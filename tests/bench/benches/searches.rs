@@ -1,7 +1,7 @@
 //! Searches that users really make: `evc verify` without options that help it.
 //!
 //! Each must be verified within a number of states, which does not depend on the machine, and must
-//! visit the same states with any number of threads. The serial share follows from Amdahl's law:
+//! give the same report with any number of threads. The serial share follows from Amdahl's law:
 //! two threads take the serial time plus half of the other. So it needs two idle cores.
 
 use std::path::Path;
@@ -9,12 +9,11 @@ use std::process::Command;
 use std::time::Duration;
 
 use evc_bench::{children_time, program, time};
+use serde_json::Value as Json;
 
-/// How often a short search is made. The least time counts.
-const ROUNDS: usize = 3;
-
-/// The time beyond which a search is made once.
-const LONG: Duration = Duration::from_secs(6);
+/// How often the measurements of a search are repeated. The speed of a shared machine drifts, so
+/// each ratio is taken within a round, and the median counts.
+const ROUNDS: usize = 5;
 
 /// The seconds after which a search gives up.
 const SECONDS_MAX: &str = "600";
@@ -60,52 +59,62 @@ const SEARCHES: [Search; 5] = [
 ];
 
 /// The measurements of a search.
-#[derive(Clone, Copy)]
 struct Measured {
-    states: u64,
+    report: Json,
     processor_time: Duration,
     elapsed: Duration,
 }
 
+/// The measurements of a search with one, two and many threads, and beside another search.
+struct Round {
+    one: Measured,
+    two: Measured,
+    pair: Measured,
+    many: Measured,
+}
+
 fn main() {
     println!(
-        "| `evc verify` | states | processor time | serial | speed-up: two threads | two searches \
-         | processor time: 32 threads |\n|---|---:|---:|---:|---:|---:|---:|"
+        "| `evc verify` | states | processor time | serial | speed-up: two threads \
+         | of that of two searches | processor time: 32 threads |\n\
+         |---|---:|---:|---:|---:|---:|---:|"
     );
     let mut too_large: Vec<&str> = Vec::new();
     for search in &SEARCHES {
         let Search { name, states_max, .. } = search;
-        let [one, two, many] = ["1", "2", "32"].map(|it| fastest(|| search.measure(it, &[])));
-        let pair = fastest(|| search.twice_at_once());
-        assert_eq!([two.states, many.states], [one.states; 2], "{name}: threads change the states");
-        let serial = (2 * two.elapsed).saturating_sub(two.processor_time);
+        let rounds = [(); ROUNDS].map(|()| search.round());
+        let of = |figure: fn(&Round) -> f64| median(rounds.each_ref().map(figure));
+        let [first, ..] = &rounds;
+        let states = first.one.report.pointer("/searches/0/states").and_then(Json::as_u64);
+        let states = states.expect("the report counts them");
         println!(
-            "| {name} | {} | {:.1} s | {:.0} % | {:.2} | {:.2} | {:.2} |",
-            one.states,
-            one.processor_time.as_secs_f64(),
-            100.0 * serial.div_duration_f64(two.processor_time),
-            one.elapsed.div_duration_f64(two.elapsed),
-            2.0 * one.elapsed.div_duration_f64(pair.elapsed),
-            many.processor_time.div_duration_f64(one.processor_time),
+            "| {name} | {states} | {:.1} s | {:.0} % | {:.2} | {:.2} | {:.2} |",
+            of(|it| it.one.processor_time.as_secs_f64()),
+            of(|it| 200.0 * it.two.elapsed.div_duration_f64(it.two.processor_time) - 100.0),
+            of(|it| it.one.elapsed.div_duration_f64(it.two.elapsed)),
+            of(|it| it.pair.elapsed.div_duration_f64(2 * it.two.elapsed)),
+            of(|it| it.many.processor_time.div_duration_f64(it.one.processor_time)),
         );
-        too_large.extend((one.states > *states_max).then_some(*name));
+        too_large.extend((states > *states_max).then_some(*name));
     }
     let [.., raft] = &SEARCHES;
-    let [usual, least] = [&[][..], &["--local", "1"]].map(|it| fastest(|| raft.measure("1", it)));
-    let ratio = usual.processor_time.div_duration_f64(least.processor_time);
+    let time = |more: &[&str]| raft.measure("1", more).processor_time;
+    let ratio = median([(); 3].map(|()| time(&[]).div_duration_f64(time(&["--local", "1"]))));
     println!("\nRaft takes {ratio:.2} times as long as with `--local 1`.");
     assert!(too_large.is_empty(), "these searches need too many states: {too_large:?}");
 }
 
-/// The fastest of some measurements.
-fn fastest(measure: impl Fn() -> Measured) -> Measured {
-    let first = measure();
-    let rounds = if first.elapsed > LONG { 1 } else { ROUNDS };
-    let all = std::iter::once(first).chain((1..rounds).map(|_| measure()));
-    all.min_by_key(|measured| measured.elapsed).expect("there is a first round")
+fn median<const N: usize>(mut figures: [f64; N]) -> f64 {
+    *figures.select_nth_unstable_by(N / 2, f64::total_cmp).1
 }
 
 impl Search {
+    fn round(&self) -> Round {
+        let [many, one, two] = ["32", "1", "2"].map(|threads| self.measure(threads, &[]));
+        assert_eq!([&two.report, &many.report], [&one.report; 2], "threads change the report");
+        Round { one, two, pair: self.twice_at_once(), many }
+    }
+
     /// The slower of two searches at once. They share nothing, so they show what a second core
     /// gives on this machine.
     fn twice_at_once(&self) -> Measured {
@@ -127,9 +136,7 @@ impl Search {
         let processor_time = children_time() - before;
         let output = output.expect("evc starts");
         assert!(output.status.success(), "{} is not verified: {output:?}", self.name);
-        let report: serde_json::Value =
-            serde_json::from_slice(&output.stdout).expect("evc prints one report");
-        let states = report.pointer("/searches/0/states").and_then(serde_json::Value::as_u64);
-        Measured { states: states.expect("the report counts them"), processor_time, elapsed }
+        let report = serde_json::from_slice(&output.stdout).expect("evc prints one report");
+        Measured { report, processor_time, elapsed }
     }
 }
