@@ -86,6 +86,11 @@ impl<'a> Liars<'a> {
         self.universe.is_sampled
     }
 
+    /// Whether a place of a lie also has the values that occur only elsewhere.
+    pub fn have_other_places(&self) -> bool {
+        self.uses_other_places
+    }
+
     /// The lies for a search.
     pub fn lies(&self) -> Arc<Lies<Message>> {
         let Universe { deployment, given, listeners, .. } = &self.universe;

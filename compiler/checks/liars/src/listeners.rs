@@ -10,6 +10,8 @@ use evc_deployment::{Deployment, DeploymentError, machines};
 use evc_interp::{Memoized, Message, Reaction, Response, Responses};
 use evc_ir::{MessageId, System};
 use evc_runtime::{Loc, Value};
+use foldhash::fast::FixedState;
+use indexmap::IndexMap;
 
 use super::observations;
 
@@ -28,7 +30,8 @@ pub(super) struct Listeners<'a> {
 }
 
 /// For each message to a node, the number of its response; `None` if it is not known.
-type Answers = BTreeMap<(Loc, Message), Option<usize>>;
+/// Certificates differ only deep inside, so one hash is faster than many comparisons.
+type Answers = IndexMap<(Loc, Message), Option<usize>, FixedState>;
 
 impl<'a> Listeners<'a> {
     /// The processes of a specification that was lowered with the observations of claims; `None` if

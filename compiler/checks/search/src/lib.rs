@@ -62,8 +62,9 @@
 //!   compression, as in SPIN).
 //! - `space/steps`: each local transition is computed once. `space/actions` computes the actions of
 //!   a process without messages on all threads instead, since these rarely recur.
-//! - `search/visited`, `search/shard`, `search/workers`: the visited set, in parts that threads
-//!   fill without locks. `search/partition` groups successors by these parts.
+//! - `search/visited`, `search/shard`, `search/batches`: the visited set, in parts that threads
+//!   fill without locks. `search/workers` finds successors, and `search/partition` groups them by
+//!   these parts.
 //! - `search/spill`: visited states on disk, with their index in memory.
 //! - `walk`: single runs that store no states, for a scheduler.
 //! - `observer`: observer automata.

@@ -1,5 +1,6 @@
 //! Searches for violations.
 
+mod batches;
 pub(crate) mod breadth_first;
 pub(crate) mod minimize;
 pub(crate) mod options;

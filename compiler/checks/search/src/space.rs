@@ -19,4 +19,5 @@ pub(crate) mod kind;
 pub(crate) mod lies;
 pub(crate) mod packed;
 pub(crate) mod state_table;
+mod step_table;
 pub(crate) mod steps;

@@ -5,7 +5,8 @@
 //! as the budget lasts, a history that ends in a known state is therefore continued by the steps of
 //! that state (a transition cover with a second step, as in T. Chow's W-method, 1978).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt::{self, Display, Formatter};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,6 +24,7 @@ use crate::error::Outcome;
 use crate::history::History;
 use crate::interpreted::Interpreted;
 use crate::lockstep::{Definition, Difference, Lockstep, Miscompilation};
+use crate::parallel;
 use crate::sent::content;
 use crate::step_log::StepLog;
 use crate::upgrade::Numbering;
@@ -42,6 +44,9 @@ const STEP_WORK: u64 = 100;
 
 /// The minimum budget for second steps, if the budget has that much left.
 const SECOND_STEPS_WORK: u64 = 100_000;
+
+/// The number of histories for which another copy of the definition pays off.
+const HISTORIES_FOR_PART: usize = 1_000;
 
 /// The length up to which the processes after each prefix of a history are stored. A copy of the
 /// definition takes memory in proportion to its history.
@@ -145,38 +150,104 @@ pub(crate) fn affordable_work(transitions: u64) -> u64 {
 
 /// Compares the recorded steps as long as the budget lasts, and the steps for branch coverage in
 /// any case.
-pub(crate) fn confirm(recordings: &[Recording], budget: u64) -> Result<Confirmed, Miscompilation> {
-    let mut replays = Vec::new();
-    for Recording { step_log, programs } in recordings {
-        for under_test in programs {
-            replays.push((Replay::new(under_test)?, step_log));
-        }
+pub(crate) fn confirm(
+    recordings: &[Recording],
+    budget: u64,
+    threads: usize,
+) -> Result<Confirmed, Miscompilation> {
+    let mut programs = Vec::new();
+    for Recording { step_log, programs: recorded } in recordings {
+        programs.extend(recorded.iter().map(|under_test| (under_test, step_log)));
     }
     let mut left = budget;
     let mut confirmed = Confirmed { transitions: 0, is_whole: true };
-    let shares = (1..=replays.len() as u64).rev();
-    for ((replay, step_log), shares) in replays.iter_mut().zip(shares) {
+    let mut all = Vec::new();
+    for (shares, (under_test, step_log)) in (1..=programs.len() as u64).rev().zip(programs) {
         let share = left / shares;
-        let mut sample = step_log.sample().into_iter().peekable();
-        while let Some(history) = sample.next_if(|_| replay.work < share) {
-            replay.take_if_new(&history)?;
-        }
-        confirmed.transitions += replay.transitions();
-        confirmed.is_whole &= step_log.is_whole() && sample.peek().is_none();
-        replay.take_second_steps(share.min(replay.work.saturating_mul(2) + SECOND_STEPS_WORK))?;
-        left = left.saturating_sub(replay.work);
+        let mut replays = Replays::new(under_test, step_log, threads)?;
+        replays.spend(share, |replay| replay.sample.len(), Replay::take_sample)?;
+        confirmed.transitions += replays.parts.iter().map(Replay::transitions).sum::<u64>();
+        confirmed.is_whole &=
+            step_log.is_whole() && replays.parts.iter().all(|replay| replay.sample.is_empty());
+        let share = share.min(replays.work().saturating_mul(2) + SECOND_STEPS_WORK);
+        replays.spend(share, |replay| replay.merging.len(), Replay::take_second_steps)?;
+        left = left.saturating_sub(replays.work());
+        all.push((replays, step_log));
     }
     // The steps for branch coverage depend on the order of threads, so they come last and are not
     // counted.
-    for (replay, step_log) in &mut replays {
-        step_log.branch_coverage().iter().try_for_each(|history| replay.take(history))?;
+    for (replays, step_log) in all {
+        replays.finish(&step_log.branch_coverage())?;
     }
     Ok(confirmed)
 }
 
-/// The steps of a program that the definition has taken so far.
+/// The replays of one program, each for a part of its locations.
+struct Replays<'s> {
+    parts: Vec<Replay<'s>>,
+    threads: usize,
+}
+
+impl<'s> Replays<'s> {
+    fn new(
+        under_test: &'s ProgramUnderTest,
+        step_log: &StepLog,
+        threads: usize,
+    ) -> Result<Self, Miscompilation> {
+        let sample = step_log.sample();
+        let count = (sample.len() / HISTORIES_FOR_PART).min(under_test.installed.len()).max(1);
+        let part = |part| {
+            let Definition { reference, observed } = under_test.definition.clone();
+            let reference = if count > 1 { reference.unshared() } else { reference };
+            let locs = under_test.installed.keys().copied().skip(part).step_by(count).collect();
+            Replay::new(under_test, &Definition { reference, observed }, locs, &sample)
+        };
+        let parts = parallel::map(threads, 0..count, part).into_iter().collect::<Result<_, _>>()?;
+        Ok(Self { parts, threads })
+    }
+
+    fn work(&self) -> u64 {
+        self.parts.iter().map(|replay| replay.work).sum()
+    }
+
+    /// Lets the parts take histories until none is `waiting`, or their work has reached `work_max`.
+    /// Each gets its limit beforehand, in proportion to its histories, so threads change nothing.
+    fn spend(
+        &mut self,
+        work_max: u64,
+        waiting: fn(&Replay<'s>) -> usize,
+        take: fn(&mut Replay<'s>, u64) -> Result<(), Miscompilation>,
+    ) -> Result<(), Miscompilation> {
+        while let histories @ 1.. = self.parts.iter().map(waiting).sum::<usize>()
+            && let left @ 1.. = work_max.saturating_sub(self.work())
+        {
+            let for_history = (left / histories as u64).max(1);
+            let take = |replay: &mut Replay<'s>| {
+                take(replay, replay.work + for_history * waiting(replay) as u64)
+            };
+            // The longest part begins first, so that the threads end at about the same time.
+            self.parts.sort_by_key(|replay| Reverse(waiting(replay)));
+            let taken = parallel::map(self.threads, self.parts.iter_mut(), take);
+            taken.into_iter().collect::<Result<(), _>>()?;
+        }
+        Ok(())
+    }
+
+    /// Compares the steps of some last histories.
+    fn finish(self, histories: &[History]) -> Result<(), Miscompilation> {
+        let take = |mut replay: Replay<'_>| {
+            replay.own(histories).iter().try_for_each(|history| replay.take(history))
+        };
+        parallel::map(self.threads, self.parts.into_iter(), take).into_iter().collect()
+    }
+}
+
+/// The steps of a program that the definition has taken so far, at some locations.
 struct Replay<'s> {
     under_test: &'s ProgramUnderTest,
+    locs: BTreeSet<Loc>,
+    /// The histories of the sample that it has still to take.
+    sample: VecDeque<History>,
     /// The states of the compiled processes, each with the messages that it has handled.
     states: IndexMap<(Loc, Option<Interpreted>), IndexSet<Message, FixedState>, FixedState>,
     /// The processes after histories, by the digests of these.
@@ -200,18 +271,26 @@ struct Reached {
 
 impl<'s> Replay<'s> {
     /// Compares the initial processes.
-    fn new(under_test: &'s ProgramUnderTest) -> Result<Self, Miscompilation> {
+    fn new(
+        under_test: &'s ProgramUnderTest,
+        definition: &Definition,
+        locs: BTreeSet<Loc>,
+        sample: &[History],
+    ) -> Result<Self, Miscompilation> {
         let mut replay = Self {
             under_test,
+            locs,
+            sample: VecDeque::new(),
             states: IndexMap::default(),
             stored: BTreeMap::new(),
             compared: BTreeSet::new(),
             merging: Vec::new(),
             work: 0,
         };
-        for (loc, process) in &under_test.installed {
-            let history = History::empty(*loc);
-            let both = Lockstep::new(*loc, process.clone(), &under_test.definition);
+        replay.sample = replay.own(sample);
+        for loc in replay.locs.clone() {
+            let history = History::empty(loc);
+            let both = Lockstep::new(loc, under_test.installed[&loc].clone(), definition);
             let reached = both.and_then(|both| replay.arrive(&history, both, 0));
             reached.map_err(|difference| under_test.miscompilation(&history, difference))?;
         }
@@ -221,6 +300,25 @@ impl<'s> Replay<'s> {
     /// The number of distinct pairs of a state and a message that were compared.
     fn transitions(&self) -> u64 {
         self.states.values().map(|handled| handled.len() as u64).sum()
+    }
+
+    /// The histories at its locations.
+    fn own(&self, histories: &[History]) -> VecDeque<History> {
+        let is_own = |history: &&History| {
+            assert!(self.under_test.installed.contains_key(&history.loc), "some part takes it");
+            self.locs.contains(&history.loc)
+        };
+        histories.iter().filter(is_own).cloned().collect()
+    }
+
+    /// Compares the steps of the sample until the work has reached `work_max`.
+    fn take_sample(&mut self, work_max: u64) -> Result<(), Miscompilation> {
+        while self.work < work_max
+            && let Some(history) = self.sample.pop_front()
+        {
+            self.take_if_new(&history)?;
+        }
+        Ok(())
     }
 
     /// Compares the steps of a history, unless they are known as steps of other histories.
@@ -298,10 +396,10 @@ impl<'s> Replay<'s> {
     fn take_second_steps(&mut self, work_max: u64) -> Result<(), Miscompilation> {
         let mut merging = std::mem::take(&mut self.merging);
         let mut turn = 0;
-        while !merging.is_empty() {
+        'turns: while !merging.is_empty() {
             for history in std::mem::take(&mut merging) {
                 if self.work >= work_max {
-                    return Ok(());
+                    break 'turns;
                 }
                 if turn == 0 {
                     let compared = self.compare_offers(&self.stored[&history.digest()].clone());
@@ -317,6 +415,8 @@ impl<'s> Replay<'s> {
             }
             turn += 1;
         }
+        // The second steps get no third ones.
+        self.merging.clear();
         Ok(())
     }
 

@@ -18,6 +18,10 @@ use crate::task::Observable;
 /// The minimum budget of an analysis, in steps between residuals.
 const WORK_MIN: u64 = 200_000;
 
+/// The number of steps between two checks of the limits in a long exploration. Reading the clock
+/// takes a large part of a cheap step.
+const POLL_STEPS: u64 = 16;
+
 /// The number of branches of a program whose step takes about as long as a state of a search.
 const BRANCHES_FOR_STATE: u64 = 200;
 
@@ -112,9 +116,12 @@ impl<'a> Exploration<'a> {
         let mut blind = Blind { observations, rules: Monitor::default() };
         let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
         let threads = self.bounds.threads;
-        let mut steps = 0;
+        let mut steps: u64 = 0;
         let mut goes_on = |bytes| {
             steps += 1;
+            if steps > POLL_STEPS * POLL_STEPS && !steps.is_multiple_of(POLL_STEPS) {
+                return ControlFlow::Continue(());
+            }
             self.meter.analysis(steps);
             within(self.bounds, bytes_max, self.meter)(bytes)
         };

@@ -120,6 +120,7 @@ mod monitor;
 mod observations;
 mod observed_fault;
 mod occurring;
+mod parallel;
 mod plan;
 mod process;
 mod program_cache;

@@ -516,10 +516,11 @@ impl<'a> Plan<'a> {
         let found = findings.found.as_ref();
         let run =
             found.map(|found| self.whole.record(found.network, &found.choices)).transpose()?;
-        let confirmed = confirm(run.as_slice(), u64::MAX).and_then(|_| {
+        let confirmed = confirm(run.as_slice(), u64::MAX, 1).and_then(|_| {
             let searches = [Some(findings.coverage), findings.liveness_coverage].into_iter();
             let transitions = searches.flatten().map(|coverage| coverage.transitions).sum();
-            let confirm = || confirm(&recordings, affordable_work(transitions));
+            let confirm =
+                || confirm(&recordings, affordable_work(transitions), self.whole.bounds.threads);
             findings.depends_on_searches().then(confirm).transpose()
         });
         match confirmed {

@@ -7,13 +7,14 @@
 use std::ops::RangeInclusive;
 
 use evc_interp::Message;
-use evc_reference::{Claim, Run, Verdict};
+use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_search::{Choice, Keeping, Network};
 
 use crate::counterexample::{End, Suspect};
 use crate::error::Outcome;
 use crate::findings::{Environment, Findings, Judgement, Status};
+use crate::parallel;
 use crate::replay::GuidedSimulation;
 use crate::system::Setup;
 use crate::task::Task;
@@ -25,8 +26,14 @@ pub(crate) const LENGTHS: RangeInclusive<u64> = 4..=200;
 const FIRST_LENGTH: u64 = 16;
 
 /// The budget for all runs together, in expressions that the definition evaluates: about a tenth of
-/// a second. Each run may take a quarter of what is left.
+/// a second. Each wave of runs leaves enough of it for [`RESERVED_RUNS`] further runs.
 const WORK: u64 = 1_500_000;
+const RESERVED_RUNS: u64 = 3;
+
+/// The number of runs that are made at once after a large search. Each needs its own copy of the
+/// definition, which takes longer than a small search.
+const WAVE: usize = 4;
+const WAVE_STATES_MIN: u64 = 100_000;
 
 /// The work of simulating one choice.
 const CHOICE_WORK: u64 = 300;
@@ -37,35 +44,80 @@ const REPETITIONS: u32 = 2;
 /// The number of lies among which the liars of one run choose.
 const LIES: usize = 4;
 
+/// A random run with the verdicts of the definition.
+struct JudgedRun {
+    network: Network,
+    choices: Vec<Choice<Message>>,
+    is_complete: bool,
+    /// The verdicts, each with the index of its claim among the findings.
+    verdicts: Vec<(usize, Verdict)>,
+    work: u64,
+}
+
 /// Replaces the verdict on a claim that a random run violates.
 pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
-    let lossy = task.bounds.lossy();
-    let harsh = Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
-    let is_proved =
-        findings.claims.iter().all(|judgement| judgement.environment == Environment::AnyNetwork);
+    let judges: Vec<Reference> = match findings.coverage.states < WAVE_STATES_MIN {
+        true => vec![task.reference.clone()],
+        false => (0..WAVE).map(|_| task.reference.unshared()).collect(),
+    };
+    let shares = judges.len() as u64 + RESERVED_RUNS;
     let mut work = 0;
     let mut made = 0;
-    for seed in 0..u64::from(task.bounds.runs) {
-        if task.supervisor.is_over() {
-            break;
-        }
-        let rng = &mut Rng::new(seed);
-        let network = if is_proved && seed % 2 == 1 { harsh } else { lossy };
-        let affordable = (WORK.saturating_sub(work) / 4 * made).checked_div(work);
+    let mut seeds = 0..task.bounds.runs;
+    while !seeds.is_empty() && !task.supervisor.is_over() {
+        let affordable = (WORK.saturating_sub(work) / shares * made).checked_div(work);
         let length_max = affordable.unwrap_or(FIRST_LENGTH).clamp(*LENGTHS.start(), *LENGTHS.end());
+        let size = if seeds.start == 0 { 1 } else { judges.len() };
+        let wave = seeds.by_ref().take(size).zip(&judges);
+        let claims = &findings.claims;
+        let make = |(seed, judge)| JudgedRun::new(task, judge, claims, seed, length_max as usize);
+        for run in parallel::map(task.bounds.threads, wave, make) {
+            let run = run?;
+            made += run.choices.len() as u64;
+            work += run.work;
+            run.record(task, findings)?;
+            if findings.found.is_some() {
+                return Ok(());
+            }
+        }
+    }
+    Ok(())
+}
+
+impl JudgedRun {
+    fn new(
+        task: &Task<'_>,
+        judge: &Reference,
+        entries: &[Judgement],
+        seed: u32,
+        length_max: usize,
+    ) -> Outcome<Self> {
+        let harsh =
+            Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
+        let is_proved = entries.iter().all(|entry| entry.environment == Environment::AnyNetwork);
+        let network = if is_proved && seed % 2 == 1 { harsh } else { task.bounds.lossy() };
         let network = repeating_less(network);
-        let (choices, run, is_complete) = random_run(task, network, length_max as usize, rng)?;
+        let rng = &mut Rng::new(seed.into());
+        let (choices, run, is_complete) = random_run(task, network, length_max, rng)?;
         // One run cannot show that no continuation fulfils a property.
         let is_complete =
             is_complete && task.bounds.keeping == Keeping::Always && task.cuts_runs().is_none();
-        let is_judged = |judgement: &&mut Judgement| is_complete || is_safety(judgement);
-        let judged: Vec<&mut Judgement> = findings.claims.iter_mut().filter(is_judged).collect();
-        let claims: Vec<Claim> = judged.iter().map(|judgement| judgement.claim).collect();
-        let judgement = task.reference.judge_measured(&run, &claims);
-        made += choices.len() as u64;
-        work += judgement.work + choices.len() as u64 * CHOICE_WORK;
-        for (entry, verdict) in judged.into_iter().zip(judgement.verdicts) {
+        let judged = (0..entries.len()).filter(|index| is_complete || is_safety(&entries[*index]));
+        let claims: Vec<Claim> = judged.clone().map(|index| entries[index].claim).collect();
+        let judgement = judge.judge_measured(&run, &claims);
+        let work = judgement.work + choices.len() as u64 * CHOICE_WORK;
+        let verdicts = judged.zip(judgement.verdicts).collect();
+        Ok(Self { network, choices, is_complete, verdicts, work })
+    }
+
+    /// Corrects the findings by its verdicts, up to the first confirmed violation.
+    fn record(self, task: &Task<'_>, findings: &mut Findings) -> Outcome {
+        let Self { network, choices, is_complete, verdicts, .. } = self;
+        for (index, verdict) in verdicts {
+            let entry = &mut findings.claims[index];
             match (verdict, &entry.status) {
+                // An earlier run of the wave has taken the verdict back.
+                _ if !is_complete && !is_safety(entry) => {}
                 (Verdict::Vacuous(reason), Status::Vacuous(_)) if reason.violation().is_some() => {
                     entry.status = Status::Unsupposed(reason.to_string());
                 }
@@ -83,13 +135,13 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
                     findings.found = Some(found);
                     findings.is_contradicted = *status < Status::Covered && !status.is_sampled();
                     entry.status = Status::Violated;
-                    return Ok(());
+                    break;
                 }
                 _ => {}
             }
         }
+        Ok(())
     }
-    Ok(())
 }
 
 /// A network with so few duplicates and lies that they do not fill a random run.

@@ -187,6 +187,21 @@ impl Reference {
         self
     }
 
+    /// A copy without probes that has evaluated nothing yet. The work of an evaluation depends on
+    /// the definitions that were evaluated before, so a thread that counts work needs a copy.
+    #[must_use]
+    pub fn unshared(&self) -> Self {
+        let Program { hir, sources, params, headers, locations, .. } = &*self.program;
+        let copy = Self::of(hir, sources, params.clone());
+        if let Some(headers) = headers.get() {
+            copy.program.headers.get_or_init(|| headers.clone());
+        }
+        match locations.get() {
+            Some(locations) => copy.at(locations.iter().copied()),
+            None => copy,
+        }
+    }
+
     /// The specification.
     pub fn hir(&self) -> &Hir {
         &self.program.hir

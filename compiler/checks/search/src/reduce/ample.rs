@@ -19,6 +19,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
@@ -31,7 +32,7 @@ use crate::reduce::reachability::LocalReachability;
 use crate::space::collapse::{CollapsedStates, Successors, keep};
 use crate::space::expand::StateExpander;
 use crate::space::steps::{Outcome, TransitionCache};
-use crate::threads::in_parallel;
+use crate::threads::{in_parallel, useful};
 use selection::{Buffers, Dependencies, Selection, Unknown};
 
 mod selection;
@@ -42,7 +43,10 @@ mod tests;
 const MESSAGES_MAX: usize = 3_000;
 
 /// The number of states that a thread takes at a time.
-const PART: usize = 256;
+const PART: usize = 64;
+
+/// The number of states whose missing steps are computed together.
+const BULK: usize = 256;
 
 /// Computes which messages may be handled first.
 pub struct Ample<P: Process> {
@@ -128,14 +132,14 @@ impl<P: Process> Ample<P> {
         let dependencies = &self.dependencies;
         let mut selections: Vec<Selection> = vec![Ok(None); rows.len()];
         let parts = rows.chunks(PART).zip(selections.chunks_mut(PART));
-        in_parallel(threads.min(parts.len()), parts, |(rows, selections)| {
+        in_parallel(useful(threads, parts.len()), parts, |(rows, selections)| {
             let mut buffers = Buffers::default();
             for (row, selection) in rows.iter().zip(selections) {
                 *selection = dependencies.select(&choices, collapsed, row, &mut buffers);
             }
         });
         let mut selected = Vec::with_capacity(rows.len());
-        for (rows, selections) in rows.chunks(PART).zip(selections.chunks(PART)) {
+        for (rows, selections) in rows.chunks(BULK).zip(selections.chunks(BULK)) {
             let both = || rows.iter().zip(selections);
             let open = both().filter(|(_, selection)| selection.is_err()).map(|(row, _)| row);
             cache.compute_ahead(collapsed.jobs(open, cache));
@@ -230,7 +234,8 @@ impl<P: Process> Ample<P> {
             outcome.effect.fault.is_some() || cache.offered(outcome.process).fault.is_some()
         });
         !faults
-            && self.same(one, ab.process) == self.same(one, ba.process)
+            && (ab.process == ba.process
+                || self.same(one, ab.process) == self.same(one, ba.process))
             && self.is_alike(a, ba)
             && self.is_alike(b, ab)
             && !(self.is_ordered(a) && self.is_ordered(b))
@@ -266,6 +271,9 @@ impl<P: Process> Ample<P> {
 
     /// Whether two steps send the same messages and have the same visible labels.
     fn is_alike(&self, one: &Outcome, other: &Outcome) -> bool {
+        if Arc::ptr_eq(&one.effect, &other.effect) {
+            return true;
+        }
         let sorted = |outcome: &Outcome| {
             let mut flights = outcome.effect.flights.clone();
             if self.links == Links::Unordered {

@@ -13,13 +13,18 @@
 //! often as they were sent. Its results are weaker: they hold only within the budgets of the
 //! network.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::hash::Hash;
 use std::ops::{ControlFlow, Range};
 
 use evc_runtime::{Fault, Process};
+use foldhash::fast::FixedState;
+use hashbrown::HashMap;
+use smallvec::{SmallVec, smallvec};
 
-use crate::ids::{Id, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
+use crate::ids::{ComponentId, Id, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
 use crate::observer::{BadTransition, Monitor, Observer};
+use crate::space::component::ComponentTable;
 use crate::space::steps::ahead::Job;
 use crate::space::steps::{Outcome, TransitionCache};
 use crate::system::System;
@@ -38,7 +43,7 @@ const BULK_MAX: u64 = 1 << 11;
 #[derive(Clone)]
 pub(crate) struct Members<I> {
     pub(crate) all: Vec<I>,
-    positions: BTreeMap<I, usize>,
+    positions: HashMap<I, u32, FixedState>,
 }
 
 /// The number of rows of a node, and the number of messages to it.
@@ -48,43 +53,28 @@ struct Counts {
     messages: usize,
 }
 
-impl<I: Copy + Ord> Members<I> {
+impl<I: Id + Hash> Members<I> {
     /// No members.
     fn new() -> Self {
-        Self { all: Vec::new(), positions: BTreeMap::new() }
+        Self { all: Vec::new(), positions: HashMap::default() }
     }
 
     fn add(&mut self, number: I) {
         self.positions.entry(number).or_insert_with(|| {
             self.all.push(number);
-            self.all.len() - 1
+            self.all.len() as u32 - 1
         });
     }
 
     /// The index of a process or message, if it is a member.
     pub(crate) fn position(&self, number: I) -> Option<usize> {
-        self.positions.get(&number).copied()
+        self.positions.get(&number).map(|position| *position as usize)
     }
 }
 
 /// The number of a [`NodeState`], followed by the messages that arrive only as often as they were
 /// sent, sorted.
-type Row = Vec<u32>;
-
-/// The distinct rows of a node in the order in which they were found.
-#[derive(Clone, Default)]
-struct Rows {
-    all: Vec<Row>,
-    known: BTreeSet<Row>,
-}
-
-impl Rows {
-    fn add(&mut self, row: Row) {
-        if self.known.insert(row.clone()) {
-            self.all.push(row);
-        }
-    }
-}
+type Row = SmallVec<[u32; 4]>;
 
 /// An analysis that has ended early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,7 +97,8 @@ pub struct LocalReachability<P: Process> {
     pub(crate) has_actions: bool,
     /// For each node, the messages that arrive any number of times.
     unlimited: IdVec<NodeId, Members<MessageId>>,
-    rows: IdVec<NodeId, Rows>,
+    /// For each node, its distinct rows in the order in which they were found.
+    rows: IdVec<NodeId, ComponentTable>,
     is_exact: bool,
     /// The total length of the rows for which steps were looked up. Cached steps cost little, but
     /// not nothing.
@@ -166,7 +157,7 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
             messages: nodes().map(|_| Members::new()).collect(),
             origins: nodes().map(MessageId::boot).collect(),
             unlimited: nodes().map(|_| Members::new()).collect(),
-            rows: nodes().map(|_| Rows::default()).collect(),
+            rows: nodes().map(|_| ComponentTable::new()).collect(),
             has_actions: false,
             cache,
             is_exact,
@@ -176,7 +167,7 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
             faults: 0,
         };
         let mut first: IdVec<NodeId, Row> =
-            initial.nodes.iter().map(|node| vec![node.number()]).collect();
+            initial.nodes.iter().map(|node| smallvec![node.number()]).collect();
         for (flight, count) in &initial.flights {
             let to = reachability.cache.destination(*flight);
             reachability.origins.insert(*flight);
@@ -192,7 +183,7 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
                 reachability.unlimited[node].add(lie);
             }
         }
-        first.entries().for_each(|(node, row)| reachability.reach(node, row.clone()));
+        first.entries().for_each(|(node, row)| reachability.reach(node, row));
         // For each node, how many of its rows have been combined with how many messages.
         let mut combined: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
         while combined != reachability.sizes() {
@@ -232,17 +223,23 @@ impl<P: Process> LocalReachability<P> {
     }
 
     fn sizes(&self) -> IdVec<NodeId, Counts> {
-        let size = |(rows, to): (&Rows, &Members<MessageId>)| Counts {
-            rows: rows.all.len(),
+        let size = |(rows, to): (&ComponentTable, &Members<MessageId>)| Counts {
+            rows: rows.len(),
             messages: to.all.len(),
         };
         self.rows.iter().zip(self.unlimited.iter()).map(size).collect()
     }
 
     /// Adds a reachable row of a node.
-    fn reach(&mut self, node: NodeId, row: Row) {
-        self.processes[node].add(NodeState::of(&row).process());
-        self.rows[node].add(row);
+    fn reach(&mut self, node: NodeId, row: &[u32]) {
+        let known = self.rows[node].len();
+        if self.rows[node].number(row).index() == known {
+            self.processes[node].add(NodeState::of(row).process());
+        }
+    }
+
+    fn row(&self, node: NodeId, index: usize) -> &[u32] {
+        self.rows[node].row(ComponentId::new(index as u32))
     }
 
     /// Lets the processes of a node handle the messages that they have not handled.
@@ -253,7 +250,7 @@ impl<P: Process> LocalReachability<P> {
         observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Counts> {
-        let count = self.rows[node].all.len();
+        let count = self.rows[node].len();
         let to = self.unlimited[node].all.clone();
         // A process that counts gets one new row in each call, so the old ones must cost nothing.
         let first_row = if to.len() == combined.messages { combined.rows } else { 0 };
@@ -262,11 +259,11 @@ impl<P: Process> LocalReachability<P> {
             if at == computed {
                 computed = self.compute_ahead(node, at..count, &to, combined);
             }
-            let row = self.rows[node].all[at].clone();
+            let row = Row::from_slice(self.row(node, at));
             let state = NodeState::of(&row);
             if state.boots() {
                 if at >= combined.rows {
-                    let mut booted = row.clone();
+                    let mut booted = Row::from_slice(&row);
                     booted[0] = NodeState::new(state.process(), false).number();
                     self.step(node, booted, MessageId::boot(node), observer, goes_on)?;
                 }
@@ -275,17 +272,23 @@ impl<P: Process> LocalReachability<P> {
             if at >= combined.rows {
                 self.act(node, &row, observer, goes_on)?;
                 if self.cache.system().reboots(self.cache.loc(node)) {
-                    self.step(node, row.clone(), MessageId::boot(node), observer, goes_on)?;
+                    self.step(
+                        node,
+                        Row::from_slice(&row),
+                        MessageId::boot(node),
+                        observer,
+                        goes_on,
+                    )?;
                 }
             }
             for (position, message) in messages(&row).enumerate().filter(|_| at >= combined.rows) {
-                let mut without = row.clone();
+                let mut without = Row::from_slice(&row);
                 without.remove(position + 1);
                 self.step(node, without, message, observer, goes_on)?;
             }
             let first = if at < combined.rows { combined.messages } else { 0 };
             for message in to.iter().skip(first) {
-                self.step(node, row.clone(), *message, observer, goes_on)?;
+                self.step(node, Row::from_slice(&row), *message, observer, goes_on)?;
             }
         }
         Some(Counts { rows: count, messages: to.len() })
@@ -305,7 +308,7 @@ impl<P: Process> LocalReachability<P> {
         while jobs.len() < size
             && let Some(at) = rows.next()
         {
-            let row = &self.rows[node].all[at];
+            let row = self.row(node, at);
             let state = NodeState::of(row);
             let step = |message| Job::Step(state.process(), message);
             if state.boots() {
@@ -335,7 +338,7 @@ impl<P: Process> LocalReachability<P> {
         self.faults += u64::from(offers.fault.is_some());
         for action in &offers.actions {
             self.origins.insert(*action);
-            self.step(node, row.clone(), *action, observer, goes_on)?;
+            self.step(node, Row::from_slice(row), *action, observer, goes_on)?;
         }
         Some(())
     }
@@ -350,7 +353,8 @@ impl<P: Process> LocalReachability<P> {
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
         let process = NodeState::of(&row).process();
-        let is_new = self.cache.step_known(process, message).is_none();
+        let known = self.cache.step_known(process, message);
+        let is_new = known.is_none();
         self.work += row.len() as u64;
         if self.work > self.steps_max * REPEATED_MAX || is_new && self.steps == self.steps_max {
             return None;
@@ -358,7 +362,8 @@ impl<P: Process> LocalReachability<P> {
         if is_new && goes_on(self.cache.bytes()).is_break() {
             return None;
         }
-        let Some(number) = self.cache.step_outcome(process, message, observer) else {
+        let Some(number) = known.or_else(|| self.cache.step_outcome(process, message, observer))
+        else {
             return Some(());
         };
         self.messages[node].add(message);
@@ -366,9 +371,8 @@ impl<P: Process> LocalReachability<P> {
         self.steps += u64::from(is_new);
         self.faults += u64::from(is_new && outcome.effect.fault.is_some());
         let after = outcome.process;
-        let sent = outcome.effect.flights.clone();
         row[0] = NodeState::new(after, false).number();
-        for sent in sent {
+        for &sent in &outcome.effect.flights {
             let to = self.cache.destination(sent);
             if to == node && self.is_exact {
                 put(&mut row, sent);
@@ -379,7 +383,7 @@ impl<P: Process> LocalReachability<P> {
         if !self.cache.takes(after) {
             row.truncate(1);
         }
-        self.reach(node, row);
+        self.reach(node, &row);
         Some(())
     }
 

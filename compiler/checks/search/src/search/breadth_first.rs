@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, Id as _, LabelId, MessageId, NodeId};
+use crate::ids::{EventId, MessageId};
 use crate::observer::{Monitor, NullObserver, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
@@ -16,18 +16,21 @@ use crate::reduce::saturation::{Pruning, Saturation};
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
+use crate::search::batches::SuccessorBatches;
 pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
 use crate::search::witness::{Goal, WitnessSearch};
-use crate::search::workers::{self, BadStep, ExpansionContext, SuccessorBatch};
+use crate::search::workers::{BadStep, Source, SuccessorBatch};
 use crate::space::actions::Actions;
-use crate::space::collapse::{CollapsedStates, MissingEntry};
+use crate::space::collapse::CollapsedStates;
 use crate::space::hash_index::hash;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
 use crate::system::System;
+use crate::threads::map_chunks;
 
+mod expansion;
 pub(crate) mod refinement;
 #[cfg(test)]
 mod tests;
@@ -42,8 +45,13 @@ const PROGRESS_WORK: u64 = 1 << 14;
 /// The number of images of a step that take as long as a state.
 const IMAGES_FOR_STATE: u64 = 8;
 
-/// The intended number of successors of a batch.
-const BATCH: usize = 1 << 15;
+/// The intended number of successors of a batch, in a small search and in a large one.
+const BATCH_MIN: u64 = 1 << 15;
+const BATCH_MAX: u64 = 1 << 18;
+
+/// The number of visited states, and of bytes of the memory limit, for each of these successors.
+const STATES_FOR_SUCCESSOR: u64 = 8;
+const BYTES_FOR_SUCCESSOR: u64 = 1 << 11;
 
 /// The maximum number of threads; no machine has more processors.
 const THREADS_MAX: usize = 1 << 10;
@@ -51,8 +59,8 @@ const THREADS_MAX: usize = 1 << 10;
 /// The number of components whose actions are computed together.
 const ACTION_BATCH: usize = 1 << 12;
 
-/// The greatest number of states whose missing steps are computed together.
-const BULK_MAX: usize = 1 << 10;
+/// The number of these that a thread takes at a time.
+const ACTION_CHUNK: usize = 64;
 
 /// The maximum number of steps for which partial-order reduction postpones a choice.
 const POSTPONED_MAX: u32 = 100;
@@ -147,13 +155,6 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     search.report(end)
 }
 
-/// The number of states of the next bulk, after the steps of `done` states have taken `bytes`. No
-/// limit can stop a bulk, so it should need only a small part of the `room` that is left.
-fn bulk_size(done: usize, bytes: u64, room: u64) -> usize {
-    let fitting = room / 16 / (bytes / done.max(1) as u64 + 1);
-    (fitting.min(3 * done as u64) as usize).clamp(1, BULK_MAX)
-}
-
 /// Why a search ends before it has visited everything.
 pub(super) enum End {
     Limit(Limit),
@@ -185,9 +186,7 @@ pub(super) struct Search<'a, P: Process> {
     done: usize,
     /// The number of states in each shard before the current depth, and including it.
     bounds: ([u32; SHARDS], [u32; SHARDS]),
-    /// The results of each chunk; the last entry is for the states that were deferred for a
-    /// missing cache entry.
-    successor_batches: Vec<SuccessorBatch>,
+    successor_batches: SuccessorBatches,
     threads: usize,
     /// The number of states in the next batch.
     size: usize,
@@ -231,9 +230,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             level: Vec::new(),
             done: 0,
             bounds: ([0; SHARDS], [0; SHARDS]),
-            successor_batches: (0..=workers::chunks(threads))
-                .map(|_| SuccessorBatch::default())
-                .collect(),
+            successor_batches: SuccessorBatches::default(),
             threads,
             size: FIRST,
             reported: None,
@@ -361,7 +358,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn make_room(&mut self) -> ControlFlow<End> {
         let Some(disk) = &self.options.disk else { return ControlFlow::Continue(()) };
         let max = self.options.memory_max_bytes;
-        if self.visited.bytes_with(BATCH as u64) + self.other_bytes() < max - max / 8 {
+        if self.visited.bytes_with(self.batch()) + self.other_bytes() < max - max / 8 {
             return ControlFlow::Continue(());
         }
         let old = self.bounds.0;
@@ -428,31 +425,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.visited.begin(&sources);
         self.compute_actions(&sources)?;
         let only = self.ample_messages(&sources, depth);
-        let saturates = self.saturation.as_deref().is_some_and(Saturation::applies);
-        let (deferred, successor_batches) =
-            self.successor_batches.split_last_mut().expect("the last is for deferred states");
-        let context = ExpansionContext {
-            collapsed: &self.collapsed,
-            visited: &self.visited,
-            rules: self.observer.rules(),
-            faults: self.options.faults,
-            level: &self.bounds,
-            witness_search: self.witness_search.as_ref(),
-            orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
-            transactions: self.transactions.as_ref(),
-            saturates,
+        let source = |(at, state): (usize, &StateId)| Source {
+            state: *state,
+            only: only.as_ref().and_then(|only| only[at]),
         };
-        workers::explore(&sources, only.as_deref(), context, successor_batches, self.threads);
-        deferred.clear();
-        match successor_batches
-            .iter()
-            .position(|successor_batch| successor_batch.bad_step.is_some())
-        {
-            // Results after a violation do not count.
-            Some(at) => successor_batches.iter_mut().skip(at + 1).for_each(SuccessorBatch::clear),
-            None => self.explore_deferred(&sources, only.as_deref(), saturates)?,
-        }
-        let reached: usize = self.successor_batches.iter().map(SuccessorBatch::len).sum();
+        let mut batches = std::mem::take(&mut self.successor_batches);
+        batches.clear();
+        self.expand(sources.iter().enumerate().map(source).collect(), &mut batches)?;
+        self.successor_batches = batches;
+        let reached = self.successor_batches.len();
         if let Some(limit) = self.limit(reached) {
             if sources.len() == 1 {
                 return self.fill_to_limit(depth, limit);
@@ -461,14 +442,21 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Continue(());
         }
         let sizes = self.visited.sizes();
-        workers::add(&mut self.visited, &self.successor_batches, self.threads);
+        self.successor_batches.add_to(&mut self.visited, self.threads);
         self.note_depth(&sizes, depth);
         self.finish_batch()?;
         self.check_invariants(&sizes)?;
         self.done = end;
         self.explored += sources.len() as u64;
-        self.size = (sources.len() * BATCH / reached.max(1)).clamp(FIRST, BATCH);
+        let size = sources.len() as u64 * self.batch() / reached.max(1) as u64;
+        self.size = FIRST.max(size.min(self.batch()) as usize);
         ControlFlow::Continue(())
+    }
+
+    /// The intended number of successors of a batch. It grows, so that more threads have work.
+    fn batch(&self) -> u64 {
+        let affordable = self.options.memory_max_bytes / BYTES_FOR_SUCCESSOR;
+        (self.visited.len() / STATES_FOR_SUCCESSOR).min(affordable).clamp(BATCH_MIN, BATCH_MAX)
     }
 
     /// Computes the actions of components that the search reaches for the first time.
@@ -482,8 +470,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.collapsed.with_uncached_actions(rows, &self.cache).into_iter().collect();
         for part in components.chunks(ACTION_BATCH) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
-            let steps = workers::compute_actions(part, &actions, self.threads);
-            for (&(node, component), steps) in part.iter().zip(steps) {
+            let steps = map_chunks(self.threads, part, ACTION_CHUNK, |chunk| actions.of_all(chunk));
+            for (&(node, component), steps) in part.iter().zip(steps.into_iter().flatten()) {
                 self.collapsed.compute_transitions(
                     node,
                     component,
@@ -492,20 +480,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     self.observer,
                 );
             }
-            self.check_memory()?;
+            self.check_room(self.room())?;
         }
         ControlFlow::Continue(())
-    }
-
-    /// Ends the search if it has exceeded the memory limit.
-    fn check_memory(&self) -> ControlFlow<End> {
-        let bytes = self.visited.bytes() + self.collapsed.bytes() + self.cache.bytes();
-        let max = self.options.memory_max_bytes;
-        if bytes > max {
-            ControlFlow::Break(End::Limit(Limit::Memory(max)))
-        } else {
-            ControlFlow::Continue(())
-        }
     }
 
     /// With partial-order reduction, for each state the message whose choices are an ample set, or
@@ -522,114 +499,13 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         Some(ample.ample_messages(&mut self.cache, &self.collapsed, &rows, self.observer, threads))
     }
 
-    /// Explores the states that missed cache entries, and computes these entries. They can be
-    /// large, so it checks the memory limit each time.
-    fn explore_deferred(
-        &mut self,
-        sources: &[StateId],
-        only: Option<&[Option<MessageId>]>,
-        saturates: bool,
-    ) -> ControlFlow<End> {
-        let last = self.successor_batches.len() - 1;
-        let visited_bytes = self.visited.bytes();
-        let deferred = self.successor_batches.iter().flat_map(|batch| &batch.deferred);
-        let deferred: Vec<usize> = deferred.copied().collect();
-        let first_bytes = self.cache.bytes();
-        let mut computed = 0;
-        for (done, at) in deferred.iter().enumerate() {
-            self.watch_work()?;
-            let batch = &mut self.successor_batches[last];
-            if done == computed && self.transactions.is_none() {
-                let bytes = self.cache.bytes();
-                let room = self.options.memory_max_bytes.saturating_sub(visited_bytes + bytes);
-                computed += bulk_size(done, bytes - first_bytes, room);
-                let bulk = deferred.iter().take(computed).skip(done);
-                let rows = bulk.map(|at| self.visited.row(sources[*at]));
-                let mut jobs = self.collapsed.jobs(rows, &self.cache);
-                self.symmetry.iter().for_each(|it| it.orbits.add_images(&mut jobs, &self.cache));
-                self.cache.compute_ahead(jobs);
-            }
-            let source = sources[*at];
-            let only = only.and_then(|only| only[*at]);
-            loop {
-                let context = ExpansionContext {
-                    collapsed: &self.collapsed,
-                    visited: &self.visited,
-                    rules: self.observer.rules(),
-                    faults: self.options.faults,
-                    level: &self.bounds,
-                    witness_search: self.witness_search.as_ref(),
-                    orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
-                    transactions: self.transactions.as_ref(),
-                    saturates,
-                };
-                let missing = batch.explore(source, context, only);
-                if missing.is_empty() {
-                    break;
-                }
-                let view = context.view(source);
-                for missing in missing {
-                    match (missing.what, &mut self.transactions) {
-                        (MissingEntry::Transactions, Some(transactions)) => {
-                            let witness_search = self.witness_search.as_ref();
-                            let stage = || view.last().map_or(0, |stage| *stage as u32);
-                            let ignores = |rules: &Monitor, labels: &[LabelId]| match witness_search
-                            {
-                                Some(witness_search) => {
-                                    witness_search.ignores(stage(), labels, rules)
-                                }
-                                None => rules.ignores(labels, &view),
-                            };
-                            let node = NodeId::new(missing.column.number());
-                            let collapsed = &mut self.collapsed;
-                            let cache = &mut self.cache;
-                            transactions.find(
-                                node,
-                                missing.component,
-                                &view,
-                                &ignores,
-                                collapsed,
-                                cache,
-                                self.observer,
-                            );
-                            // This can take as long as exploring many states.
-                            let progress =
-                                Progress { states: self.visited.len(), ..self.last_progress };
-                            (self.progress)(&progress)
-                                .map_break(|()| End::Limit(Limit::Stopped))?;
-                        }
-                        (MissingEntry::Stage(stage, label), _) => {
-                            self.observer.extend(stage, label)
-                        }
-                        _ => self.collapsed.compute(missing, &mut self.cache, self.observer),
-                    }
-                    let bytes = visited_bytes + self.collapsed.bytes() + self.cache.bytes();
-                    if bytes > self.options.memory_max_bytes {
-                        let limit = Limit::Memory(self.options.memory_max_bytes);
-                        return ControlFlow::Break(End::Limit(limit));
-                    }
-                }
-                if let Some(symmetry) = &mut self.symmetry
-                    && !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer)
-                {
-                    return ControlFlow::Break(End::Limit(Limit::Misled));
-                }
-            }
-            if batch.bad_step.is_some() {
-                break;
-            }
-        }
-        self.successor_batches[last].partition(self.visited.size());
-        ControlFlow::Continue(())
-    }
-
     /// The limit that adding `more` successors might exceed, if any.
     fn limit(&self, more: usize) -> Option<Limit> {
         let states = self.visited.len();
         let more = more as u64;
         let memory_max = self.options.memory_max_bytes;
         // Most successors were visited before, but counting the others takes time.
-        let unvisited = || workers::unvisited(&self.visited, &self.successor_batches);
+        let unvisited = || self.successor_batches.unvisited(&self.visited);
         if states + more > self.states_max() && states + unvisited() > self.states_max() {
             Some(Limit::States(self.states_max()))
         } else if !(self.collapsed.has_room() && self.cache.has_room()) {
@@ -679,7 +555,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Adds up the statistics of a batch, and ends the search if it found a violation.
     fn finish_batch(&mut self) -> ControlFlow<End> {
-        for successor_batch in &self.successor_batches {
+        for successor_batch in self.successor_batches.iter() {
             self.coverage.transitions += successor_batch.tally.transitions;
             self.coverage.faults += successor_batch.tally.faults;
             self.coverage.quiescent += successor_batch.tally.quiescent;

@@ -144,10 +144,16 @@ pub(crate) fn append_marks(all: &mut Vec<u64>, marks: &[u64]) {
     }
 }
 
-/// Reserves room for `more` elements, but grows by a quarter rather than doubling.
+/// The size in bytes up to which a vector doubles. For each small size, the allocator gives each
+/// thread pages of its own, so there should be few such sizes.
+const DOUBLED_BYTES: usize = 256 << 10;
+
+/// Reserves room for `more` elements. A large vector grows only by a quarter.
 fn reserve<T>(all: &mut Vec<T>, more: usize) {
     if all.len() + more > all.capacity() {
-        all.reserve_exact(more.max(all.len() / 4));
+        all.reserve_exact(
+            more.max(all.len() / 4).max(all.len().min(DOUBLED_BYTES / size_of::<T>())),
+        );
     }
 }
 

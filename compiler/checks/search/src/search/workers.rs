@@ -1,14 +1,8 @@
-//! Finds the successors of many states on several threads.
-//!
-//! Exploring and changing alternate: first all threads compute successors and only read, then each
-//! adds the results to one shard of the visited states at a time. The result does not depend on the
-//! number of threads, because results keep the order of the states from which they were found.
+//! The work of one thread: the successors of some states, with their marks.
 
 use std::ops::Range;
 
-use evc_runtime::Process;
-
-use crate::ids::{ComponentId, EventId, LabelId, MessageId, NodeId, NodeState};
+use crate::ids::{EventId, LabelId, MessageId};
 use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::saturation::{Pruning, saturate};
@@ -18,20 +12,14 @@ use crate::search::partition::Partition;
 use crate::search::shard::{Batch, StateId, StateSize, append_marks};
 use crate::search::visited::{SHARDS, Visited, locate};
 use crate::search::witness::{Goal, WitnessSearch};
-use crate::space::actions::{Actions, Steps};
 use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors, keep};
-use crate::threads::in_parallel;
 
-/// For fewer states, waking threads costs more than it saves.
-const SHARED_MIN: usize = 256;
-
-/// The least number of states or components that a thread takes at a time.
-const CHUNK_MIN: usize = 64;
-
-/// The number of chunks into which the states of a batch are divided. States differ in their cost,
-/// so there are more chunks than threads. But each shard has to visit each chunk.
-pub(crate) fn chunks(threads: usize) -> usize {
-    if threads == 1 { 1 } else { (2 * threads).max(16) }
+/// A state to expand.
+#[derive(Clone, Copy)]
+pub(crate) struct Source {
+    pub(crate) state: StateId,
+    /// The message whose choices are an ample set; `None` if all choices are needed.
+    pub(crate) only: Option<MessageId>,
 }
 
 /// The read-only data with which a thread expands states.
@@ -89,9 +77,7 @@ pub(crate) struct SuccessorBatch {
     pub(crate) found: Successors,
     from: Vec<StateId>,
     marks: Vec<u64>,
-    partition: Partition,
-    /// The indices in the batch of the states that missed cache entries.
-    pub(crate) deferred: Vec<usize>,
+    pub(super) partition: Partition,
     /// The states of which only some choices were taken.
     pub(crate) reduced: Vec<StateId>,
     /// The effect of saturation.
@@ -114,7 +100,6 @@ impl SuccessorBatch {
         self.from.clear();
         self.marks.clear();
         self.partition.clear();
-        self.deferred.clear();
         self.reduced.clear();
         self.pruning = Pruning::Nothing;
         self.tally = Tally::default();
@@ -139,7 +124,7 @@ impl SuccessorBatch {
         Batch { width, words, rows: &self.found.rows, from: &self.from, marks: &self.marks }
     }
 
-    /// Groups the successors by their shards, which [`add`] needs.
+    /// Groups the successors by their shards, so that threads can add them.
     pub(crate) fn partition(&mut self, size: StateSize) {
         let mut partition = std::mem::take(&mut self.partition);
         partition.fill(self.states(size));
@@ -150,9 +135,8 @@ impl SuccessorBatch {
     /// entries.
     pub(crate) fn explore(
         &mut self,
-        source: StateId,
+        Source { state: source, only }: Source,
         context: ExpansionContext<'_>,
-        only: Option<MessageId>,
     ) -> Vec<Missing> {
         let row = &*context.visited.row(source);
         let width = row.len();
@@ -351,79 +335,4 @@ impl SuccessorBatch {
             number < context.level.1[shard]
         })
     }
-}
-
-/// Explores states, a chunk into each batch. With partial-order reduction, `only` has for each
-/// state the message whose choices are an ample set, if not all choices are needed.
-pub(crate) fn explore(
-    sources: &[StateId],
-    only: Option<&[Option<MessageId>]>,
-    context: ExpansionContext<'_>,
-    successor_batches: &mut [SuccessorBatch],
-    threads: usize,
-) {
-    let explore = |first: usize, sources: &[StateId], successor_batch: &mut SuccessorBatch| {
-        successor_batch.clear();
-        for (at, source) in sources.iter().enumerate() {
-            let only = only.and_then(|only| only[first + at]);
-            if !successor_batch.explore(*source, context, only).is_empty() {
-                successor_batch.deferred.push(first + at);
-            }
-            if successor_batch.bad_step.is_some() {
-                break;
-            }
-        }
-        successor_batch.partition(context.visited.size());
-    };
-    let size = sources.len().div_ceil(successor_batches.len()).max(CHUNK_MIN);
-    let chunks = sources.chunks(size).enumerate();
-    successor_batches.iter_mut().skip(chunks.len()).for_each(SuccessorBatch::clear);
-    let threads = threads.min(chunks.len() / 2);
-    in_parallel(threads, chunks.zip(successor_batches), |((at, sources), successor_batch)| {
-        explore(at * size, sources, successor_batch)
-    });
-}
-
-/// Computes the steps of the actions of components.
-pub(crate) fn compute_actions<P: Process<Msg: Sync> + Sync>(
-    components: &[(NodeId, ComponentId)],
-    actions: &Actions<'_, P>,
-    threads: usize,
-) -> Vec<Steps<P>> {
-    let steps = |(node, component): &(NodeId, ComponentId)| {
-        let process = NodeState::of(actions.collapsed.component(*node, *component)).process();
-        actions.steps(*node, process)
-    };
-    let threads = if components.len() >= SHARED_MIN { threads } else { 1 };
-    let parts = components.chunks(CHUNK_MIN);
-    let mut found: Vec<Vec<Steps<P>>> = parts.clone().map(|_| Vec::new()).collect();
-    in_parallel(threads, parts.zip(&mut found), |(part, found)| {
-        found.extend(part.iter().map(steps))
-    });
-    found.into_iter().flatten().collect()
-}
-
-/// The number of successors that are not among the visited states. Some of them may be equal.
-pub(crate) fn unvisited(visited: &Visited, successor_batches: &[SuccessorBatch]) -> u64 {
-    let rows = successor_batches.iter().flat_map(|batch| {
-        let states = batch.states(visited.size());
-        (0..batch.len()).map(move |at| states.row(at))
-    });
-    rows.filter(|row| visited.find(row).is_none()).count() as u64
-}
-
-/// Adds the successors to the visited states.
-pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], threads: usize) {
-    let size = visited.size();
-    let all: usize = successor_batches.iter().map(SuccessorBatch::len).sum();
-    let grouped: usize = successor_batches.iter().map(|batch| batch.partition.len()).sum();
-    assert_eq!(grouped, all, "all successors were grouped by their shards");
-    let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
-    // One shard after the other, so that its index and its newest rows stay in the cache.
-    in_parallel(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
-        for successors in successor_batches.iter().filter(|batch| batch.len() > 0) {
-            let (states, hashes) = successors.partition.of_shard(number, size);
-            shard.add_all(states, hashes);
-        }
-    });
 }

@@ -7,7 +7,7 @@
 
 use evc_runtime::{Effects, Fault, Process};
 
-use crate::ids::{NodeId, ProcessId};
+use crate::ids::{ComponentId, NodeId, NodeState, ProcessId};
 use crate::offers::offers;
 use crate::space::collapse::CollapsedStates;
 use crate::space::component::LocalTransition;
@@ -39,6 +39,14 @@ pub(crate) struct NewStep<P: Process> {
 }
 
 impl<P: Process> Actions<'_, P> {
+    /// Computes the steps of the actions of some components.
+    pub(crate) fn of_all(&self, components: &[(NodeId, ComponentId)]) -> Vec<Steps<P>> {
+        let steps = |&(node, component): &(NodeId, ComponentId)| {
+            self.steps(node, NodeState::of(self.collapsed.component(node, component)).process())
+        };
+        components.iter().map(steps).collect()
+    }
+
     /// Computes the steps of all actions that a process offers.
     pub(crate) fn steps(&self, node: NodeId, process: ProcessId) -> Steps<P> {
         let before = self.cache.process(process);

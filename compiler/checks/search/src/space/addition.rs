@@ -5,7 +5,7 @@ use crate::lies::Fact;
 use crate::space::packed::BUDGETS;
 
 /// A change from outside. It is one number, because searches look up its result for every state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Addition(u32);
 
 /// The bits that give the kind of a node's change. The other bits are the number of its message,

@@ -9,6 +9,7 @@ use crate::flight::DeliveryConstraint;
 use crate::ids::{Id, MessageId, NodeId, NodeState, messages};
 use crate::observer::Observer;
 use crate::space::steps::TransitionCache;
+use crate::space::steps::choices::Choices;
 
 /// Adds a message to a component, unless the limit of equal copies is reached or the node will
 /// never handle a message.
@@ -35,6 +36,14 @@ pub(crate) fn arrived<P: Process>(
     });
     row.insert(at + 1, message.number());
     row
+}
+
+/// Sorts the messages of a component. Those of one link keep their order.
+pub(crate) fn sort(row: &mut [u32], choices: &Choices<'_>) {
+    row[1..].sort_by_key(|message| match choices.link(MessageId::new(*message)) {
+        None => (None, *message),
+        link => (link, 0),
+    });
 }
 
 /// The deliverable messages of a component, with their indices among its messages. Of equal
@@ -67,7 +76,7 @@ pub(crate) fn without_idle<P: Process>(
     observer: &mut dyn Observer<P>,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
-    if node.boots() {
+    if node.boots() || !cache.has_quotient() {
         return row;
     }
     let process = node.process();

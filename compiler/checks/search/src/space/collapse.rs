@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 
 use evc_runtime::{Fault, Process};
 use fixedbitset::FixedBitSet;
+use foldhash::fast::FixedState;
+use hashbrown::HashMap;
 
 use crate::ids::{
     ColumnId, ComponentId, EffectId, EventId, Id as _, IdVec, LabelId, MessageId, NodeId,
@@ -54,7 +56,7 @@ pub(crate) struct Event {
 }
 
 /// The cause of an event, which distinguishes events of one kind with the same message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Cause {
     /// No process takes a step.
     Nothing,
@@ -65,7 +67,7 @@ enum Cause {
 }
 
 /// A cache entry that has not been computed yet.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Missing {
     pub(crate) column: ColumnId,
     pub(crate) component: ComponentId,
@@ -73,7 +75,7 @@ pub(crate) struct Missing {
 }
 
 /// A missing cache entry of a component.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MissingEntry {
     /// Its local transitions.
     Steps,
@@ -109,7 +111,7 @@ pub(crate) struct CollapsedStates {
     nodes: usize,
     width: usize,
     events: IdVec<EventId, Event>,
-    numbers: BTreeMap<(Kind, MessageId, Cause), EventId>,
+    numbers: HashMap<(Kind, MessageId, Cause), EventId, FixedState>,
     /// The faults of events.
     faults: BTreeMap<EventId, Fault>,
     /// The facts that lies need.
@@ -148,7 +150,7 @@ impl CollapsedStates {
             nodes,
             width: nodes + usize::from(remembers),
             events: IdVec::new(),
-            numbers: BTreeMap::new(),
+            numbers: HashMap::default(),
             faults: BTreeMap::new(),
             facts: Vec::new(),
             action_events: BTreeMap::new(),
@@ -251,6 +253,11 @@ impl CollapsedStates {
         let known = (0..table.len() as u32)
             .map(|component| table.local_transitions(ComponentId::new(component)));
         known.map(|steps| steps.expect("a search has explored every state"))
+    }
+
+    /// The number of a component, if it is known.
+    pub(crate) fn find(&self, column: ColumnId, row: &[u32]) -> Option<ComponentId> {
+        self.columns[column].find(row)
     }
 
     /// Interns a component and returns its number.

@@ -6,7 +6,8 @@ use crate::flight::Flight;
 use crate::ids::{EffectId, IdVec, MessageId, NodeId, ProcessId};
 use crate::lies::Lie;
 use crate::space::digest::Digest;
-use crate::space::interner::{Interner, Pairs};
+use crate::space::interner::Interner;
+use crate::space::step_table::StepTable;
 
 /// An input of a node: its boot message, a message in flight, an action of its process, or a lie.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -37,7 +38,7 @@ pub(crate) struct Interned<'a, P: Process> {
     pub(crate) effects: &'a Interner<EffectId, Sent<P::Msg>>,
     pub(crate) locs: &'a IdVec<NodeId, Loc>,
     /// The pairs of a process and a message whose steps are cached.
-    pub(crate) steps: &'a Pairs,
+    pub(crate) steps: &'a StepTable,
     pub(crate) boot: Option<&'a P::Msg>,
 }
 

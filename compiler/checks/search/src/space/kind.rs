@@ -3,7 +3,7 @@
 use crate::ids::MessageId;
 
 /// A kind of choice. Kinds with a budget have a bit in the budget mask.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Kind {
     /// A node handles its boot message.
     Boot,

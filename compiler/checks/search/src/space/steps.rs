@@ -18,10 +18,11 @@ use crate::observer::Observer;
 use crate::offers::offers;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent, Taken};
-use crate::space::interner::{Interner, Pairs};
+use crate::space::interner::Interner;
 use crate::space::kind::Kind;
 use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
+use crate::space::step_table::StepTable;
 use crate::state::{InFlight, Node, Output, State};
 use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
@@ -135,7 +136,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     outputs: Interner<OutputId, Output<P::Msg>>,
     timings: Interner<TimingId, Timing<P::Msg>>,
     ticks: Interner<TickId, Tick<P::Msg>>,
-    steps: Pairs,
+    steps: StepTable,
     outcomes: IdVec<OutcomeId, Outcome>,
     /// For each outcome, the process and the message of the step.
     made: IdVec<OutcomeId, (ProcessId, MessageId)>,
@@ -180,7 +181,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             outputs: Interner::new(),
             timings: Interner::new(),
             ticks: Interner::new(),
-            steps: Pairs::new(),
+            steps: StepTable::new(),
             outcomes: IdVec::new(),
             made: IdVec::new(),
             origins: IdVec::new(),
@@ -269,7 +270,12 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// Runs then get shorter, but the same violations are found.
     pub(crate) fn skips_idle(&self) -> bool {
         let is_linked = self.system.network.links == Links::Fifo;
-        is_linked && self.quotient.is_some() && !self.keeps_idle_messages
+        is_linked && self.has_quotient() && !self.keeps_idle_messages
+    }
+
+    /// Whether processes are replaced by their representatives. Otherwise no message is idle.
+    pub(crate) fn has_quotient(&self) -> bool {
+        self.quotient.is_some()
     }
 
     /// Keeps idle messages on their links. Call this before the first step is computed.
@@ -429,7 +435,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The outcome, if it is cached.
     pub(crate) fn step_known(&self, process: ProcessId, pending: MessageId) -> Option<OutcomeId> {
-        self.steps.get((process.number(), pending.number())).map(OutcomeId::new)
+        self.steps.get(process, pending)
     }
 
     /// The distinct messages, including boot messages.
@@ -530,7 +536,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         };
         let number = self.outcomes.push(outcome);
         self.made.push((process, pending));
-        self.steps.insert((process.number(), pending.number()), number.number());
+        self.steps.insert(process, pending, number);
         number
     }
 
@@ -627,6 +633,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// # Errors
     /// If the process faults when it determines its actions.
     pub(crate) fn act_count(&self, node: NodeId, process: ProcessId) -> Result<usize, Fault> {
+        if let Some(Some(known)) = self.offers.get(process) {
+            return known.fault.clone().map_or(Ok(known.actions.len()), Err);
+        }
         let process = Option::as_ref(self.processes.get(process));
         process.map_or(Ok(0), |process| Ok(offers(process, self.loc(node))?.len()))
     }

@@ -85,10 +85,11 @@ enum Selector {
     Link,
     HeaderAndReceiver,
     HeaderAndSender,
-    HeaderAndLink,
     Message,
     /// Each node is on one of two sides, and messages between the sides are held.
     Partition,
+    // The position of a variant is hashed. A new one comes last, so that seeds keep their runs.
+    HeaderAndLink,
 }
 
 /// A disturbance that changes in phases. In each phase, it holds the messages with some values of

@@ -2,7 +2,7 @@
 //!
 //! The turns come after fixed amounts of [work](evc_search::Progress::work), which is measured in
 //! states, and have fixed numbers of steps. So the result depends neither on the speed of the
-//! machine nor on its threads. A step takes about as long as a state.
+//! machine nor on its threads. A step takes as long as several states.
 
 use std::ops::ControlFlow;
 
@@ -20,8 +20,8 @@ use crate::task::Task;
 const STATES_FOR_STEP: u64 = 16;
 
 /// The same while most states are waiting. Each level then doubles the states, so the search is far
-/// from its end.
-const EARLY_STATES_FOR_STEP: u64 = 2;
+/// from its end, unless it has a limit of states.
+const EARLY_STATES_FOR_STEP: u64 = 4;
 
 /// The number of steps for each state, if something grows in long runs. The search then probably
 /// never ends, so its only possible verdict is a violation.
@@ -102,11 +102,12 @@ impl Portfolio {
                 return ControlFlow::Break(());
             }
             self.progress = *progress;
-            let is_early = progress.waiting > progress.states / 2;
+            let is_unlimited = task.bounds.states_max.is_none();
+            let is_early = is_unlimited && progress.waiting > progress.states / 2;
             let mut steps =
                 self.next_turn / if is_early { EARLY_STATES_FOR_STEP } else { STATES_FOR_STEP };
             if let Some(rate) = self.steps_for_state.or(grows.then_some(STEPS_FOR_STATE))
-                && task.bounds.states_max.is_none()
+                && is_unlimited
             {
                 let most = if task.supervisor.has_deadline() { u64::MAX } else { STEPS_MAX };
                 steps += (self.next_turn * rate).min(most);

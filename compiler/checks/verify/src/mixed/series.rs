@@ -4,12 +4,10 @@ use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use evc_interp::Message;
 use evc_liars::Liars;
 use evc_reference::Claim;
-use evc_runtime::stack;
 use evc_runtime::value::Msg;
 use evc_search::{Choice, Coverage, Lies, Limit};
 
@@ -25,6 +23,7 @@ use crate::findings::{Findings, Status};
 use crate::lemmas::FalseLemma;
 use crate::mixing::{Mixing, Origin, Share, SingleRun};
 use crate::observations::reference_message;
+use crate::parallel;
 use crate::supervisor::Meter;
 use crate::task::Task;
 
@@ -36,8 +35,8 @@ const PILOT_RUNS: u64 = 24;
 /// from them.
 const PILOTS_FOR_LIARS: usize = 2;
 
-/// The numbers of runs of the first block, and of the largest. Each block has twice as many runs as
-/// the one before: a short series still uses several threads, and a long one has warm caches.
+/// The numbers of runs of the first block, and of the largest. The size doubles after every second
+/// block: a short series still keeps two threads busy, and a long one has warm caches.
 const FIRST_BLOCK: u64 = 32;
 const LARGEST_BLOCK: u64 = 512;
 
@@ -203,8 +202,8 @@ impl Series {
         let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
         let end = end.min(self.generation_end());
         let block = |first: u64| {
-            (first < end && first <= last_start)
-                .then(|| first..end.min(first + first.clamp(FIRST_BLOCK, LARGEST_BLOCK)))
+            let size = ((first + 1).next_power_of_two() / 4).clamp(FIRST_BLOCK, LARGEST_BLOCK);
+            (first < end && first <= last_start).then(|| first..end.min(first + size))
         };
         std::iter::successors(block(self.next), |last| block(last.end)).take(threads).collect()
     }
@@ -230,19 +229,7 @@ impl Series {
             }
             block
         };
-        thread::scope(|scope| {
-            // As many threads start as the system allows. The next wave has the other blocks.
-            let spawn = |index| {
-                let work = move || stack::ample(move || make(index));
-                thread::Builder::new().spawn_scoped(scope, work).ok()
-            };
-            let others: Vec<_> = (1..wave.len()).map_while(spawn).collect();
-            let own = wave.first().map(|_| make(0));
-            let join = |other: thread::ScopedJoinHandle<'_, _>| {
-                other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-            };
-            own.into_iter().chain(others.into_iter().map(join)).collect()
-        })
+        parallel::map(task.bounds.threads, 0..wave.len(), make)
     }
 
     /// Adds the results to the findings of other searches.

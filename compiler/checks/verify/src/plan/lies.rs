@@ -56,6 +56,11 @@ impl Plan<'_> {
     pub(super) fn has_new_lies(&mut self, is_trial: bool) -> Outcome<bool> {
         let is_over = self.is_over();
         let Some(liars) = &mut self.liars else { return Ok(false) };
+        let is_cut = self.findings.limit.is_some() && self.findings.found.is_none();
+        if is_cut && self.earlier.is_none() && liars.have_other_places() {
+            // A search with other places is discarded at a limit, so new lies would be in vain.
+            return Ok(false);
+        }
         liars.hear(&self.gathered.values().messages)?;
         let NewLies { trials, searches, .. } = &mut self.new_lies;
         let count = if is_trial { trials } else { searches };

@@ -23,10 +23,11 @@ use crate::ids::{
 use crate::lies::Fact;
 use crate::observer::Observer;
 use crate::reduce::symmetry::lie_images::LieImages;
-use crate::space::channel::arrived;
+use crate::space::channel::sort;
 use crate::space::environment;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
+use crate::space::steps::choices::Choices;
 use crate::space::steps::{Outcome, TransitionCache};
 
 /// A candidate automorphism, extended while a search finds processes and messages.
@@ -91,7 +92,7 @@ impl Automorphism {
     }
 
     /// The node of a column; `None` for that of the environment.
-    fn node_of(&self, column: ColumnId) -> Option<NodeId> {
+    pub(super) fn node_of(&self, column: ColumnId) -> Option<NodeId> {
         (column.index() < self.processes.len()).then(|| NodeId::new(column.number()))
     }
 
@@ -233,29 +234,37 @@ impl Automorphism {
         is_sent && self.processes[node].join(one.process, other.process)
     }
 
-    /// The image of a component, if all its parts have one.
-    pub(crate) fn component<P: Process>(
+    /// The image of a component of the environment, if all its parts have one.
+    pub(crate) fn environment<P: Process>(
         &self,
-        column: ColumnId,
         component: &[u32],
         cache: &mut TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
-        let Some(node) = self.node_of(column) else {
-            let mut image = PackedState::default();
-            environment::unfold(component, &mut image);
-            image.facts = self.facts(&image.facts)?;
-            if let Some(timing) = &mut image.timing {
-                *timing = cache.timing_image(*timing, |action| self.message(action))?;
-            }
-            return Some(environment::of(&image));
-        };
-        let state = NodeState::of(component);
-        let image = self.processes[node].get(state.process())?;
-        let mut images = vec![NodeState::new(image, state.boots()).number()];
-        for flight in messages(component) {
-            images = arrived(cache, images, self.message(flight)?);
+        let mut image = PackedState::default();
+        environment::unfold(component, &mut image);
+        image.facts = self.facts(&image.facts)?;
+        if let Some(timing) = &mut image.timing {
+            *timing = cache.timing_image(*timing, |action| self.message(action))?;
         }
-        Some(images)
+        Some(environment::of(&image))
+    }
+
+    /// The image of a component of a node, if all its parts have one.
+    pub(crate) fn component(
+        &self,
+        node: NodeId,
+        component: &[u32],
+        choices: &Choices<'_>,
+    ) -> Option<Vec<u32>> {
+        let state = NodeState::of(component);
+        let process = self.processes[node].get(state.process())?;
+        let mut image = Vec::with_capacity(component.len());
+        image.push(NodeState::new(process, state.boots()).number());
+        for flight in messages(component) {
+            image.push(self.message(flight)?.number());
+        }
+        sort(&mut image, choices);
+        Some(image)
     }
 
     /// The memory it takes, in bytes.

@@ -15,6 +15,13 @@ use crate::ids::{ColumnId, ComponentId, Id as _, IdVec, component_at};
 use crate::reduce::symmetry::automorphism::Automorphism;
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
+use crate::threads::map_chunks;
+
+/// The greatest number of components whose images are computed together.
+const BULK_MAX: usize = 1 << 12;
+
+/// The number of images that a thread takes at a time.
+const CHUNK: usize = 128;
 
 /// The images of all components that a search has found.
 #[derive(Default)]
@@ -112,19 +119,23 @@ impl Images {
                 let images = &mut self.components[column];
                 // The image of a component may itself be a new component.
                 while images.len() / self.count < collapsed.count(column) {
-                    let start = images.len();
-                    let component = images.len() / self.count;
-                    let component =
-                        collapsed.contents(column, ComponentId::new(component as u32)).to_vec();
+                    let new = images.len() / self.count..collapsed.count(column);
+                    let new = new.take(BULK_MAX).map(|number| ComponentId::new(number as u32));
+                    let pairs = |component| whole.iter().map(move |at| (component, *at));
+                    let pairs: Vec<_> = new.clone().flat_map(pairs).collect();
+                    let Some(found) = images_of(&pairs, column, automorphisms, cache, collapsed)
+                    else {
+                        return false;
+                    };
                     // Each placeholder is replaced, here or by `compose`.
-                    images.resize(start + self.count, ComponentId::NONE);
-                    for at in &whole {
-                        let automorphism = &automorphisms[*at];
-                        let Some(image) = automorphism.component(column, &component, cache) else {
-                            return false;
+                    images.resize(images.len() + new.len() * self.count, ComponentId::NONE);
+                    for ((component, at), image) in pairs.into_iter().zip(found) {
+                        images[component.index() * self.count + at] = match image {
+                            Image::Known(number) => number,
+                            Image::New(row) => {
+                                collapsed.number(cache, automorphisms[at].column(column), &row)
+                            }
                         };
-                        let image = collapsed.number(cache, automorphism.column(column), &image);
-                        images[start + at] = image;
                     }
                     is_done = false;
                 }
@@ -226,6 +237,38 @@ impl Images {
         let least: usize = self.least.iter().map(IdVec::capacity).sum();
         ((images + 2 * least) * size_of::<u32>()) as u64
     }
+}
+
+/// The image of a component after a look-up.
+enum Image {
+    Known(ComponentId),
+    New(Vec<u32>),
+}
+
+/// The images for some pairs of a component in a column and the index of an automorphism, if all
+/// have one. Those of a node are computed on all threads.
+fn images_of<P: Process>(
+    pairs: &[(ComponentId, usize)],
+    column: ColumnId,
+    automorphisms: &[Automorphism],
+    cache: &mut TransitionCache<'_, P>,
+    collapsed: &CollapsedStates,
+) -> Option<Vec<Image>> {
+    let contents = |component| collapsed.contents(column, component);
+    let Some(node) = automorphisms[0].node_of(column) else {
+        let image = |&(component, at): &(_, usize)| {
+            automorphisms[at].environment(contents(component), cache).map(Image::New)
+        };
+        return pairs.iter().map(image).collect();
+    };
+    let choices = cache.choices();
+    let image = |&(component, at): &(_, usize)| {
+        let row = automorphisms[at].component(node, contents(component), &choices)?;
+        let known = collapsed.find(automorphisms[at].column(column), &row);
+        Some(known.map_or(Image::New(row), Image::Known))
+    };
+    let images = |chunk: &[_]| Vec::from_iter(chunk.iter().map(image));
+    map_chunks(cache.threads(), pairs, CHUNK, images).into_iter().flatten().collect()
 }
 
 /// For each automorphism, two earlier ones whose composition it is.

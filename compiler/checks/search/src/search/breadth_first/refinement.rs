@@ -45,7 +45,7 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
     let has_symmetry = search.symmetry.is_some();
     let end = search.run();
     // Several states of the automaton may belong to one state of the system.
-    let states = search.visited.distinct(search.collapsed.width());
+    let states = search.visited.distinct(search.collapsed.width(), search.threads);
     let Report { verdict, coverage } = match end {
         ControlFlow::Break(End::Violated { violation, at, last })
             if has_symmetry || search.is_pruned =>

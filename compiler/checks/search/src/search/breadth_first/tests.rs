@@ -5,7 +5,7 @@ use evc_runtime::Loc;
 
 use super::*;
 use crate::flight::{DeliveryConstraint, Flight};
-use crate::ids::NodeId;
+use crate::ids::{Id as _, NodeId};
 use crate::model::{Model, Network, Outputs};
 use crate::property::Faults;
 use crate::report::{Counterexample, Verdict};
@@ -18,6 +18,7 @@ use crate::tests::fixtures::{
 
 mod deadlines;
 mod liars;
+mod rounds;
 
 fn run<P: Process<Msg: Sync> + Sync>(
     model: &Model<P>,

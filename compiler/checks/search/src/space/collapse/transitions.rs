@@ -97,21 +97,36 @@ impl CollapsedStates {
         rows: impl Iterator<Item = impl AsRef<[u32]>>,
         cache: &TransitionCache<'_, P>,
     ) -> Vec<Job> {
-        let mut seen = BTreeSet::new();
-        let mut jobs = Vec::new();
+        let mut missing = Vec::new();
         for row in rows {
             for (node, table) in self.node_columns() {
-                let number = component_at(row.as_ref(), node.column());
-                if table.local_transitions(number).is_some() || !seen.insert((node, number)) {
-                    continue;
+                let column = node.column();
+                let component = component_at(row.as_ref(), column);
+                if table.local_transitions(component).is_none() {
+                    missing.push(Missing { column, component, what: MissingEntry::Steps });
                 }
-                let component = table.row(number);
-                let state = NodeState::of(component);
-                if cache.is_ready(state) && !cache.has_uncached_actions(component) {
-                    let flights = next(cache, component).into_iter();
-                    jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
-                    jobs.extend(cache.action_jobs(node, state.process()));
-                }
+            }
+        }
+        missing.sort_unstable();
+        missing.dedup();
+        self.jobs_of(&missing, cache)
+    }
+
+    /// The jobs for the local transitions among some missing entries.
+    pub(crate) fn jobs_of<P: Process>(
+        &self,
+        missing: &[Missing],
+        cache: &TransitionCache<'_, P>,
+    ) -> Vec<Job> {
+        let mut jobs = Vec::new();
+        for missing in missing.iter().filter(|missing| missing.what == MissingEntry::Steps) {
+            let node = NodeId::new(missing.column.number());
+            let component = self.component(node, missing.component);
+            let state = NodeState::of(component);
+            if cache.is_ready(state) && !cache.has_uncached_actions(component) {
+                let flights = next(cache, component).into_iter();
+                jobs.extend(flights.map(|(_, flight)| Job::Step(state.process(), flight)));
+                jobs.extend(cache.action_jobs(node, state.process()));
             }
         }
         jobs
@@ -345,32 +360,29 @@ impl CollapsedStates {
         cache: &TransitionCache<'_, P>,
     ) -> (Vec<u32>, EventId) {
         let node = cache.destination(key.1);
-        let mut additions = Vec::new();
-        if let DeliveryConstraint::Request(Some(client)) = cache.turn(key.1) {
-            let others = self.node_columns().map(|(other, _)| other).filter(|other| *other != node);
-            additions.extend(others.map(|other| (other.column(), Addition::request(client))));
-        }
+        let is_own = |flight: &MessageId| cache.destination(*flight) == node;
+        let flights = || effect.flights.iter().copied();
         if effect.fault.is_none() {
             row[0] = NodeState::new(process, false).number();
             if !cache.takes(process) {
                 row.truncate(1);
             }
-            for flight in &effect.flights {
-                let to = cache.destination(*flight);
-                if to == node {
-                    row = arrived(cache, row, *flight);
-                } else {
-                    additions.push((to.column(), Addition::message(*flight)));
-                }
-            }
-            let environment = self.environment();
-            let outputs = effect.outputs.iter().copied().map(Addition::output);
-            let facts = effect.facts.iter().copied().map(Addition::fact);
-            additions.extend(outputs.chain(facts).map(|learned| (environment, learned)));
+            row = flights().filter(is_own).fold(row, |row, flight| arrived(cache, row, flight));
         }
         if let Some(event) = self.numbers.get(&key) {
             return (row, *event);
         }
+        let mut additions = Vec::new();
+        if let DeliveryConstraint::Request(Some(client)) = cache.turn(key.1) {
+            let others = self.node_columns().map(|(other, _)| other).filter(|other| *other != node);
+            additions.extend(others.map(|other| (other.column(), Addition::request(client))));
+        }
+        for flight in flights().filter(|flight| !is_own(flight)) {
+            additions.push((cache.destination(flight).column(), Addition::message(flight)));
+        }
+        let outputs = effect.outputs.iter().copied().map(Addition::output);
+        let facts = effect.facts.iter().copied().map(Addition::fact);
+        additions.extend(outputs.chain(facts).map(|learned| (self.environment(), learned)));
         additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
         let labels = self.labels.len() as u32;
         self.labels.extend_from_slice(&effect.labels);

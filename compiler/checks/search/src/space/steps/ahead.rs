@@ -4,19 +4,22 @@
 //! get their numbers later, when the cache needs their step. So the numbers, and the order in which
 //! an observer sees steps, are those of a search that computes nothing ahead.
 
-use std::collections::BTreeMap;
-
 use evc_runtime::{Effects, Fault, Process, Send};
+use foldhash::fast::FixedState;
+use hashbrown::HashMap;
 
 use super::TransitionCache;
-use crate::ids::{EffectId, Id as _, MessageId, NodeId, ProcessId};
+use crate::ids::{EffectId, MessageId, NodeId, ProcessId};
 use crate::offers::offers;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent};
-use crate::threads::in_parallel;
+use crate::threads::map_chunks;
 
-/// The number of jobs that a thread takes at a time.
-const CHUNK: usize = 8;
+/// The number of chunks of jobs for each thread. Steps differ much in their cost.
+const CHUNKS_FOR_THREAD: usize = 32;
+
+/// The least number of jobs that a thread takes at a time.
+const CHUNK_MIN: usize = 4;
 
 /// A value after a look-up: its number, or the value with its digest.
 pub(super) enum Found<I, T> {
@@ -41,8 +44,8 @@ pub(crate) enum Job {
 
 /// Entries that were computed and not yet used.
 pub(super) struct Computed<P: Process> {
-    pub(super) steps: BTreeMap<(ProcessId, MessageId), Result<Stepped<P>, Fault>>,
-    pub(super) offers: BTreeMap<ProcessId, Result<Vec<P::Msg>, Fault>>,
+    pub(super) steps: HashMap<(ProcessId, MessageId), Result<Stepped<P>, Fault>, FixedState>,
+    pub(super) offers: HashMap<ProcessId, Result<Vec<P::Msg>, Fault>, FixedState>,
 }
 
 /// The function [`compute`]. Most users of a cache do not know that threads can share processes.
@@ -56,13 +59,13 @@ pub(super) struct Workers<P: Process> {
 
 impl<P: Process> Computed<P> {
     pub(super) fn new() -> Self {
-        Self { steps: BTreeMap::new(), offers: BTreeMap::new() }
+        Self { steps: HashMap::default(), offers: HashMap::default() }
     }
 
     fn add(&mut self, job: Job, interned: &Interned<'_, P>) {
         match job {
             Job::Step(process, pending) => {
-                if interned.steps.get((process.number(), pending.number())).is_none() {
+                if interned.steps.get(process, pending).is_none() {
                     self.steps.insert((process, pending), step(interned, process, pending));
                 }
             }
@@ -103,15 +106,13 @@ fn compute<P: Process<Msg: Sync> + Sync>(
     jobs: &[Job],
     threads: usize,
 ) -> Vec<Computed<P>> {
-    let mut all: Vec<_> = jobs.chunks(CHUNK).map(|_| Computed::new()).collect();
-    in_parallel(
-        threads.min(all.len() / 2),
-        jobs.chunks(CHUNK).zip(&mut all),
-        |(jobs, computed)| {
-            jobs.iter().for_each(|job| computed.add(*job, interned));
-        },
-    );
-    all
+    let chunk_size = CHUNK_MIN.max(jobs.len() / threads.max(1) / CHUNKS_FOR_THREAD);
+    map_chunks(threads, jobs, chunk_size, |jobs| {
+        let mut computed = Computed::new();
+        computed.steps.reserve(jobs.len());
+        jobs.iter().for_each(|job| computed.add(*job, interned));
+        computed
+    })
 }
 
 impl<P: Process<Msg: Sync> + Sync> TransitionCache<'_, P> {
@@ -123,6 +124,11 @@ impl<P: Process<Msg: Sync> + Sync> TransitionCache<'_, P> {
 }
 
 impl<P: Process> TransitionCache<'_, P> {
+    /// The number of threads that compute entries.
+    pub(crate) fn threads(&self) -> usize {
+        self.workers.as_ref().map_or(1, |workers| workers.threads)
+    }
+
     /// Whether the entry of a job is missing.
     pub(crate) fn lacks(&self, job: Job) -> bool {
         match job {

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use evc_runtime::Process;
+use evc_runtime::{Loc, Process};
 
 use super::{Offers, Outcome, Route, TransitionCache};
 use crate::flight::DeliveryConstraint;
-use crate::ids::{Id, IdVec, MessageId, NodeId, OutcomeId, ProcessId};
+use crate::ids::{IdVec, MessageId, NodeId, OutcomeId, ProcessId};
 use crate::model::{Links, Network};
 use crate::observer::Observer;
-use crate::space::interner::Pairs;
 use crate::space::kind::{Chosen, Kind};
 use crate::space::packed::PackedState;
+use crate::space::step_table::StepTable;
 
 /// A view of a cache without its processes and messages, which several threads can read.
 pub(crate) struct Choices<'a> {
@@ -21,7 +21,7 @@ pub(crate) struct Choices<'a> {
     listens: &'a IdVec<ProcessId, bool>,
     routes: &'a IdVec<MessageId, Route>,
     offers: &'a IdVec<ProcessId, Option<Arc<Offers>>>,
-    steps: &'a Pairs,
+    steps: &'a StepTable,
     outcomes: &'a IdVec<OutcomeId, Outcome>,
 }
 
@@ -57,6 +57,11 @@ impl<P: Process> TransitionCache<'_, P> {
 }
 
 impl Choices<'_> {
+    /// The sender of a message on a FIFO link.
+    pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
+        self.routes[pending].link()
+    }
+
     /// The choices in a state, in their fixed order, without those of actions.
     pub(crate) fn moves(&self, state: &PackedState, moves: &mut Vec<Chosen>) {
         moves.clear();
@@ -119,9 +124,9 @@ impl Choices<'_> {
             return Ok(false);
         }
         let process = state.nodes[self.routes[pending].to].process();
-        let step = self.steps.get((process.number(), pending.number()));
+        let step = self.steps.get(process, pending);
         let step = step.ok_or(Uncached::Step(process, pending))?;
-        let Outcome { process: after, effect } = &self.outcomes[OutcomeId::new(step)];
+        let Outcome { process: after, effect } = &self.outcomes[step];
         let is_there = |sent: &MessageId| {
             self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
         };

@@ -67,8 +67,11 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// The number of the same message with another delivery constraint.
     pub(crate) fn with_turn(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
+        if self.turn(pending) == turn {
+            return pending;
+        }
         match Pending::clone(self.pending.get(pending)) {
-            Pending::Flight(to, flight) if flight.turn != turn => {
+            Pending::Flight(to, flight) => {
                 self.intern_input(Pending::Flight(to, Flight { turn, ..flight }))
             }
             _ => pending,

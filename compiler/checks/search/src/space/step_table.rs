@@ -1,0 +1,43 @@
+//! A map from pairs of a process and a message to the outcomes of their steps.
+//!
+//! Searches and analyses look up all steps of one process in a row. So these are stored together,
+//! and only the first look-up has to wait for the memory.
+
+use crate::ids::{Id as _, IdVec, MessageId, OutcomeId, ProcessId};
+
+type Steps = Vec<(MessageId, OutcomeId)>;
+
+/// For each process, its known steps, sorted by their messages.
+pub(crate) struct StepTable {
+    processes: IdVec<ProcessId, Steps>,
+    count: usize,
+}
+
+impl StepTable {
+    pub(crate) fn new() -> Self {
+        Self { processes: IdVec::new(), count: 0 }
+    }
+
+    /// The outcome of a step, if it is known.
+    pub(crate) fn get(&self, process: ProcessId, message: MessageId) -> Option<OutcomeId> {
+        let steps = self.processes.get(process)?;
+        let at = steps.binary_search_by_key(&message, |(message, _)| *message).ok()?;
+        Some(steps[at].1)
+    }
+
+    /// Adds a step that is not known.
+    pub(crate) fn insert(&mut self, process: ProcessId, message: MessageId, outcome: OutcomeId) {
+        while self.processes.len() <= process.index() {
+            self.processes.push(Steps::new());
+        }
+        let steps = &mut self.processes[process];
+        steps.insert(steps.partition_point(|(other, _)| *other < message), (message, outcome));
+        self.count += 1;
+    }
+
+    /// The estimated memory it takes, in bytes. Vectors double when they grow.
+    pub(crate) fn bytes(&self) -> u64 {
+        let steps = self.count * size_of::<(MessageId, OutcomeId)>();
+        2 * (self.processes.len() * size_of::<Steps>() + steps) as u64
+    }
+}

@@ -1,0 +1,31 @@
+//! Long pieces of work on several threads, each with a stack for the definition of the language.
+
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+
+use evc_runtime::stack;
+
+/// Maps items on at most `threads` threads, of which the current one is the first. The results have
+/// the order of the items.
+pub(crate) fn map<T, R: Send>(
+    threads: usize,
+    items: impl ExactSizeIterator<Item = T> + Send,
+    map: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
+    let threads = threads.min(items.len());
+    let items = Mutex::new(items.enumerate());
+    let next = || items.lock().unwrap_or_else(PoisonError::into_inner).next();
+    let work = || Vec::from_iter(std::iter::from_fn(next).map(|(index, item)| (index, map(item))));
+    let mut results = thread::scope(|scope| {
+        // As many threads start as the system allows.
+        let spawn = |_| thread::Builder::new().spawn_scoped(scope, || stack::ample(work)).ok();
+        let others: Vec<_> = (1..threads).map_while(spawn).collect();
+        let mut results = work();
+        for other in others {
+            results.extend(other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+        }
+        results
+    });
+    results.sort_by_key(|(index, _)| *index);
+    results.into_iter().map(|(_, result)| result).collect()
+}
