@@ -100,7 +100,8 @@ impl<P: Process> Reduction<'_, P> {
 /// Visits the states of a system breadth first, until all are visited, an invariant is violated, or
 /// a limit is reached. If a state violates several invariants, the first one is reported.
 ///
-/// `progress` is called regularly, and can stop the search.
+/// `progress` is called regularly, and can stop the search. Within a batch, it may get the same
+/// figures again.
 ///
 /// # Errors
 /// If a violation was found but cannot be reproduced, because a process is not deterministic.

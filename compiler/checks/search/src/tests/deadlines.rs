@@ -119,14 +119,24 @@ fn searched(system: &System<Table>) -> Histories {
 
 #[test]
 fn a_search_reaches_the_states_of_the_system() {
+    compare_states(24);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_search_reaches_the_states_of_the_system_for_long() {
+    compare_states(60);
+}
+
+fn compare_states(systems: u64) {
     let mut restricted = 0;
-    for seed in 0..60 {
+    for seed in 0..systems {
         let with_rule = system(seed, true);
         let expected = reached(&with_rule);
         assert_eq!(searched(&with_rule), expected, "seed {seed}");
-        restricted += u32::from(expected != searched(&system(seed, false)));
+        restricted += u64::from(expected != searched(&system(seed, false)));
     }
-    assert!(restricted >= 10, "{restricted}");
+    assert!(restricted >= systems / 6, "{restricted}");
 }
 
 #[test]

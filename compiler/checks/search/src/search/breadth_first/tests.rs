@@ -286,11 +286,12 @@ fn a_search_goes_on_with_a_disk_and_has_the_same_result() {
 }
 
 #[test]
-fn whoever_watches_can_stop() {
+fn the_receiver_of_the_progress_can_stop_a_search() {
     let system = System::new(pair(None, &[(0, 99), (1, 99)], Network::RELIABLE)).unwrap();
     let mut calls = Vec::new();
     let report = explore(&system, &[], &Options::SAFE, &mut |progress| {
         calls.push(*progress);
+        calls.dedup_by_key(|progress| progress.states);
         if calls.len() == 2 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })
     .unwrap();

@@ -162,8 +162,18 @@ fn search(system: &System<Twin>, set: usize) -> (BTreeSet<Vec<u64>>, u64) {
 
 #[test]
 fn reductions_keep_the_histories_that_deadlines_allow() {
+    compare_histories(30);
+}
+
+#[test]
+#[ignore = "long"]
+fn reductions_keep_the_histories_that_deadlines_allow_for_long() {
+    compare_histories(60);
+}
+
+fn compare_histories(systems: u64) {
     let mut states = [0; 8];
-    for seed in 0..60 {
+    for seed in 0..systems {
         let system = system(seed);
         let (expected, all) = search(&system, 0);
         states[0] += all;
