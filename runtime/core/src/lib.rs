@@ -58,6 +58,8 @@ pub mod schema;
 #[doc(hidden)]
 pub mod shown;
 pub mod signed;
+#[doc(hidden)]
+pub mod signed_types;
 pub mod sim;
 pub mod specification;
 pub mod stack;

@@ -176,7 +176,7 @@ impl<S: Schema> Client<S> {
             observer: Arc::new(Silent),
             recorder: None,
         };
-        let keys = PublicKeys::of(config, schema.fingerprint())?;
+        let keys = PublicKeys::of(config, &*schema)?;
         let security = client_security(config, at)?;
         // Never used: the task ends when the client is dropped.
         let stopping = stopper.stopping();
@@ -272,7 +272,7 @@ impl<S: Schema> Client<S> {
             && self.schema.has_signed_values()
             && let Ok(signer) = self.signer.get()
         {
-            signer.sign_own_values(negotiated.table.fingerprint, &self.schema.body(msg));
+            signer.sign_own_values(negotiated.table.fingerprint, &*self.schema, msg);
             frame = framed().map_err(ClientError::TooLong)?;
         }
         let own = &options.versions.table;
@@ -328,7 +328,7 @@ pub async fn messages_of(
     schema: &impl Schema,
     time_limit: Duration,
 ) -> Result<Arc<Table>, ClientError> {
-    let keys = PublicKeys::of(config, schema.fingerprint())?;
+    let keys = PublicKeys::of(config, &*schema)?;
     let security = Security::of(config, at)?;
     let versions = Arc::new(Versions::of_probe(Table::of(schema)));
     let options =

@@ -214,7 +214,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             certificates: Certificates::default(),
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
-            keys: PublicKeys::of(config, schema.fingerprint())?,
+            keys: PublicKeys::of(config, &*schema)?,
             predecessor,
             old: None,
             observer: Arc::clone(&options.observer),
@@ -656,7 +656,7 @@ fn initial<S: Schema>(
         );
     } else if schema.has_signed_values() {
         for (_, msg) in initial.iter().filter(|(to, _)| here.contains(to)) {
-            signing::sign_initial(config, schema.fingerprint(), &schema.body(msg))?;
+            signing::sign_initial(config, schema, msg)?;
         }
     }
     for (to, msg) in &initial {

@@ -226,8 +226,8 @@ impl<S: Schema> EmbeddedClient<S> {
         let counters = Arc::new(Counters::of_client(config.others(at)));
         let client_setup = ClientSetup {
             config,
+            keys: &PublicKeys::of(config, &schema)?,
             schema: &Arc::new(schema),
-            keys: &PublicKeys::of(config, fingerprint)?,
             old: None,
             reporter: Reporter { at, counters, observer: Arc::new(Silent), recorder: None },
             security: client_security(config, at)?,

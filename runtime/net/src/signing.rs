@@ -47,9 +47,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use evc_runtime::canonical::each_signed;
 use evc_runtime::signed::SIGNATURE_BYTES;
-use evc_runtime::{Loc, Value};
+use evc_runtime::signed_types::SignedTypes;
+use evc_runtime::{Loc, Schema};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
 use crate::handshake::push_name;
@@ -78,7 +78,7 @@ pub enum SignatureError {
     /// A signed value comes without a signature.
     #[error("a value of `{0}` has no signature")]
     Unproven(Loc),
-    /// The signature of a value is not by its signer, or for another value or specification.
+    /// The signature of a value is not by its signer, or for another value, type or specification.
     #[error("a value has an invalid signature: `{0}` did not sign it")]
     Forged(Loc),
 }
@@ -179,17 +179,18 @@ impl LazySigner {
 ///
 /// # Errors
 /// If a client does not sign, or its private key cannot be used here.
-pub(crate) fn sign_initial(
+pub(crate) fn sign_initial<S: Schema>(
     config: &Config,
-    fingerprint: u128,
-    body: &Value,
+    schema: &S,
+    msg: &S::Msg,
 ) -> Result<(), ConfigError> {
     let mut signers = BTreeSet::new();
-    each_signed(body, &mut |value, _| {
+    schema.each_signed(msg, &mut |value, _| {
         signers.insert(*value.signer());
     });
     for at in signers {
-        LazySigner::of(config, at, fingerprint).get()?.sign_own_values(EVERY_VERSION, body);
+        let signer = LazySigner::of(config, at, schema.fingerprint());
+        signer.get()?.sign_own_values(EVERY_VERSION, schema, msg);
     }
     Ok(())
 }
@@ -221,15 +222,16 @@ pub fn portable(text: &str) -> Result<String, String> {
 pub(crate) struct PublicKeys {
     pub scopes: Scopes,
     known: BTreeMap<Loc, PreparedKey>,
+    types: SignedTypes,
     values: ValueVerification,
 }
 
 impl PublicKeys {
-    /// The keys of a configuration, for messages of that fingerprint.
+    /// The keys of a configuration, for the messages of a schema.
     ///
     /// # Errors
     /// If a public key is invalid, or this program was built without signatures.
-    pub fn of(config: &Config, fingerprint: u128) -> Result<Arc<Self>, ConfigError> {
+    pub fn of(config: &Config, schema: &impl Schema) -> Result<Arc<Self>, ConfigError> {
         if cfg!(not(feature = "signing")) && !config.signers.is_empty() {
             return Err(ConfigError::WithoutSigning { file: config.file.clone() });
         }
@@ -240,8 +242,9 @@ impl PublicKeys {
         };
         let known = config.signers.iter().map(key).collect::<Result<_, _>>()?;
         Ok(Arc::new(Self {
-            scopes: Scopes::new(fingerprint),
+            scopes: Scopes::new(schema.fingerprint()),
             known,
+            types: SignedTypes::of(schema),
             values: ValueVerification::new(),
         }))
     }

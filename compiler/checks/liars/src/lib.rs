@@ -29,7 +29,7 @@ use evc_search::{Lie, Lies};
 use listeners::Listeners;
 pub use listing::{Gap, Listing};
 pub use lying::Lying;
-pub use signed::signatures;
+pub use signed::{HonestSignatures, Signature};
 pub use universe::BODIES;
 use universe::{Outcome, Repertoire, Universe};
 
@@ -93,8 +93,7 @@ impl<'a> Liars<'a> {
 
     /// The lies for a search.
     pub fn lies(&self) -> Arc<Lies<Message>> {
-        let Universe { deployment, given, listeners, .. } = &self.universe;
-        alike::distinct(&self.tried.lies, &deployment.liars, given, listeners.as_ref()).into()
+        alike::distinct(&self.tried.lies, &self.universe).into()
     }
 
     /// Adds messages that have occurred in a search.

@@ -6,10 +6,12 @@ use evc_interp::Message;
 use evc_runtime::{Loc, Map, Signed, Value};
 use evc_search::{Fact, Permutation, Renaming};
 
+use crate::signed::Signature;
+
 /// The renaming that replaces each location in a value, also as a signer.
 pub(crate) struct LocationRenaming {
     /// The fact of each value that an honest node has signed.
-    pub(crate) facts: BTreeMap<Value, Fact>,
+    pub(crate) facts: BTreeMap<Signature, Fact>,
 }
 
 impl Renaming<Message> for LocationRenaming {
@@ -18,8 +20,9 @@ impl Renaming<Message> for LocationRenaming {
     }
 
     fn facts(&self, permutation: &Permutation) -> Option<BTreeMap<Fact, Fact>> {
-        let pair = |(value, fact): (&Value, &Fact)| {
-            Some((*fact, *self.facts.get(&renamed(value, permutation))?))
+        let pair = |(signature, fact): (&Signature, &Fact)| {
+            let image = Signature { value: renamed(&signature.value, permutation), ..*signature };
+            Some((*fact, *self.facts.get(&image)?))
         };
         self.facts.iter().map(pair).collect()
     }

@@ -1,20 +1,57 @@
-//! The signed parts of values.
+//! The signatures of honest locations in messages. Liars can pass them on, but cannot make them.
 
-use evc_runtime::{Loc, Value};
+use evc_runtime::signed_types::{SignedTypes, TypeTag};
+use evc_runtime::{Header, Loc, Schema, Value};
 
-/// The parts of a value that honest nodes have signed. Signed values nested in such a part are left
-/// out unless `is_deep`.
-pub fn signatures(value: &Value, liars: &[Loc], is_deep: bool) -> Vec<Value> {
-    let mut found = Vec::new();
-    let mut left = vec![value.clone()];
-    while let Some(value) = left.pop() {
-        let is_honest = matches!(&value, Value::Signed(own) if !liars.contains(own.signer()));
-        if !is_honest || is_deep {
-            value.each_inside(&mut |part| left.push(part.clone()));
-        }
-        if is_honest {
-            found.push(value);
-        }
+/// A signed value with its type, which its signature covers.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Signature {
+    /// The signed value.
+    pub value: Value,
+    /// Its type, if a message declares it.
+    pub ty: Option<TypeTag>,
+}
+
+/// A reader of the honest signatures in messages.
+#[derive(Clone, Debug)]
+pub struct HonestSignatures {
+    types: SignedTypes,
+    liars: Vec<Loc>,
+}
+
+impl HonestSignatures {
+    /// The reader for a system with these messages and liars.
+    pub fn new(schema: &impl Schema, liars: &[Loc]) -> Self {
+        Self { types: SignedTypes::of(schema), liars: liars.to_vec() }
     }
+
+    /// The signatures that liars need to send a message. These are the outermost ones, because a
+    /// signed value comes with its content.
+    pub fn needed(&self, header: &Header, body: &Value) -> Vec<Signature> {
+        self.find(header, body, false)
+    }
+
+    /// The signatures that liars learn from a message, at any depth.
+    pub fn learned(&self, header: &Header, body: &Value) -> Vec<Signature> {
+        self.find(header, body, true)
+    }
+
+    fn find(&self, header: &Header, body: &Value, is_deep: bool) -> Vec<Signature> {
+        let mut found = Vec::new();
+        self.types.each(header, body, &mut |signed, ty| {
+            let is_honest = !self.liars.contains(signed.signer());
+            if is_honest {
+                found.push(Signature { value: Value::Signed(signed.clone()), ty });
+            }
+            is_deep || !is_honest
+        });
+        found
+    }
+}
+
+/// Whether a value has a signed part.
+pub(crate) fn has_signed_part(value: &Value) -> bool {
+    let mut found = matches!(value, Value::Signed(_));
+    value.each_inside(&mut |part| found = found || has_signed_part(part));
     found
 }

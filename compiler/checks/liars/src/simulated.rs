@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::signatures;
+use crate::signed::{HonestSignatures, Signature};
 use evc_deployment::{Deployment, DeploymentError};
 use evc_ir::System;
 use evc_runtime::canonical::each_signed;
 use evc_runtime::effects::Send;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Effects, Fixed, Loc, Process, Value};
+use evc_runtime::{Effects, Fixed, Header, Loc, Process, Value};
 
 /// The number of bodies that liars try for each header.
 const BODIES_MAX: usize = 500;
@@ -18,10 +18,10 @@ const BODIES_MAX: usize = 500;
 /// makes its lies in the same way, with a limit of its own for the bodies.
 #[derive(Debug)]
 pub struct Lies {
-    liars: Vec<Loc>,
+    signatures: HonestSignatures,
     all: Vec<Lie>,
     /// The values that others have to sign before a liar can send them, with their numbers.
-    facts: BTreeMap<Value, usize>,
+    facts: BTreeMap<Signature, usize>,
 }
 
 /// A message that a liar can send.
@@ -47,7 +47,8 @@ impl Lies {
         system: &System,
         tellers: &[Loc],
     ) -> Result<Fixed<Self>, DeploymentError> {
-        let liars = deployment.liars.clone();
+        let schema = deployment.program(system)?.schema();
+        let signatures = HonestSignatures::new(&schema, &deployment.liars);
         let mut facts = BTreeMap::new();
         let mut number = |value| {
             let next = facts.len();
@@ -55,11 +56,11 @@ impl Lies {
         };
         let all = crate::lies(deployment, system, BODIES_MAX)?.into_iter();
         let all = all.filter(|(by, ..)| tellers.contains(by)).map(|(by, to, msg)| {
-            let needs = signatures(&msg.body, &liars, false).into_iter().map(&mut number);
+            let needs = signatures.needed(&msg.header, &msg.body).into_iter().map(&mut number);
             Lie { by, to, needs: needs.collect(), msg }
         });
         let all = all.collect();
-        Ok(Fixed::new(Self { liars, all, facts }))
+        Ok(Fixed::new(Self { signatures, all, facts }))
     }
 }
 
@@ -81,17 +82,17 @@ impl Knowledge {
         knowledge
     }
 
-    /// Adds what others have signed in a value.
-    pub fn learn(&mut self, value: &Value) {
+    /// Adds what others have signed in a message.
+    pub fn learn(&mut self, header: &Header, body: &Value) {
         if self.lies.facts.is_empty() {
             return;
         }
         let known = self.facts.len();
-        for heard in signatures(value, &self.lies.liars, true) {
+        for heard in self.lies.signatures.learned(header, body) {
             if let Some((stored, fact)) = self.lies.facts.get_key_value(&heard)
                 && self.facts.insert(*fact)
             {
-                copy_proofs(&heard, stored);
+                copy_proofs(&heard.value, &stored.value);
             }
         }
         if self.facts.len() > known {

@@ -16,7 +16,7 @@ use crate::listeners::Listeners;
 use crate::listing::{Gap, Listing};
 use crate::lying::Tried;
 use crate::sample;
-use crate::signed::signatures;
+use crate::signed::{HonestSignatures, Signature, has_signed_part};
 
 /// The number of simulated runs without liars, which give liars their first values.
 const RUNS: u64 = 12;
@@ -44,6 +44,7 @@ pub(crate) struct Universe<'a> {
     pub(crate) deployment: &'a Deployment,
     system: &'a System,
     pub(crate) schema: Messages,
+    pub(crate) signatures: HonestSignatures,
     /// For each message of the system, the domain of its bodies.
     domains: Vec<Domain>,
     /// For each message of the system, its bodies that have occurred.
@@ -55,7 +56,7 @@ pub(crate) struct Universe<'a> {
     sent: BTreeSet<usize>,
     common: Common<'a>,
     /// The signed values of others that come from outside to the liars.
-    pub(crate) given: BTreeSet<Value>,
+    pub(crate) given: BTreeSet<Signature>,
     /// The responses of the processes to which liars send.
     pub(crate) listeners: Option<Listeners<'a>>,
 }
@@ -85,6 +86,7 @@ impl<'a> Universe<'a> {
             deployment,
             system,
             schema: program.schema(),
+            signatures: HonestSignatures::new(&program.schema(), &deployment.liars),
             domains: vec![Domain::default(); system.messages.len()],
             occurred: vec![BTreeSet::new(); system.messages.len()],
             is_sampled: false,
@@ -116,7 +118,8 @@ impl<'a> Universe<'a> {
         for (to, msg) in &inputs {
             universe.add(program.schema().header(msg), &msg.body);
             if deployment.liars.contains(to) {
-                universe.given.extend(signatures(&msg.body, &deployment.liars, true));
+                let header = universe.schema.header(msg);
+                universe.given.extend(universe.signatures.learned(header, &msg.body));
             }
         }
         universe.add_small_values();
@@ -273,8 +276,7 @@ impl<'a> Universe<'a> {
 /// Whether some bodies have signed parts, and their limit has left out others.
 fn is_signed_and_cut(bodies: &Bodies) -> bool {
     let (bodies, gap) = bodies.parts();
-    gap == Some(Gap::Bodies)
-        && bodies.iter().any(|(body, _)| !signatures(body, &[], false).is_empty())
+    gap == Some(Gap::Bodies) && bodies.iter().any(|(body, _)| has_signed_part(body))
 }
 
 /// Whether a value contains a location.

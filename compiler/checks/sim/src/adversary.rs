@@ -124,8 +124,8 @@ impl<P: Process> Adversary<P> {
         let step = step.or_else(|| self.lie(world)).or_else(|| self.last_lie(world))?;
         if let Step::Event(record) = &step {
             // Clients sign, too.
-            let values = record.sends.iter().map(|send| &send.value).chain([&record.value]);
-            values.for_each(|value| self.knowledge.learn(value));
+            self.knowledge.learn(&record.header, &record.value);
+            record.sends.iter().for_each(|send| self.knowledge.learn(&send.header, &send.value));
             for send in record.sends.iter().filter(|send| send.external) {
                 let header = send.header.clone();
                 let body = send.value.clone();

@@ -1,15 +1,17 @@
 //! Lies that the caller writes, in a run whose steps it chooses.
 //!
 //! Liars share their keys and what they have received. They cannot forge a signature: a value that
-//! an honest location has signed must have been part of a message to one of them.
+//! an honest location has signed must have been part of a message to one of them, with the
+//! same type.
 
 use std::collections::BTreeSet;
 
 use evc_base::{alternatives, listed};
 use evc_deployment::Deployment;
 use evc_hir::Direction;
-use evc_liars::signatures;
+use evc_liars::{HonestSignatures, Signature};
 use evc_runtime::schema::SchemaError;
+use evc_runtime::signed_types::are_different;
 use evc_runtime::sim::{Step, World};
 use evc_runtime::text::{self, TextError};
 use evc_runtime::trace::Record;
@@ -61,13 +63,20 @@ pub enum LieError {
          that sends this value to a liar"
     )]
     Forged(Value),
+    /// The body contains this value, which an honest location has signed with another type.
+    #[error(
+        "liars have received `{0:#}` only with another type, and a signature covers the type: send \
+         it in a message that has the same type"
+    )]
+    OtherType(Value),
 }
 
 /// The liars of a run whose steps the caller chooses.
 pub struct Liars<'a> {
     deployment: &'a Deployment,
-    /// The bodies of the messages that the configuration sends to liars.
-    given: Vec<Value>,
+    signatures: HonestSignatures,
+    /// The signatures in the messages that the configuration sends to liars.
+    given: Vec<Signature>,
 }
 
 impl<'a> Liars<'a> {
@@ -76,7 +85,10 @@ impl<'a> Liars<'a> {
     pub fn new(deployment: &'a Deployment, schema: &impl Schema) -> Outcome<Self> {
         let inputs = deployment.without_liars().inputs(schema)?;
         let given = inputs.iter().filter(|(to, _)| deployment.liars.contains(to));
-        Ok(Self { deployment, given: given.map(|(_, msg)| schema.body(msg)).collect() })
+        let signatures = HonestSignatures::new(schema, &deployment.liars);
+        let given =
+            given.flat_map(|(_, msg)| signatures.learned(schema.header(msg), &schema.body(msg)));
+        Ok(Self { deployment, given: given.collect(), signatures })
     }
 
     /// Their locations.
@@ -101,9 +113,14 @@ impl<'a> Liars<'a> {
         let schema = world.schema();
         let msg = schema.message(&header, &body).map_err(LieError::Type)?;
         let known = self.known(events);
-        let needed = signatures(&schema.body(&msg), self.locations(), false);
-        if let Some(forged) = needed.into_iter().find(|value| !known.contains(value)) {
-            return Err(LieError::Forged(forged));
+        for Signature { value, ty } in self.signatures.needed(&header, &schema.body(&msg)) {
+            let same: Vec<_> = known.iter().filter(|known| known.value == value).collect();
+            if same.is_empty() {
+                return Err(LieError::Forged(value));
+            }
+            if same.iter().all(|known| are_different(known.ty, ty)) {
+                return Err(LieError::OtherType(value));
+            }
         }
         let msg = schema.mark(msg, lie.is_signed);
         Ok(world.lie(by, to, msg).expect("the world has each honest node"))
@@ -151,12 +168,16 @@ impl<'a> Liars<'a> {
 
     /// The values with an honest signature that liars have received. A replayed trace may show that
     /// they know further ones, by a lie that contains them.
-    fn known(&self, events: &[Record]) -> BTreeSet<Value> {
+    fn known(&self, events: &[Record]) -> BTreeSet<Signature> {
         let liars = self.locations();
         let sends = events.iter().flat_map(|event| &event.sends);
-        let received = sends.filter(|send| liars.contains(&send.to)).map(|send| &send.value);
-        let told = events.iter().filter(|event| event.liar.is_some()).map(|event| &event.value);
-        let bodies = self.given.iter().chain(received).chain(told);
-        bodies.flat_map(|body| signatures(body, liars, true)).collect()
+        let mut known = BTreeSet::from_iter(self.given.clone());
+        for send in sends.filter(|send| liars.contains(&send.to)) {
+            known.extend(self.signatures.learned(&send.header, &send.value));
+        }
+        for lie in events.iter().filter(|event| event.liar.is_some()) {
+            known.extend(self.signatures.learned(&lie.header, &lie.value));
+        }
+        known
     }
 }

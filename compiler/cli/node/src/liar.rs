@@ -136,7 +136,7 @@ impl Liar {
     /// Remembers a message between nodes.
     fn hear(&mut self, msg: &Message) {
         let Some(index) = msg.index.filter(|_| !self.setting.schema.is_action(msg)) else { return };
-        self.knowledge.learn(&msg.body);
+        self.knowledge.learn(self.setting.schema.header(msg), &msg.body);
         let known = self.heard.entry(index).or_default();
         if known.len() == REMEMBERED {
             known.pop_front();

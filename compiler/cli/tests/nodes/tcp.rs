@@ -22,6 +22,7 @@ mod operations_parameters;
 mod pages;
 mod restarts;
 mod services;
+mod signed_types;
 mod values;
 #[cfg(unix)]
 mod variants;

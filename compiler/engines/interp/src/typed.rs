@@ -19,6 +19,8 @@ pub(crate) struct Types {
     data: Arc<BTreeMap<SmolStr, Vec<(SmolStr, Ty)>>>,
     /// The fields of the records that can be decoded, so that their values share the names.
     fields: Arc<BTreeMap<Vec<SmolStr>, Fields>>,
+    /// The type parameters.
+    parameters: Arc<[SmolStr]>,
     /// The type parameters for which the other program has Rust types. No value here has such a
     /// type, and a decoder takes all remaining bytes for one.
     in_rust: Arc<BTreeSet<SmolStr>>,
@@ -52,7 +54,9 @@ impl Types {
             TypeKind::Data(constructors) => Some((def.name.clone(), constructors.clone())),
             TypeKind::Parameter | TypeKind::Abstract(_) => None,
         });
-        let types = Self { data: Arc::new(data.collect()), ..Self::default() };
+        let parameters = system.types.iter().filter(|def| def.kind == TypeKind::Parameter);
+        let parameters = parameters.map(|def| def.name.clone()).collect();
+        let types = Self { data: Arc::new(data.collect()), parameters, ..Self::default() };
         let messages = system.messages.iter().map(|message| &message.ty);
         let vars = system.machines.iter().flat_map(|machine| &machine.vars).map(|var| &var.ty);
         let mut fields = BTreeMap::new();
@@ -67,8 +71,6 @@ impl Types {
     /// The same types, for a program that has Rust types for the type parameters of the system.
     /// `tuple` has the labels of those in messages.
     pub fn in_rust(self, system: &System, tuple: &str) -> Self {
-        let parameters = system.types.iter().filter(|def| def.kind == TypeKind::Parameter);
-        let parameters: Vec<SmolStr> = parameters.map(|def| def.name.clone()).collect();
         let mut sent = BTreeSet::new();
         for message in &system.messages {
             self.each_part(&message.ty, &mut |ty| {
@@ -77,14 +79,14 @@ impl Types {
                 }
             });
         }
-        let sent: Vec<_> = parameters.iter().filter(|name| sent.contains(*name)).collect();
+        let sent: Vec<_> = self.parameters.iter().filter(|name| sent.contains(*name)).collect();
         // Another version may have other type parameters.
         let fits = sent.len() == labels(tuple).count();
         let labelled = sent.into_iter().zip(labels(tuple)).filter(|_| fits);
         let payloads: BTreeMap<_, _> = labelled
             .filter_map(|(name, label)| Some((name.clone(), Payload::labelled(label)?)))
             .collect();
-        let in_rust = parameters.into_iter().filter(|name| !payloads.contains_key(name));
+        let in_rust = self.parameters.iter().filter(|name| !payloads.contains_key(*name)).cloned();
         Self { in_rust: Arc::new(in_rust.collect()), payloads: Arc::new(payloads), ..self }
     }
 
@@ -93,11 +95,11 @@ impl Types {
         self.in_rust.is_empty()
     }
 
-    /// The codecs of the type parameters for which the other program has Rust types.
+    /// The codecs of the type parameters.
     pub fn codecs(&self) -> Vec<Codec> {
-        let payloads = self.payloads.iter().map(|(name, payload)| payload.codec(name));
-        // No message has a value of the others.
-        payloads.chain(self.in_rust.iter().map(|name| Codec::of::<Value>(name))).collect()
+        // No message has a value of a Rust type that is no payload.
+        let codec = |name: &SmolStr| self.codec(name).unwrap_or_else(|| Codec::of::<Value>(name));
+        self.parameters.iter().map(codec).collect()
     }
 
     /// The codec of a type parameter that is a payload.

@@ -4,8 +4,8 @@
 //! each part precedes it, with two differences: a bag is the sorted digests of its elements,
 //! because bags are equal in any order, and a signed value is its signer with the digest of its
 //! content. So the canonical form contains no signatures, and takes linear time however deep such
-//! values nest. A record is the tuple of its values, so signatures stay valid when a tuple becomes
-//! a record.
+//! values nest. A record is the tuple of its values, so digests stay the same when a tuple becomes
+//! a record. If two signed types share a form, a [tag](crate::signed_types) tells them apart.
 
 use sha2::{Digest as _, Sha256};
 

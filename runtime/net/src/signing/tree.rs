@@ -4,15 +4,34 @@
 //! SHA-256 of a byte 1 and its two children, the smaller one first. A node without a sibling moves
 //! up to the next level unchanged. So the root follows from a value and the siblings on its path to
 //! the root.
+//!
+//! If the signature has to cover the type of a value, the first sibling of its leaf is the 16
+//! characters `evml signed type` and the [tag](TypeTag) of the type. An older evc takes this sibling
+//! for a hash, so it accepts the signature, stores it and passes it on.
 
 #[cfg(test)]
 mod tests;
 
 use evc_runtime::digest::Digest;
 use evc_runtime::signed::{HASH_BYTES, Place, SALT_BYTES};
+use evc_runtime::signed_types::TypeTag;
 use sha2::{Digest as _, Sha256};
 
 type Hash = [u8; HASH_BYTES];
+
+/// The first half of a sibling whose second half is the tag of a type.
+const BEFORE_TAG: &[u8; 16] = b"evml signed type";
+
+/// The place of a value in a tree that has no other value.
+pub(super) fn place(salt: [u8; SALT_BYTES], tag: Option<TypeTag>) -> Place {
+    let sibling = |tag| [*BEFORE_TAG, tag].concat().try_into().expect("two halves fill a hash");
+    Place { salt, beside: tag.into_iter().map(sibling).collect() }
+}
+
+/// The tag in the place of a value, if there is one.
+pub(super) fn tag(place: &Place) -> Option<TypeTag> {
+    place.beside.first()?.strip_prefix(BEFORE_TAG)?.try_into().ok()
+}
 
 fn leaf(salt: &[u8; SALT_BYTES], value: &Digest) -> Hash {
     Sha256::new().chain_update([0]).chain_update(salt).chain_update(value.bytes()).finalize().into()
@@ -29,11 +48,11 @@ pub(super) fn root(value: &Digest, place: &Place) -> Hash {
     place.beside.iter().fold(leaf(&place.salt, value), |node, beside| join(&node, beside))
 }
 
-/// The root of a tree with these values, each with its salt, and their places in the same order.
-pub(super) fn build(values: &[([u8; SALT_BYTES], &Digest)]) -> (Hash, Vec<Place>) {
-    let place = |(salt, _): &([u8; SALT_BYTES], _)| Place { salt: *salt, beside: Vec::new() };
-    let mut places: Vec<Place> = values.iter().map(place).collect();
-    let mut level: Vec<Hash> = values.iter().map(|(salt, value)| leaf(salt, value)).collect();
+/// Joins the trees of single values, each with its [place]. Returns the root, and the new places
+/// in the same order.
+pub(super) fn build(values: Vec<(&Digest, Place)>) -> (Hash, Vec<Place>) {
+    let mut level: Vec<Hash> = values.iter().map(|(value, place)| root(value, place)).collect();
+    let mut places: Vec<Place> = values.into_iter().map(|(_, place)| place).collect();
     let mut height = 0;
     while level.len() > 1 {
         for (number, place) in places.iter_mut().enumerate() {

@@ -17,21 +17,25 @@
 //! tree](tree). Each value carries its place in the tree. So a receiver also checks only one
 //! signature, however many of these values it gets.
 //!
-//! A signature is valid for one signer and value, wherever it is received from and in every version
-//! of the specification; the digest covers the form of each part of the value. Several signatures
-//! that arrive together are verified together, which takes less time. Nodes that disagreed about a
-//! signature would close the connections of the peers that pass it on, so the rule is the same for
-//! one signature and for several.
+//! A signature is valid for one signer, value and [type](evc_runtime::signed_types), wherever it is
+//! received from and in every version of the specification. The digest covers only the form of the
+//! value. If another signed type has that form too, the signer puts the tag of the type into the
+//! tree, and a receiver refuses the value at a place of another type. A receiver need not demand a
+//! tag, because a liar cannot remove one. So the signatures of an older evc stay valid.
+//!
+//! Several signatures that arrive together are verified together, which takes less time. Nodes that
+//! disagreed about a signature would close the connections of the peers that pass it on, so the
+//! rule is the same for one signature and for several.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::available_parallelism;
 
-use evc_runtime::canonical::each_signed;
 use evc_runtime::digest::Digest;
 use evc_runtime::signed::{HASH_BYTES, Proof, SIGNATURE_BYTES};
-use evc_runtime::{Loc, Schema, Signed, Value};
+use evc_runtime::signed_types::{SignedTypes, TypeTag, are_different};
+use evc_runtime::{Loc, Schema, Signed};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
@@ -83,15 +87,19 @@ impl Hash for ValueSignature {
 }
 
 impl ValueSignature {
-    /// The signature of a signed value with that digest, if it has one.
-    fn of(value: &Signed<()>, content: &Digest) -> Option<Self> {
-        let Proof { signature, place } = value.proof()?;
-        let subject = match place {
+    /// The signature in the proof of a value with that digest.
+    fn of(signer: Loc, content: &Digest, proof: &Proof) -> Self {
+        let subject = match &proof.place {
             None => Subject::Value(*content.bytes()),
-            Some(place) => Subject::Tree(tree::root(content, &place)),
+            Some(place) => Subject::Tree(tree::root(content, place)),
         };
-        Some(Self { signature, signer: *value.signer(), subject })
+        Self { signature: proof.signature, signer, subject }
     }
+}
+
+/// The tag of the type that a proof covers, if it has one.
+fn tag_of(proof: &Proof) -> Option<TypeTag> {
+    proof.place.as_deref().and_then(tree::tag)
 }
 
 #[expect(clippy::disallowed_types, reason = "the set is never iterated")]
@@ -161,24 +169,51 @@ fn signed(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
     bytes
 }
 
+/// Values to be signed, by the digests of their contents and the tags that they need.
+type Unsigned = BTreeMap<(Digest, Option<TypeTag>), Vec<Signed<()>>>;
+
 impl Signer {
     fn value_signature(&self, scope: u128, subject: Subject) -> ValueSignature {
         let signature = self.private_key.sign(&signed(scope, self.at, subject));
         ValueSignature { signature, signer: self.at, subject }
     }
 
-    /// Signs a value of this location.
-    fn sign_value(&self, scope: u128, value: &Signed<()>, content: &Digest) -> ValueSignature {
+    /// Signs a value of this location, and the tag of its type if there is one.
+    fn sign_value(
+        &self,
+        scope: u128,
+        value: &Signed<()>,
+        content: &Digest,
+        tag: Option<TypeTag>,
+    ) -> ValueSignature {
+        if tag.is_some() {
+            return self.sign_tree(scope, &[((content.clone(), tag), vec![value.clone()])].into());
+        }
         let value_signature = self.value_signature(scope, Subject::Value(*content.bytes()));
         value.prove(value_signature.signature);
         value_signature
     }
 
-    /// Signs the values of this location that are in a value.
-    pub fn sign_own_values(&self, scope: u128, body: &Value) {
-        each_signed(body, &mut |value, content| {
+    /// Makes one signature for some values of this location.
+    fn sign_tree(&self, scope: u128, values: &Unsigned) -> ValueSignature {
+        let leaves = values.keys().map(|(content, tag)| {
+            (content, tree::place(self.private_key.salt(content.bytes()), *tag))
+        });
+        let (root, places) = tree::build(leaves.collect());
+        let value_signature = self.value_signature(scope, Subject::Tree(root));
+        for (same, place) in values.values().zip(places) {
+            let proof =
+                Proof { signature: value_signature.signature, place: Some(Arc::new(place)) };
+            same.iter().for_each(|value| value.prove(proof.clone()));
+        }
+        value_signature
+    }
+
+    /// Signs the values of this location that are in a message.
+    pub fn sign_own_values<S: Schema>(&self, scope: u128, schema: &S, msg: &S::Msg) {
+        SignedTypes::of(schema).each_to_sign(schema, msg, self.at, |value, content, tag| {
             if *value.signer() == self.at {
-                self.sign_value(scope, value, content);
+                self.sign_value(scope, value, content, tag);
             }
         });
     }
@@ -202,21 +237,20 @@ impl Verifier {
         signer: impl Fn() -> Result<&'s Signer, E>,
     ) -> Result<(), E> {
         let mut result = Ok(());
-        schema.each_signed(msg, &mut |value, content| {
+        let mut passes_on_tags = false;
+        self.keys.types.each_to_sign(schema, msg, self.at, |value, content, needed_tag| {
             if result.is_err() {
                 return;
             }
             let author = *value.signer();
-            let value_signature = ValueSignature::of(value, content);
-            if value_signature
-                .as_ref()
-                .is_some_and(|value_signature| self.keys.values.is_valid(value_signature))
-            {
-                return;
-            }
-            let value_signature = match value_signature {
-                _ if author == self.at => signer()
-                    .map(|signer| signer.sign_value(self.keys.scopes.current(), value, content)),
+            let is_own = author == self.at;
+            let proof = value.proof().filter(|proof| !is_own || tag_of(proof) == needed_tag);
+            passes_on_tags |= !is_own && proof.as_ref().and_then(tag_of).is_some();
+            let value_signature = match proof.map(|it| ValueSignature::of(author, content, &it)) {
+                Some(value_signature) if self.keys.values.is_valid(&value_signature) => return,
+                _ if is_own => signer().map(|signer| {
+                    signer.sign_value(self.keys.scopes.current(), value, content, needed_tag)
+                }),
                 Some(value_signature) => {
                     self.check(&value_signature).map(|()| value_signature).map_err(E::from)
                 }
@@ -226,6 +260,22 @@ impl Verifier {
                 Ok(value_signature) => self.keys.values.remember(value_signature),
                 Err(error) => result = Err(error),
             }
+        });
+        if passes_on_tags {
+            self.check_types(schema, msg)?;
+        }
+        result
+    }
+
+    /// Checks that no value in a message was signed as a value of another type.
+    fn check_types<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), SignatureError> {
+        let mut result = Ok(());
+        self.keys.types.each(schema.header(msg), &schema.body(msg), &mut |value, declared| {
+            let covered = value.proof().as_ref().and_then(tag_of);
+            if are_different(covered, declared) {
+                result = Err(SignatureError::Forged(*value.signer()));
+            }
+            true
         });
         result
     }
@@ -238,35 +288,24 @@ impl Verifier {
         schema: &S,
         messages: impl Iterator<Item = &'m S::Msg>,
     ) {
-        let mut new: BTreeMap<Digest, Vec<Signed<()>>> = BTreeMap::new();
+        let mut new = Unsigned::new();
         for msg in messages {
-            schema.each_signed(msg, &mut |value, content| {
+            self.keys.types.each_to_sign(schema, msg, self.at, |value, content, tag| {
                 if *value.signer() == self.at && value.proof().is_none() {
-                    new.entry(content.clone()).or_default().push(value.clone());
+                    new.entry((content.clone(), tag)).or_default().push(value.clone());
                 }
             });
         }
-        if new.len() < 2 {
-            // It is signed when it is sent.
-            return;
+        // A single value is signed when it is sent.
+        if new.len() > 1 {
+            self.keys.values.remember(signer.sign_tree(self.keys.scopes.current(), &new));
         }
-        let values: Vec<_> =
-            new.keys().map(|content| (signer.private_key.salt(content.bytes()), content)).collect();
-        let (root, places) = tree::build(&values);
-        let value_signature =
-            signer.value_signature(self.keys.scopes.current(), Subject::Tree(root));
-        for (same, place) in new.values().zip(places) {
-            let proof =
-                Proof { signature: value_signature.signature, place: Some(Arc::new(place)) };
-            same.iter().for_each(|value| value.prove(proof.clone()));
-        }
-        self.keys.values.remember(value_signature);
     }
 
     /// The signatures in a received message that have to be verified.
     ///
     /// # Errors
-    /// If a value has no signature, or its signer has no key.
+    /// If a value has no signature, or one for another type, or if its signer has no key.
     pub fn signatures<S: Schema>(
         &self,
         schema: &S,
@@ -274,9 +313,12 @@ impl Verifier {
     ) -> Result<Vec<ValueSignature>, SignatureError> {
         let mut signatures = Vec::new();
         let mut missing = None;
+        let mut has_tags = false;
         schema.each_signed(msg, &mut |value, content| {
             let signer = *value.signer();
-            match ValueSignature::of(value, content) {
+            let proof = value.proof();
+            has_tags |= proof.as_ref().and_then(tag_of).is_some();
+            match proof.map(|proof| ValueSignature::of(signer, content, &proof)) {
                 _ if !self.keys.known.contains_key(&signer) => {
                     missing.get_or_insert(SignatureError::UnknownSigner(signer));
                 }
@@ -287,6 +329,9 @@ impl Verifier {
                 Some(value_signature) => signatures.push(value_signature),
             }
         });
+        if has_tags {
+            self.check_types(schema, msg)?;
+        }
         missing.map_or(Ok(signatures), Err)
     }
 

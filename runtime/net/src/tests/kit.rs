@@ -491,6 +491,6 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 /// What a link says about messages of this fingerprint, without keys.
 pub fn link_context(fingerprint: u128) -> LinkContext {
     let versions = Versions::of_client(Table::unlisted(fingerprint), None);
-    let keys = PublicKeys::of(&config(), fingerprint).unwrap();
+    let keys = PublicKeys::of(&config(), &Messages::new()).unwrap();
     LinkContext { versions: Arc::new(versions), keys, signer: None }
 }

@@ -266,7 +266,7 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
     let stopper = Stopper::new();
     let (reporter, mut seen) = reporter(Loc::new("client"));
     let schema = Arc::new(Messages::new());
-    let keys = PublicKeys::of(&config, schema.fingerprint()).unwrap();
+    let keys = PublicKeys::of(&config, &*schema).unwrap();
     let listening =
         listen(&config, &schema, &keys, &Security::Open, reporter, stopper.stopping()).await;
     let Listening { listener, mut inbox, .. } = listening.unwrap();

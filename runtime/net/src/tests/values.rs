@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{
-    Datum, Effects, Fault, Header, Loc, Process, Schema, Signed, Storage, Tok, Value, saved,
+    Effects, Fault, Header, Loc, Process, Schema, Signed, Storage, Tok, Value, saved,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -261,15 +261,15 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let a = Loc::new("a");
     let print = Messages::new().fingerprint();
     let own = Signer::of(&config, a, print).unwrap().unwrap();
-    let signed = |scope, value: Value| {
-        own.sign_own_values(scope, &value);
-        let Value::Signed(signed) = value else { panic!("it is signed") };
+    let signed = |scope, msg: Msg| {
+        own.sign_own_values(scope, &Messages::new(), &msg);
+        let Value::Signed(signed) = Messages::new().body(&msg) else { panic!("it is signed") };
         signed.proof().expect("it was signed now")
     };
     let by = |at: &str, n| Signed::new(Loc::new(at), n);
-    let value = |n| Value::Signed(Signed::new(a, Value::Int(n)));
-    let named = Value::Signed(Signed::new(a, Value::Tok(Tok::new("7"))));
-    let verifier = Verifier::new(a, PublicKeys::of(&config, print).unwrap());
+    let value = |n| Msg::Pass(by("a", n));
+    let named = Msg::Named(Signed::new(a, Tok::new("7")));
+    let verifier = Verifier::new(a, PublicKeys::of(&config, &Messages::new()).unwrap());
     let together = [7, 8].map(|n| by("a", n));
     let messages = together.clone().map(Msg::Pass);
     verifier.sign_together(&own, &Messages::new(), messages.iter());
@@ -293,7 +293,7 @@ async fn no_process_sees_a_value_with_a_false_signature() {
         let value = by("a", n);
         // An older evc signs for its messages.
         let scope = if n % 2 == 0 { EVERY_VERSION } else { print };
-        value.prove(signed(scope, Value::Signed(Signed::new(a, Value::Int(n)))));
+        value.prove(signed(scope, Msg::Pass(by("a", n))));
         value
     };
     for (count, (what, value, proof)) in (1..).zip(forged) {
@@ -352,13 +352,13 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
     let config = keys.known(&config(""), &["a"]);
     let [a, b] = ["a", "b"].map(Loc::new);
     let print = Messages::new().fingerprint();
-    let verifier = Verifier::new(b, PublicKeys::of(&config, print).unwrap());
+    let verifier = Verifier::new(b, PublicKeys::of(&config, &Messages::new()).unwrap());
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     for (pause, is_valid) in [(0, true), (0, false), (9, true), (9, false)] {
         let value = Signed::new(a, 7);
         value.prove([7; 64]);
         if is_valid {
-            signer.sign_own_values(EVERY_VERSION, &value.to_value());
+            signer.sign_own_values(EVERY_VERSION, &Messages::new(), &Msg::Pass(value.clone()));
         }
         let mut copier = ProcessCopier { pause };
         let mut fx = Effects::new();
@@ -383,10 +383,10 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     // How many messages wait, and which of them has a false signature.
     for (waiting, forged) in [(2, 9), (7, 9), (7, 3), (7, 0)] {
-        let verifier = Verifier::new(b, PublicKeys::of(&config, print).unwrap());
+        let verifier = Verifier::new(b, PublicKeys::of(&config, &Messages::new()).unwrap());
         let messages: Vec<_> = (0..=waiting).map(|n| Signed::new(a, n)).collect();
         for value in &messages {
-            signer.sign_own_values(EVERY_VERSION, &value.to_value());
+            signer.sign_own_values(EVERY_VERSION, &Messages::new(), &Msg::Pass(value.clone()));
         }
         if let Some(value) = messages.get(forged) {
             value.prove([7; 64]);

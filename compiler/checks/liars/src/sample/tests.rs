@@ -1,9 +1,9 @@
 //! The laws of a sample, on random bodies.
 
+use evc_runtime::canonical::each_signed;
 use evc_runtime::rng::Rng;
 
 use super::*;
-use crate::signatures;
 
 fn random_body(rng: &mut Rng, depth: u32) -> Value {
     let kind = if depth == 0 { 0 } else { rng.below(4) };
@@ -20,8 +20,13 @@ fn random_body(rng: &mut Rng, depth: u32) -> Value {
 #[test]
 fn a_sample_keeps_its_limit_and_forges_no_signature() {
     let liars = [Loc::new("liar")];
-    let honest = |bodies: &BTreeSet<Value>| -> BTreeSet<Value> {
-        bodies.iter().flat_map(|body| signatures(body, &liars, true)).collect()
+    let honest = |bodies: &BTreeSet<Value>| {
+        let mut found = BTreeSet::new();
+        each_signed(&Value::list(bodies.clone()), &mut |value, content| {
+            found.insert((*value.signer(), content.clone()));
+        });
+        found.retain(|(signer, _)| !liars.contains(signer));
+        found
     };
     let mut has_new_bodies = false;
     for seed in 0..200 {

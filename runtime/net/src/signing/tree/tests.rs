@@ -5,8 +5,9 @@ fn every_value_leads_to_the_root_and_no_other_does() {
     for count in 1..=17_u8 {
         let digests: Vec<Digest> =
             (0..count).map(|number| Digest::of(&i64::from(number))).collect();
-        let values: Vec<_> = (1..).map(|salt| [salt; SALT_BYTES]).zip(&digests).collect();
-        let (top, places) = build(&values);
+        let values =
+            digests.iter().zip((1..).map(|salt| place([salt; SALT_BYTES], None))).collect();
+        let (top, places) = build(values);
         for (number, place) in places.iter().enumerate() {
             for (other, digest) in digests.iter().enumerate() {
                 assert_eq!(root(digest, place) == top, other == number, "{other} of {count}");
@@ -19,8 +20,9 @@ fn every_value_leads_to_the_root_and_no_other_does() {
 #[test]
 fn a_node_is_no_value() {
     let digests = [1_i64, 2, 3, 4].map(|number| Digest::of(&number));
-    let values: Vec<_> = digests.iter().map(|digest| ([7; SALT_BYTES], digest)).collect();
-    let (top, places) = build(&values);
+    let values: Vec<_> =
+        digests.iter().map(|digest| (digest, place([7; SALT_BYTES], None))).collect();
+    let (top, places) = build(values);
     let inner = join(&leaf(&[7; SALT_BYTES], &digests[0]), &leaf(&[7; SALT_BYTES], &digests[1]));
     let above = Place { salt: [7; SALT_BYTES], beside: vec![places[0].beside[1]] };
     assert_eq!(join(&inner, &above.beside[0]), top);
