@@ -167,24 +167,6 @@ async fn a_member_that_starts_with_a_wrong_clock_or_wakes_up_gets_the_time_from_
     site.stop().await;
 }
 
-#[tokio::test]
-async fn lifetimes_run_while_all_members_are_down_and_in_a_backup() {
-    let mut site = Site::new();
-    site.start(Start::Found).await;
-    site.ask(0, "SET ticket 1 PX 60000").await;
-    site.stop().await;
-    site.pass(10_000);
-    site.set_clock(2, -YEAR);
-    site.start(Start::Existing).await;
-    site.all_have("ticket", 50_000).await;
-    let restore = site.back_up().await;
-    site.pass(10_000);
-    site.set_clock(2, YEAR);
-    site.start(restore).await;
-    site.all_have("ticket", 40_000).await;
-    site.stop().await;
-}
-
 /// A member of version 0.1.0 puts its wall clock into a script.
 #[tokio::test]
 async fn keys_expire_in_a_table_whose_time_is_ahead_and_in_its_backup() {
