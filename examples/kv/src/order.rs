@@ -82,6 +82,11 @@ pub enum Failure {
     /// The server is removed from its cluster, has lost its data, or stops.
     #[error("UNAVAILABLE this server is no longer a member of its cluster; use another one")]
     NoMember,
+    /// The members have not agreed on the version of commands that lifetimes need.
+    #[error(
+        "UNAVAILABLE the first lifetime needs all servers; start, upgrade or remove the others"
+    )]
+    NotUpgraded,
     /// The member has too many open calls.
     #[error("BUSY this server has too many open commands; the command is not performed")]
     Busy,

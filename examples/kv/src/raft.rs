@@ -3,7 +3,6 @@
 pub mod member;
 
 use std::path::Path;
-use std::time::Duration;
 
 use evc_log::{Config, Log, Settings, Start};
 use evc_net::{Signal, Signals};
@@ -16,12 +15,9 @@ use crate::limits::Limits;
 use crate::listener::{self, listen};
 use crate::options::Request;
 use crate::raft::member::Member;
+use crate::raft::member::clock::Clock;
 use crate::raft::member::machine::Machine;
-use crate::raft::member::time::Time;
 use crate::trouble::Trouble;
-
-/// How often a leader removes keys that have expired.
-const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Runs the members that the command line asks for, until the program is stopped.
 ///
@@ -65,15 +61,14 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
     let mut logs = Vec::new();
     let mut ends = JoinSet::new();
     for loc in locs {
-        let time = Time::of_machine();
-        let machine = Machine::new(limits.replies.clone(), time.clone());
+        let clock = Clock::of_machine();
+        let machine = Machine::new(limits.replies.clone(), clock.clone());
         let log = Log::open_with(&config, loc.name(), data, start.clone(), machine, &settings);
         let log = log.await.map_err(Trouble::Member)?;
         let socket = listen(&request.listen, logs.len()).await?;
         let backup = data.join(format!("{}.backup", evc_net::config::file_name(loc)));
-        let member = Member::new(log.clone(), time, request.quota_bytes, backup);
-        tokio::spawn(member.clone().answer_questions());
-        tokio::spawn(sweep(member.clone()));
+        let member = Member::new(log.clone(), clock, request.quota_bytes, backup);
+        tokio::spawn(member.clone().keep_time());
         tokio::spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
         logs.push(log.clone());
         ends.spawn(async move { log.stopped().await });
@@ -93,13 +88,6 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
         log.stop().await.map_err(Trouble::Member)?;
     }
     Ok(())
-}
-
-async fn sweep(member: Member) {
-    loop {
-        tokio::time::sleep(SWEEP_INTERVAL).await;
-        member.sweep().await;
-    }
 }
 
 /// Reads the configuration and all certificates again.

@@ -5,14 +5,15 @@
 //! member performs.
 
 pub mod admin;
-mod clock;
+pub mod clock;
 pub mod command;
 pub mod machine;
 mod pattern;
 pub mod table;
 #[cfg(test)]
 mod tests;
-pub mod time;
+mod time;
+mod timestamps;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -20,23 +21,24 @@ use std::time::Duration;
 
 use evc_log::{CallError, Log};
 use tokio::sync::Mutex;
-use tokio::time::{Instant, timeout};
+use tokio::time::{MissedTickBehavior, interval};
+use tracing::debug;
 
-use self::clock::{Inquiry, Round};
+use self::clock::Clock;
 use self::machine::{Machine, Script, Watch};
-use self::time::Time;
+use self::time::{REPORTS_VERSION, Report};
 use crate::order::{Failure, Replies};
 use crate::resp::Version;
 
-/// The least time for which a member waits for answers after a question about the time.
-const ANSWER_TIME: Duration = Duration::from_secs(1);
+/// The interval between the reports of a member. No count has to wait if a report is committed
+/// within half of the [lead](time::LEAD).
+const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A member with the settings of its server. Clones share it.
 #[derive(Clone)]
 pub struct Member {
     log: Log<Machine>,
-    time: Time,
-    answer_time: Duration,
+    clock: Clock,
     quota_bytes: u64,
     /// The file for backups, locked while one is written.
     backup: Arc<Mutex<Box<Path>>>,
@@ -48,6 +50,7 @@ impl From<CallError> for Failure {
             CallError::Busy | CallError::Behind => Self::Busy,
             CallError::NotSent => Self::NoQuorum,
             CallError::Removed | CallError::Stopped => Self::NoMember,
+            CallError::Unsupported { .. } => Self::NotUpgraded,
             CallError::Invalid(why) => unreachable!("scripts are short and can be decoded: {why}"),
             _ => Self::Timeout,
         }
@@ -56,9 +59,9 @@ impl From<CallError> for Failure {
 
 impl Member {
     /// The member that `log` runs, with the clock of its machine.
-    pub fn new(log: Log<Machine>, time: Time, quota_bytes: u64, backup: PathBuf) -> Self {
+    pub fn new(log: Log<Machine>, clock: Clock, quota_bytes: u64, backup: PathBuf) -> Self {
         let backup = Arc::new(Mutex::new(backup.into()));
-        Self { log, time, answer_time: ANSWER_TIME, quota_bytes, backup }
+        Self { log, clock, quota_bytes, backup }
     }
 
     /// Performs requests together; nothing if a watched key has changed.
@@ -75,69 +78,58 @@ impl Member {
         let quota = self.quota_bytes;
         let mut script = Script { quota, is_resp3, watches, requests, ..Script::default() };
         if script.only_reads() {
-            let is_agreed = self.time.is_agreed();
-            script.time = self.time.now();
-            match self.log.read(move |machine| machine.read(script, is_agreed)).await? {
-                Ok(replies) => return Ok(replies),
-                Err(unanswered) => script = unanswered,
+            return Ok(self.log.read(move |machine| machine.read(&script)).await?);
+        }
+        if self.clock.count().is_none() && script.has_lifetime() {
+            if self.needs_timestamps().await? {
+                script.time = timestamps::for_lifetime(&self.clock);
+            } else {
+                self.report().await.map_err(|error| match error {
+                    // Only the report was sent, and not the script that waits for it.
+                    CallError::Unknown => CallError::NotSent,
+                    error => error,
+                })?;
             }
         }
-        if !self.time.is_agreed() && (self.time.has_expiries() || script.has_lifetime()) {
-            self.agree_on_time().await?;
-        }
-        script.time = self.time.now();
         Ok(self.log.propose(script).await?)
     }
 
-    /// Proposes a script without requests.
-    async fn propose_empty(&self, inquiry: Option<Inquiry>) -> Result<(), CallError> {
-        let script = Script { time: self.time.now(), inquiry, ..Script::default() };
+    /// Whether an earlier version has written to the table, and a member may still run it.
+    async fn needs_timestamps(&self) -> Result<bool, CallError> {
+        Ok(self.clock.count().is_none()
+            && self.log.read(Machine::has_timestamps).await?
+            && self.log.status().command_version < REPORTS_VERSION)
+    }
+
+    /// Reports the count of this member. A table's first report only makes the members count.
+    async fn report(&self) -> Result<(), CallError> {
+        let status = self.log.status();
+        let voters = status.members.into_iter().filter(|member| member.votes);
+        let voters = voters.map(|member| member.name).collect();
+        let report = Report { member: status.name, count: self.clock.count().unwrap_or(0), voters };
+        self.log.propose(Script { report: Some(report), ..Script::default() }).await.map(drop)
+    }
+
+    /// Proposes a script that advances the time, and removes keys that have expired.
+    async fn tick(&self) -> Result<(), CallError> {
+        if !self.needs_timestamps().await? {
+            return self.report().await;
+        }
+        let script = Script { time: self.clock.timestamp(), ..Script::default() };
         self.log.propose(script).await.map(drop)
     }
 
-    /// Asks the members for the time. It asks twice before it does without their answers, because
-    /// a change of the leader may have lost them.
-    async fn agree_on_time(&self) -> Result<(), CallError> {
-        let began = self.time.reading();
-        let wait = self.ask_for_time().await?;
-        let question = self.time.question();
-        let status = self.log.status();
-        let voters = status.members.into_iter().filter(|member| member.votes);
-        let voters: Vec<String> = voters.map(|member| member.name).collect();
-        let round =
-            Round { began, question, member: &status.name, voters: &voters, is_over: false };
-        if timeout(wait, self.time.agree(&round)).await.is_ok() {
-            return Ok(());
-        }
-        let wait = self.ask_for_time().await?;
-        if timeout(wait, self.time.agree(&round)).await.is_err() {
-            self.time.agree(&Round { is_over: true, ..round }).await;
-        }
-        Ok(())
-    }
-
-    /// Proposes a question about the time, and returns how long to wait for the answers. They are
-    /// proposals, too, so they take about as long as the question.
-    async fn ask_for_time(&self) -> Result<Duration, CallError> {
-        let asked = Instant::now();
-        match self.propose_empty(Some(Inquiry::Question)).await {
-            Ok(()) => Ok(self.answer_time.max(asked.elapsed())),
-            // Only the question was sent, and not the script that waits for it.
-            Err(CallError::Unknown) => Err(CallError::NotSent),
-            Err(error) => Err(error),
-        }
-    }
-
-    /// Answers the questions about the time, until the member has stopped.
-    pub async fn answer_questions(self) {
-        let mut answered = 0;
+    /// Advances the time whenever a key has a lifetime. It never returns.
+    pub async fn keep_time(self) {
+        let mut ticks = interval(REPORT_INTERVAL);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
-            answered = tokio::select! {
-                question = self.time.question_after(answered) => question,
-                _ = self.log.stopped() => return,
-            };
-            // If this fails, the member that has asked does without the answer, or asks again.
-            drop(self.propose_empty(Some(self.time.answer(self.log.status().name))).await);
+            ticks.tick().await;
+            if self.clock.has_expiries()
+                && let Err(error) = self.tick().await
+            {
+                debug!("lifetimes wait for the next report: {error}");
+            }
         }
     }
 
@@ -148,19 +140,5 @@ impl Member {
     pub async fn watch(&self, keys: &[&[u8]]) -> Result<Vec<Watch>, Failure> {
         let since = self.log.read(Machine::index).await?;
         Ok(keys.iter().map(|key| Watch { key: key.to_vec(), since }).collect())
-    }
-
-    /// Removes the keys that have expired, if this member leads.
-    pub async fn sweep(&self) {
-        while self.log.status().is_leader() && self.time.has_expiries() {
-            if !self.time.is_agreed() && self.agree_on_time().await.is_err() {
-                return;
-            }
-            let now = self.time.now();
-            let is_due = self.log.read(move |machine| machine.has_expired_keys(now)).await;
-            if is_due != Ok(true) || self.propose_empty(None).await.is_err() {
-                return;
-            }
-        }
     }
 }

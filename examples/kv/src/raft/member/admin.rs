@@ -56,9 +56,12 @@ impl Member {
 
     /// The section of `INFO` about the log.
     pub fn info(&self) -> String {
-        let Status { name, term, leader, applied, .. } = self.log.status();
+        let Status { name, term, leader, applied, command_version, .. } = self.log.status();
         let leader = leader.unwrap_or_default();
-        format!("# Raft\r\nname:{name}\r\nleader:{leader}\r\nterm:{term}\r\napplied:{applied}\r\n")
+        format!(
+            "# Raft\r\nname:{name}\r\nleader:{leader}\r\nterm:{term}\r\napplied:{applied}\r\n\
+             command_version:{command_version}\r\n"
+        )
     }
 
     /// The reply to `SAVE`, which writes a backup with all acknowledged writes. With `LOCAL`, it

@@ -177,14 +177,16 @@ impl<'a> Command<'a> {
             Self::SetNew(put) => Reply::Integer(put.perform(table).into()),
             Self::Expire(key, 0) => Reply::Integer(table.forget(key).into()),
             Self::Expire(key, time) => {
-                Reply::Integer(table.expire(key, Some(table.time.saturating_add(time))).into())
+                Reply::Integer(table.expire(key, Some(table.time.lifetime(time))).into())
             }
             Self::Persist(key) => {
-                Reply::Integer((table.expiry(key).is_some() && table.expire(key, None)).into())
+                Reply::Integer((table.lifetime(key).is_some() && table.expire(key, None)).into())
             }
-            Self::Ttl(key, unit) => Reply::Integer(match table.expiry(key) {
-                Some(time) => i64::try_from((time - table.time).saturating_add(unit / 2) / unit)
-                    .unwrap_or(i64::MAX),
+            Self::Ttl(key, unit) => Reply::Integer(match table.lifetime(key) {
+                Some(lifetime) => {
+                    i64::try_from(table.time.left_of(lifetime).saturating_add(unit / 2) / unit)
+                        .unwrap_or(i64::MAX)
+                }
                 None if table.value(key).is_some() => -1,
                 None => -2,
             }),
@@ -206,12 +208,12 @@ impl Put<'_> {
         if exists.is_some_and(|exists| exists != table.value(key).is_some()) {
             return false;
         }
-        let expiry = match expiry {
+        let lifetime = match expiry {
             Expiry::Never => None,
-            Expiry::Keep => table.expiry(key),
-            Expiry::After(time) => Some(table.time.saturating_add(time)),
+            Expiry::Keep => table.lifetime(key),
+            Expiry::After(time) => Some(table.time.lifetime(time)),
         };
-        table.put(key, value, expiry);
+        table.put(key, value, lifetime);
         true
     }
 }

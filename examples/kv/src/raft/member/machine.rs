@@ -8,10 +8,11 @@ use std::io::{self, Read};
 use evc_log::StateMachine;
 use serde::{Deserialize, Serialize};
 
-use super::clock::Inquiry;
+use super::clock::Clock;
 use super::command::Command;
 use super::table::Table;
-use super::time::Time;
+use super::time::{REPORTS_VERSION, Report};
+use super::timestamps::Inquiry;
 use crate::budget::Budget;
 use crate::order::{REPLIES_BYTES_MAX, Replies};
 use crate::resp::{Reply, Version};
@@ -27,7 +28,7 @@ const OVER_QUOTA: &str = "OOM the data have reached the quota; delete keys, or r
 /// Requests that are performed together. A script has everything that its effect depends on.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Script {
-    /// The time by the [clock](super::clock) of the proposer, in milliseconds.
+    /// A [timestamp](super::timestamps) in milliseconds, or 0.
     pub time: u64,
     /// The size of the data at which they stop growing.
     pub quota: u64,
@@ -38,9 +39,12 @@ pub struct Script {
     /// Requests in the form of [`put_request`](crate::resp::put_request).
     #[serde(with = "serde_bytes")]
     pub requests: Vec<u8>,
-    /// A message for the clocks of the members. Version 0.1.0 ignores it, and has the same table.
+    /// A message that only version 0.1.1 writes and reads.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inquiry: Option<Inquiry>,
+    /// The count of the proposer's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub report: Option<Report>,
 }
 
 /// A key that must not have changed after the script with the index `since`.
@@ -74,13 +78,13 @@ impl Script {
 pub struct Machine {
     table: Table,
     budget: Budget,
-    time: Time,
+    clock: Clock,
 }
 
 impl Machine {
     /// A machine without keys.
-    pub fn new(budget: Budget, time: Time) -> Self {
-        Self { table: Table::default(), budget, time }
+    pub fn new(budget: Budget, clock: Clock) -> Self {
+        Self { table: Table::default(), budget, clock }
     }
 
     /// The index of the last script.
@@ -88,28 +92,20 @@ impl Machine {
         self.table.index
     }
 
-    /// Whether a key that is stored has expired at a time.
-    pub fn has_expired_keys(&self, time: u64) -> bool {
-        self.table.has_expired_keys(time)
+    /// Whether a timestamp has advanced the time, and no report has followed.
+    pub fn has_timestamps(&self) -> bool {
+        self.table.time.now > 0 && !self.table.time.is_counted()
     }
 
     /// Answers a script that only reads.
-    ///
-    /// # Errors
-    /// The script, if a key expires at its time, or may do so because the member has not agreed on
-    /// the time. Only the log can decide that for all members.
-    pub fn read(&self, script: Script, is_agreed: bool) -> Result<Option<Replies>, Script> {
-        if self.table.expires_until(if is_agreed { script.time } else { u64::MAX }) {
-            return Err(script);
-        }
-        let replies = perform(&mut self.table.clone(), &script, &self.budget);
-        Ok(replies.expect("`only_reads` has read all commands"))
+    pub fn read(&self, script: &Script) -> Option<Replies> {
+        let replies = perform(&mut self.table.clone(), script, &self.budget);
+        replies.expect("`only_reads` has read all commands")
     }
 }
 
 /// Performs a script; no replies if a watched key has changed.
 fn perform(table: &mut Table, script: &Script, budget: &Budget) -> io::Result<Option<Replies>> {
-    table.time = table.time.max(script.time);
     if script.watches.iter().any(|watch| table.has_changed(&watch.key, watch.since)) {
         return Ok(None);
     }
@@ -139,12 +135,23 @@ impl StateMachine for Machine {
     type Reply = Option<Replies>;
     type Snapshot = Table;
 
+    fn command_version(&self) -> u32 {
+        REPORTS_VERSION
+    }
+
+    fn required_version(script: &Script) -> u32 {
+        if script.report.is_some() { REPORTS_VERSION } else { 0 }
+    }
+
     fn apply(&mut self, index: u64, mut script: Script) -> io::Result<Option<Replies>> {
         self.table.index = index;
-        self.table.time = self.table.time.max(script.time);
+        self.table.time.apply_timestamp(script.time);
+        if let Some(report) = script.report.take() {
+            self.table.time.apply_report(report);
+        }
         self.table.sweep(if script.requests.is_empty() { SWEPT_KEYS_ALONE } else { SWEPT_KEYS });
         let replies = perform(&mut self.table, &script, &self.budget);
-        self.time.note(&self.table, script.inquiry.take());
+        self.clock.follow(&self.table);
         replies
     }
 
@@ -156,7 +163,7 @@ impl StateMachine for Machine {
         // The old data go first, so that memory never has both.
         self.table = Table::default();
         self.table = Table::read(index, from)?;
-        self.time.note(&self.table, None);
+        self.clock.follow(&self.table);
         Ok(())
     }
 }

@@ -5,6 +5,10 @@
 //!
 //! A snapshot has numbers of 8 bytes, big-endian: the format, the time, the removals and the number
 //! of keys; then for each key its version, its expiry or 0, the two lengths, the key and the value.
+//!
+//! Format 2 also has the length of each lifetime, after the value. It ends with the number of
+//! counts, and for each the count, the length of the member's name, and the name. A table has
+//! format 1 until its first report, because members of earlier versions may fetch its snapshots.
 
 use std::io::{self, Read, Write};
 use std::num::NonZero;
@@ -14,10 +18,12 @@ use std::sync::Arc;
 use evc_log::WriteTo;
 use imbl::{OrdMap, OrdSet, Vector};
 
+use super::time::{Lifetime, Time};
 use crate::resp::REQUEST_BYTES_MAX;
 use crate::store::Keys;
 
-const FORMAT: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x01");
+const FORMAT_1: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x01");
+const FORMAT_2: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x02");
 
 /// The number of classes of keys for which the table remembers the last removal.
 const CLASSES: usize = 4096;
@@ -36,9 +42,10 @@ pub struct Table {
     expiries: OrdSet<(u64, Stored)>,
     /// For each class of keys, the index of the last script that has removed one.
     removals: Vector<u64>,
-    /// The index of the current script, and the greatest time of all scripts so far.
+    /// The index of the current script.
     pub index: u64,
-    pub time: u64,
+    /// The time in which lifetimes are measured.
+    pub time: Time,
     /// The size of the data, for the quota.
     pub bytes: u64,
 }
@@ -48,7 +55,7 @@ struct Entry {
     value: Value,
     /// The index of the script that has changed it last.
     version: u64,
-    expiry: Option<NonZero<u64>>,
+    lifetime: Option<Lifetime>,
 }
 
 /// A value that clones of the table share. The length of a large one is often a power of two. With
@@ -106,7 +113,7 @@ impl Stored {
 
 impl Entry {
     fn is_live(&self, time: u64) -> bool {
-        self.expiry.is_none_or(|expiry| expiry.get() > time)
+        self.lifetime.is_none_or(|lifetime| lifetime.expiry.get() > time)
     }
 
     fn bytes(&self, stored: &Stored) -> u64 {
@@ -118,13 +125,20 @@ impl Default for Table {
     fn default() -> Self {
         let removals = std::iter::repeat_n(0, CLASSES).collect();
         let entries = OrdMap::new();
-        Self { entries, expiries: OrdSet::new(), removals, index: 0, time: 0, bytes: 0 }
+        Self {
+            entries,
+            expiries: OrdSet::new(),
+            removals,
+            index: 0,
+            time: Time::default(),
+            bytes: 0,
+        }
     }
 }
 
 impl Table {
     fn live(&self, key: &[u8]) -> Option<&Entry> {
-        self.entries.get(&Stored::new(key)).filter(|entry| entry.is_live(self.time))
+        self.entries.get(&Stored::new(key)).filter(|entry| entry.is_live(self.time.now))
     }
 
     /// The number of keys, including expired ones that are not removed yet.
@@ -134,11 +148,11 @@ impl Table {
 
     fn insert(&mut self, stored: Stored, entry: Entry) {
         self.bytes += entry.bytes(&stored);
-        let expiry = entry.expiry;
+        let lifetime = entry.lifetime;
         if let Some(old) = self.entries.insert(stored.clone(), entry) {
             self.release(&stored, &old);
         }
-        if let Some(expiry) = expiry {
+        if let Some(Lifetime { expiry, .. }) = lifetime {
             self.expiries.insert((expiry.get(), stored));
         }
     }
@@ -146,7 +160,7 @@ impl Table {
     /// Forgets the size and the expiry of an entry that is gone.
     fn release(&mut self, stored: &Stored, old: &Entry) {
         self.bytes -= old.bytes(stored);
-        if let Some(expiry) = old.expiry {
+        if let Some(Lifetime { expiry, .. }) = old.lifetime {
             self.expiries.remove(&(expiry.get(), stored.clone()));
         }
     }
@@ -158,24 +172,22 @@ impl Table {
         Some(old)
     }
 
-    /// Gives a key a value and an expiry.
-    pub fn put(&mut self, key: &[u8], value: &[u8], expiry: Option<u64>) {
-        let expiry = expiry.and_then(NonZero::new);
-        self.insert(Stored::new(key), Entry { value: value.into(), version: self.index, expiry });
+    /// Gives a key a value and a lifetime.
+    pub fn put(&mut self, key: &[u8], value: &[u8], lifetime: Option<Lifetime>) {
+        self.insert(Stored::new(key), Entry { value: value.into(), version: self.index, lifetime });
     }
 
-    /// The time at which a key expires, if it exists and does.
-    pub fn expiry(&self, key: &[u8]) -> Option<u64> {
-        Some(self.live(key)?.expiry?.get())
+    /// The lifetime of a key, if the key exists and has one.
+    pub fn lifetime(&self, key: &[u8]) -> Option<Lifetime> {
+        self.live(key)?.lifetime
     }
 
-    /// Changes the expiry of a key; `false` if there is no such key.
-    pub fn expire(&mut self, key: &[u8], expiry: Option<u64>) -> bool {
+    /// Changes the lifetime of a key; `false` if there is no such key.
+    pub fn expire(&mut self, key: &[u8], lifetime: Option<Lifetime>) -> bool {
         let Some(value) = self.live(key).map(|entry| entry.value.clone()) else {
             return false;
         };
-        let expiry = expiry.and_then(NonZero::new);
-        self.insert(Stored::new(key), Entry { value, version: self.index, expiry });
+        self.insert(Stored::new(key), Entry { value, version: self.index, lifetime });
         true
     }
 
@@ -184,21 +196,10 @@ impl Table {
         !self.expiries.is_empty()
     }
 
-    /// Whether a key that is stored has expired at a time.
-    pub fn has_expired_keys(&self, time: u64) -> bool {
-        self.expiries.get_min().is_some_and(|(expiry, _)| *expiry <= time)
-    }
-
-    /// Whether a key expires after the time of the table, but not after this time.
-    pub fn expires_until(&self, time: u64) -> bool {
-        let next = (self.time.saturating_add(1), Stored::least(0));
-        self.expiries.get_next(&next).is_some_and(|(expiry, _)| *expiry <= time)
-    }
-
     /// Removes up to so many keys that have expired.
     pub fn sweep(&mut self, count: usize) {
         for _ in 0..count {
-            let due = self.expiries.get_min().filter(|(expiry, _)| *expiry <= self.time);
+            let due = self.expiries.get_min().filter(|(expiry, _)| *expiry <= self.time.now);
             let Some((_, stored)) = due.cloned() else { return };
             self.remove(&stored);
         }
@@ -209,7 +210,7 @@ impl Table {
     pub fn has_changed(&mut self, key: &[u8], since: u64) -> bool {
         let stored = Stored::new(key);
         match self.entries.get(&stored) {
-            Some(entry) if entry.is_live(self.time) => entry.version > since,
+            Some(entry) if entry.is_live(self.time.now) => entry.version > since,
             Some(_) => self.remove(&stored).is_some(),
             None => *self.removals.get(stored.class()).expect("each class has an entry") > since,
         }
@@ -225,7 +226,7 @@ impl Table {
             if last.replace(hash) != Some(hash) && seen >= count {
                 return (keys, *hash);
             }
-            keys.extend(entry.is_live(self.time).then_some(&**key));
+            keys.extend(entry.is_live(self.time.now).then_some(&**key));
         }
         (keys, 0)
     }
@@ -235,27 +236,44 @@ impl Table {
     /// # Errors
     /// If it is not one of this program.
     pub fn read(index: u64, input: &mut dyn Read) -> io::Result<Self> {
-        let invalid = |why| io::Error::new(io::ErrorKind::InvalidData, why);
-        let [FORMAT, time] = numbers(input)? else {
+        let [format @ (FORMAT_1 | FORMAT_2), now] = numbers(input)? else {
             return Err(invalid("it is not a snapshot of this version of kv"));
         };
         let removals = numbers::<CLASSES>(input)?.into_iter().collect();
-        let mut table = Self { removals, index, time, ..Self::default() };
-        let [count] = numbers(input)?;
-        let mut bytes = Vec::new();
-        for _ in 0..count {
+        let mut table = Self { removals, index, ..Self::default() };
+        table.time.now = now;
+        let [keys] = numbers(input)?;
+        for _ in 0..keys {
             let [version, expiry, key_bytes, value_bytes] = numbers(input)?;
-            if key_bytes.max(value_bytes) > REQUEST_BYTES_MAX as u64 {
-                return Err(invalid("a key or a value in it is too long"));
-            }
-            bytes.resize((key_bytes + value_bytes) as usize, 0);
-            input.read_exact(&mut bytes)?;
-            let (key, value) = bytes.split_at(key_bytes as usize);
-            let entry = Entry { value: value.into(), version, expiry: NonZero::new(expiry) };
-            table.insert(Stored::new(key), entry);
+            let stored = Stored::new(&string(key_bytes, input)?);
+            let value = string(value_bytes, input)?.as_slice().into();
+            // Without a lead, no more than the length is ever left, so format 1 needs no length.
+            let has_length = format == FORMAT_2 && expiry != 0;
+            let [length] = if has_length { numbers(input)? } else { [u64::MAX] };
+            let lifetime = NonZero::new(expiry).map(|expiry| Lifetime { expiry, length });
+            table.insert(stored, Entry { value, version, lifetime });
+        }
+        let [members] = if format == FORMAT_2 { numbers(input)? } else { [0] };
+        for _ in 0..members {
+            let [count, name_bytes] = numbers(input)?;
+            let name = String::from_utf8(string(name_bytes, input)?);
+            table.time.counts.insert(name.map_err(|_| invalid("a name in it is no text"))?, count);
         }
         Ok(table)
     }
+}
+
+fn invalid(why: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, why)
+}
+
+fn string(length: u64, input: &mut dyn Read) -> io::Result<Vec<u8>> {
+    if length > REQUEST_BYTES_MAX as u64 {
+        return Err(invalid("a key, a value or a name in it is too long"));
+    }
+    let mut bytes = vec![0; length as usize];
+    input.read_exact(&mut bytes)?;
+    Ok(bytes)
 }
 
 fn numbers<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
@@ -266,15 +284,30 @@ fn numbers<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
 
 impl WriteTo for Table {
     fn write_to(self, out: &mut dyn Write) -> io::Result<()> {
-        let head =
-            [FORMAT, self.time].into_iter().chain(self.removals).chain([self.entries.len() as u64]);
+        let format = if self.time.is_counted() { FORMAT_2 } else { FORMAT_1 };
+        let head = [format, self.time.now]
+            .into_iter()
+            .chain(self.removals)
+            .chain([self.entries.len() as u64]);
         out.write_all(&head.flat_map(u64::to_be_bytes).collect::<Vec<_>>())?;
-        for (Stored { key, .. }, Entry { value, version, expiry }) in &self.entries {
-            let expiry = expiry.map_or(0, NonZero::get);
+        for (Stored { key, .. }, Entry { value, version, lifetime }) in &self.entries {
+            let expiry = lifetime.map_or(0, |lifetime| lifetime.expiry.get());
             let numbers = [*version, expiry, key.len() as u64, value.len() as u64];
             out.write_all(numbers.map(u64::to_be_bytes).as_flattened())?;
             out.write_all(key)?;
             out.write_all(value)?;
+            if let Some(lifetime) = lifetime
+                && format == FORMAT_2
+            {
+                out.write_all(&lifetime.length.to_be_bytes())?;
+            }
+        }
+        if format == FORMAT_2 {
+            out.write_all(&(self.time.counts.len() as u64).to_be_bytes())?;
+            for (name, count) in &self.time.counts {
+                out.write_all([*count, name.len() as u64].map(u64::to_be_bytes).as_flattened())?;
+                out.write_all(name.as_bytes())?;
+            }
         }
         Ok(())
     }
@@ -290,10 +323,10 @@ impl Keys for Table {
     }
 
     fn update(&mut self, key: &[u8], value: &[u8]) {
-        self.put(key, value, self.expiry(key));
+        self.put(key, value, self.lifetime(key));
     }
 
     fn forget(&mut self, key: &[u8]) -> bool {
-        self.remove(&Stored::new(key)).is_some_and(|old| old.is_live(self.time))
+        self.remove(&Stored::new(key)).is_some_and(|old| old.is_live(self.time.now))
     }
 }

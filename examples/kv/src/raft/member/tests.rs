@@ -1,41 +1,29 @@
 //! Lifetimes at three members in one program, whose clocks the tests set.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use evc_cluster::Addresses;
-use evc_log::{Config, Log, Settings, Start};
+use evc_log::{Config, Log, Settings, Start, Status};
 use tempfile::TempDir;
+use tokio::time::{sleep, timeout};
 
 use super::Member;
-use super::clock::Reading;
+use super::clock::Clock;
 use super::machine::{Machine, Script};
-use super::time::Time;
+use super::time::{LEAD, REPORTS_VERSION};
 use crate::budget::Budget;
 use crate::resp::{Version, put_request};
 
-const TODAY: u64 = 1_700_000_000_000;
-const YEAR: i64 = 365 * 86_400_000;
-
 /// Only a broken program takes so long.
 const LONG: Duration = Duration::from_secs(120);
-
-/// The errors of a machine's clocks.
-#[derive(Default)]
-struct Errors {
-    /// How far the wall clock is ahead.
-    wall: AtomicI64,
-    /// The time that the monotonic clock has not counted.
-    missed: AtomicU64,
-}
 
 /// Three machines, on which time passes only when a test says so.
 struct Site {
     config: Config,
     folder: TempDir,
     elapsed: Arc<AtomicU64>,
-    errors: [Arc<Errors>; 3],
     members: Vec<Member>,
 }
 
@@ -46,43 +34,48 @@ impl Site {
             config: Config::parse("raft.toml", addresses.text()).unwrap(),
             folder: tempfile::tempdir().unwrap(),
             elapsed: Arc::default(),
-            errors: Default::default(),
             members: Vec::new(),
         }
     }
 
-    fn pass(&self, milliseconds: u64) {
-        self.elapsed.fetch_add(milliseconds, Ordering::Relaxed);
-    }
-
-    fn set_clock(&self, machine: usize, ahead: i64) {
-        self.errors[machine].wall.store(ahead, Ordering::Relaxed);
+    /// Lets time pass. The members report after every 250 ms, and at the end.
+    async fn pass(&self, milliseconds: u64) {
+        for passed in (0..milliseconds).step_by(250) {
+            for member in &self.members {
+                member.log.read(|_| ()).await.unwrap();
+            }
+            self.elapsed.fetch_add((milliseconds - passed).min(250), Ordering::Relaxed);
+            for member in &self.members {
+                member.tick().await.unwrap();
+            }
+        }
     }
 
     async fn open(&self, machine: usize, start: Start) -> Member {
         let elapsed = Arc::clone(&self.elapsed);
-        let errors = Arc::clone(&self.errors[machine]);
-        errors.missed.store(elapsed.load(Ordering::Relaxed), Ordering::Relaxed);
-        let time = Time::new(move || {
-            let elapsed = elapsed.load(Ordering::Relaxed);
-            Reading {
-                monotonic: elapsed - errors.missed.load(Ordering::Relaxed),
-                wall: (TODAY + elapsed).saturating_add_signed(errors.wall.load(Ordering::Relaxed)),
-            }
-        });
+        let clock = Clock::new(move || Duration::from_millis(elapsed.load(Ordering::Relaxed)));
         let mut settings = Settings::default();
         settings.call_timeout = LONG;
         let name = format!("s{}", machine + 1);
-        let machine = Machine::new(Budget::new(1 << 20), time.clone());
+        let machine = Machine::new(Budget::new(1 << 20), clock.clone());
         let log = Log::open_with(&self.config, &name, &self.folder, start, machine, &settings);
-        let member = Member::new(log.await.unwrap(), time, u64::MAX, self.folder.path().into());
-        tokio::spawn(member.clone().answer_questions());
-        Member { answer_time: LONG, ..member }
+        Member::new(log.await.unwrap(), clock, u64::MAX, self.folder.path().into())
     }
 
     async fn start(&mut self, start: Start) {
         for machine in 0..3 {
             self.members.push(self.open(machine, start.clone()).await);
+        }
+        for member in &self.members {
+            let is_ready = |status: Status| {
+                status.members.len() == 3 && status.command_version == REPORTS_VERSION
+            };
+            let ready = async {
+                while !is_ready(member.log.status()) {
+                    sleep(Duration::from_millis(5)).await;
+                }
+            };
+            timeout(LONG, ready).await.unwrap();
         }
     }
 
@@ -122,48 +115,33 @@ impl Site {
     /// Checks that a lock from each machine lasts as long as it should.
     async fn locks_expire_in_time(&self) {
         for machine in (0..3).rev() {
-            self.pass(100);
+            self.pass(100).await;
             assert_eq!(self.ask(machine, "SET lock 1 NX PX 500").await, "+OK");
-            self.pass(499);
+            self.pass(LEAD + 499).await;
             self.all_have("lock", 1).await;
-            self.pass(1);
+            self.pass(1).await;
             self.all_have("lock", -2).await;
         }
     }
 }
 
 #[tokio::test]
-async fn a_jump_of_one_clock_changes_no_lifetime() {
+async fn lifetimes_wait_while_all_members_are_down_and_in_a_backup() {
     let mut site = Site::new();
     site.start(Start::Found).await;
     site.ask(0, "SET ticket 1 PX 60000").await;
-    for (ahead, left) in [(YEAR, 58_200), (0, 56_400), (-YEAR, 54_600)] {
-        site.set_clock(2, ahead);
-        site.ask(2, "GET other").await;
-        site.ask(2, "SET other 1").await;
-        site.locks_expire_in_time().await;
-        site.all_have("ticket", left).await;
-    }
+    site.all_have("ticket", 60_000).await;
+    site.pass(LEAD + 500).await;
     site.stop().await;
-}
-
-#[tokio::test]
-async fn a_member_that_starts_with_a_wrong_clock_or_wakes_up_gets_the_time_from_the_others() {
-    let mut site = Site::new();
-    site.set_clock(2, YEAR);
-    site.start(Start::Found).await;
-    site.locks_expire_in_time().await;
-    site.ask(0, "SET ticket 1 PX 60000").await;
-    for (ahead, left) in [(-YEAR, 50_000), (YEAR, 40_000)] {
-        site.members[2].log.stop().await.unwrap();
-        site.pass(10_000);
-        site.set_clock(2, ahead);
-        site.members[2] = site.open(2, Start::Existing).await;
-        site.all_have("ticket", left).await;
-    }
-    site.pass(10_000);
-    site.errors[2].missed.fetch_add(10_000, Ordering::Relaxed);
-    site.all_have("ticket", 30_000).await;
+    site.pass(10_000).await;
+    site.start(Start::Existing).await;
+    site.pass(500).await;
+    site.all_have("ticket", 59_000).await;
+    let restore = site.back_up().await;
+    site.pass(10_000).await;
+    site.start(restore).await;
+    site.pass(500).await;
+    site.all_have("ticket", 58_500).await;
     site.stop().await;
 }
 
@@ -172,11 +150,7 @@ async fn a_member_that_starts_with_a_wrong_clock_or_wakes_up_gets_the_time_from_
 async fn keys_expire_in_a_table_whose_time_is_ahead_and_in_its_backup() {
     let mut site = Site::new();
     site.start(Start::Found).await;
-    let script = Script { time: TODAY.saturating_add_signed(YEAR), ..Script::default() };
-    site.members[0].log.propose(script).await.unwrap();
-    for machine in 0..3 {
-        site.ask(machine, "DBSIZE").await;
-    }
+    site.members[0].log.propose(Script { time: u64::MAX / 2, ..Script::default() }).await.unwrap();
     site.locks_expire_in_time().await;
     let restore = site.back_up().await;
     site.start(restore).await;

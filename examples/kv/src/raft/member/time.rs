@@ -1,99 +1,88 @@
-//! The [clock](super::clock) of a member as its tasks share it, and the clocks of its machine.
+//! The logical time of a table, in which lifetimes are measured. It is replicated state.
+//!
+//! Each member counts milliseconds on its [clock](super::clock), and reports its count through the
+//! log. The time is the greatest count that a majority has reached. No count is more than [`LEAD`]
+//! ahead of the time, so in any interval the time gains at most that much on real time, unless a
+//! majority of the clocks is fast. A lifetime is longer by the same amount, so it never ends early.
+//!
+//! `lifetimes.evml` specifies this protocol, and `lifetimes.proof` proves the claim.
 
-use std::sync::Arc;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::num::NonZero;
 
-use tokio::sync::watch;
-use tokio::time::Instant;
+use imbl::OrdMap;
+use serde::{Deserialize, Serialize};
 
-use super::clock::{Clock, Inquiry, Reading, Round};
-use super::table::Table;
+/// The milliseconds by which a count may be ahead of the time. All members must have the same
+/// value, so a change needs a new version of commands.
+pub const LEAD: u64 = 500;
 
-/// The clock of a member, with the source of its readings. Clones share it.
-#[derive(Clone)]
+/// The version of commands that has reports.
+pub const REPORTS_VERSION: u32 = 1;
+
+/// A message with the count of a member.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Report {
+    /// The name of the member.
+    pub member: String,
+    /// Its count.
+    pub count: u64,
+    /// The names of the voters, which a state machine cannot get from the log.
+    pub voters: Vec<String>,
+}
+
+/// The lifetime of a key.
+#[derive(Clone, Copy)]
+pub struct Lifetime {
+    /// The time at which it ends.
+    pub expiry: NonZero<u64>,
+    /// The milliseconds that the client has asked for.
+    pub length: u64,
+}
+
+/// The time, and the counts from which it follows.
+#[derive(Clone, Default)]
 pub struct Time {
-    /// Only inquiries and agreements wake its receivers.
-    clock: watch::Sender<Clock>,
-    source: Arc<dyn Fn() -> Reading + Send + Sync>,
+    /// The time in milliseconds. It never goes back.
+    pub now: u64,
+    /// The greatest count that each member has reported.
+    pub counts: OrdMap<String, u64>,
 }
 
 impl Time {
-    /// A clock that reads a source.
-    pub fn new(source: impl Fn() -> Reading + Send + Sync + 'static) -> Self {
-        Self { clock: watch::Sender::default(), source: Arc::new(source) }
+    /// Whether reports advance the time. Before the first one, [timestamps](super::timestamps) do.
+    pub fn is_counted(&self) -> bool {
+        !self.counts.is_empty()
     }
 
-    /// A clock that reads those of this machine.
-    #[expect(clippy::disallowed_methods, reason = "only this clock counts while no member runs")]
-    pub fn of_machine() -> Self {
-        let start = Instant::now();
-        let milliseconds = |time: u128| u64::try_from(time).unwrap_or(u64::MAX);
-        Self::new(move || {
-            let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-            let monotonic = milliseconds(start.elapsed().as_millis());
-            Reading { monotonic, wall: milliseconds(wall.as_millis()) }
-        })
-    }
-
-    /// Reads the source.
-    pub fn reading(&self) -> Reading {
-        (self.source)()
-    }
-
-    /// The time for a script.
-    pub fn now(&self) -> u64 {
-        self.clock.borrow().time(self.reading())
-    }
-
-    /// Whether lifetimes may depend on that time.
-    pub fn is_agreed(&self) -> bool {
-        self.clock.borrow().is_agreed(self.reading())
-    }
-
-    /// Whether a key had an expiry after the last script that the member has applied.
-    pub fn has_expiries(&self) -> bool {
-        self.clock.borrow().has_expiries
-    }
-
-    /// Notes the table after a script, and the inquiry in that script.
-    pub fn note(&self, table: &Table, inquiry: Option<Inquiry>) {
-        self.clock.send_if_modified(|clock| {
-            let now = self.reading();
-            clock.has_expiries = table.has_expiries();
-            clock.reach(table.time, now);
-            inquiry.map(|inquiry| clock.hear(table.index, inquiry, now)).is_some()
-        });
-    }
-
-    /// The index of the last question.
-    pub fn question(&self) -> u64 {
-        self.clock.borrow().question
-    }
-
-    /// Waits for a question after the one with an index, and returns its index.
-    pub async fn question_after(&self, index: u64) -> u64 {
-        let mut clock = self.clock.subscribe();
-        clock.wait_for(|clock| clock.question > index).await.expect("it has the sender").question
-    }
-
-    /// The answer of a member to the last question.
-    pub fn answer(&self, member: String) -> Inquiry {
-        self.clock.borrow().answer(member, self.reading())
-    }
-
-    /// Waits until the answers in a round suffice, and agrees on the time.
-    pub async fn agree(&self, round: &Round<'_>) {
-        let mut inquiries = self.clock.subscribe();
-        loop {
-            let mut is_agreed = false;
-            self.clock.send_if_modified(|clock| {
-                is_agreed = clock.agree(round, self.reading());
-                is_agreed
-            });
-            if is_agreed {
-                return;
-            }
-            inquiries.changed().await.expect("it has the sender");
+    /// Applies the timestamp of a script.
+    pub fn apply_timestamp(&mut self, timestamp: u64) {
+        if !self.is_counted() {
+            self.now = self.now.max(timestamp);
         }
+    }
+
+    /// Applies a report, and forgets the counts of other members that do not vote.
+    pub fn apply_report(&mut self, report: Report) {
+        let Report { member, count, voters } = report;
+        let stays = |(name, _): &(String, u64)| *name == member || voters.contains(name);
+        self.counts = std::mem::take(&mut self.counts).into_iter().filter(stays).collect();
+        self.counts.entry(member).and_modify(|old| *old = count.max(*old)).or_insert(count);
+        let mut counts: Vec<_> = voters.iter().filter_map(|voter| self.counts.get(voter)).collect();
+        counts.sort_unstable();
+        if let Some(reached) = counts.into_iter().nth_back(voters.len() / 2) {
+            self.now = self.now.max(*reached);
+        }
+    }
+
+    /// A lifetime of so many milliseconds that begins now.
+    pub fn lifetime(&self, length: u64) -> Lifetime {
+        let lead = if self.is_counted() { LEAD } else { 0 };
+        let expiry = self.now.saturating_add(lead).saturating_add(length);
+        Lifetime { expiry: NonZero::new(expiry).expect("commands have no empty lifetime"), length }
+    }
+
+    /// The milliseconds that are left of a lifetime that has not ended; at most its length.
+    pub fn left_of(&self, lifetime: Lifetime) -> u64 {
+        lifetime.length.min(lifetime.expiry.get() - self.now)
     }
 }

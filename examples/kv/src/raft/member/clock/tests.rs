@@ -1,121 +1,219 @@
-//! The time on which a member agrees, for given answers.
+//! Lifetimes at members with simulated clocks, which apply a simulated log.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use evc_log::{StateMachine, WriteTo};
 use evc_runtime::rng::Rng;
 
-use super::{Clock, Inquiry, Reading, Round};
+use super::Clock;
+use crate::budget::Budget;
+use crate::raft::member::machine::{Machine, Script};
+use crate::raft::member::time::{LEAD, Report};
+use crate::resp::put_request;
 
-const TODAY: u64 = 1_700_000_000_000;
-const YEAR: u64 = 365 * 86_400_000;
+/// A millisecond in the unit of real time, which is the microsecond.
+const MS: u64 = 1000;
 
-/// The index of the question.
-const ASKED: u64 = 7;
-
-/// The time on which the first voter agrees, if the others answer with these wall clocks.
-fn agreed(own: u64, others: &[Option<u64>], is_over: bool) -> Option<u64> {
-    agreed_after(Clock::default(), own, others, false, is_over)
+struct Server {
+    machine: Machine,
+    clock: Clock,
 }
 
-/// The same for a clock with a past. `is_agreed` says whether the others have agreed on its time.
-fn agreed_after(
-    mut clock: Clock,
-    own: u64,
-    others: &[Option<u64>],
-    is_agreed: bool,
-    is_over: bool,
-) -> Option<u64> {
-    let now = Reading { monotonic: 0, wall: own };
-    let voters: Vec<String> = (0..=others.len()).map(|number| format!("s{number}")).collect();
-    for (member, wall) in voters[1..].iter().cloned().zip(others) {
-        // A voter that is silent has answered an earlier question.
-        let question = if wall.is_some() { ASKED } else { ASKED - 1 };
-        let wall = wall.unwrap_or(TODAY + 2 * YEAR);
-        clock.hear(ASKED + 1, Inquiry::Answer { question, member, wall, is_agreed }, now);
+/// A script of the log.
+#[derive(Clone, Default)]
+struct Entry {
+    time: u64,
+    requests: Vec<u8>,
+    report: Option<Report>,
+}
+
+struct Cluster {
+    real_time: Arc<AtomicU64>,
+    /// The rate of each clock, in percent.
+    rates: Vec<u64>,
+    servers: Vec<Server>,
+    log: Vec<Entry>,
+}
+
+impl Cluster {
+    fn without_reports(rates: &[u64]) -> Self {
+        let real_time = Arc::default();
+        let mut cluster = Self { real_time, rates: rates.into(), servers: vec![], log: vec![] };
+        cluster.servers = (0..rates.len()).map(|number| cluster.server(number)).collect();
+        cluster
     }
-    let round = Round { began: now, question: ASKED, member: "s0", voters: &voters, is_over };
-    clock.agree(&round, now).then(|| clock.time(now))
-}
 
-#[test]
-fn a_member_waits_for_a_majority_of_equal_clocks() {
-    assert_eq!(agreed(TODAY, &[], false), Some(TODAY));
-    assert_eq!(agreed(TODAY, &[None, None], false), None);
-    assert_eq!(agreed(TODAY, &[Some(TODAY), None], false), Some(TODAY));
-    assert_eq!(agreed(TODAY, &[Some(TODAY - YEAR), None], false), None);
-    assert_eq!(agreed(TODAY + YEAR, &[Some(TODAY), None], false), None);
-}
-
-#[test]
-fn without_such_a_majority_it_takes_the_earlier_clock_in_the_end() {
-    assert_eq!(agreed(TODAY + YEAR, &[Some(TODAY), None], true), Some(TODAY));
-    assert_eq!(agreed(TODAY, &[None, None], true), Some(TODAY));
-}
-
-/// A clock that has agreed on its wall clock.
-fn agreed_on(wall: u64) -> Clock {
-    Clock { offset: wall.into(), agreed: Some(wall.into()), ..Clock::default() }
-}
-
-#[test]
-fn a_member_whose_clock_jumps_keeps_its_time_if_no_answer_comes() {
-    let time = agreed_after(agreed_on(TODAY), TODAY + YEAR, &[None, None], true, true);
-    assert_eq!(time, Some(TODAY));
-}
-
-#[test]
-fn a_majority_of_clocks_corrects_an_agreed_time_that_is_too_early() {
-    let early = TODAY - YEAR;
-    let corrected = |others: &[_]| agreed_after(agreed_on(early), TODAY, others, true, false);
-    assert_eq!(corrected(&[Some(early), None]), None);
-    assert_eq!(corrected(&[Some(early), Some(early)]), Some(early));
-    assert_eq!(corrected(&[Some(TODAY), None]), Some(TODAY));
-}
-
-#[test]
-fn a_right_clock_makes_up_for_the_delay_of_an_answer() {
-    let voters = ["s0", "s1"].map(String::from);
-    let began = Reading { monotonic: 0, wall: TODAY };
-    let round = Round { began, question: ASKED, member: "s0", voters: &voters, is_over: false };
-    for (monotonic, ahead, expected) in [(90, 90, 90), (90, 900, 40), (9000, 6000, 40)] {
-        let now = Reading { monotonic, wall: TODAY + ahead };
-        let mut clock = Clock::default();
-        clock.reach(TODAY + 40, now);
-        let member = "s1".to_owned();
-        let answer = Inquiry::Answer { question: ASKED, member, wall: TODAY + 40, is_agreed: true };
-        clock.hear(ASKED + 1, answer, now);
-        assert!(clock.agree(&round, now));
-        assert_eq!(clock.time(now), TODAY + expected);
+    fn new(rates: &[u64]) -> Self {
+        let mut cluster = Self::without_reports(rates);
+        cluster.exchange(&Vec::from_iter(0..rates.len()));
+        cluster
     }
-}
 
-#[test]
-fn a_minority_of_wrong_clocks_does_not_move_the_time() {
-    let mut rng = Rng::new(0);
-    for _ in 0..2000 {
-        let minority = rng.below(4) as usize;
-        let mut walls = vec![TODAY; minority + 1];
-        for _ in 0..minority {
-            let wrong = [0, TODAY - YEAR, TODAY - 900, TODAY + 900, TODAY + YEAR, u64::MAX];
-            walls.insert(rng.below(walls.len() as u64 + 1) as usize, wrong[rng.below(6) as usize]);
+    fn server(&self, number: usize) -> Server {
+        let real_time = Arc::clone(&self.real_time);
+        let rate = self.rates[number];
+        let clock =
+            Clock::new(move || Duration::from_nanos(real_time.load(Ordering::Relaxed) * rate * 10));
+        Server { machine: Machine::new(Budget::new(1 << 20), clock.clone()), clock }
+    }
+
+    fn pass(&self, time: u64) {
+        self.real_time.fetch_add(time, Ordering::Relaxed);
+    }
+
+    fn report(&self, number: usize) -> Entry {
+        let voters = (0..self.servers.len()).map(|voter| voter.to_string()).collect();
+        let count = self.servers[number].clock.count().unwrap_or(0);
+        let report = Report { member: number.to_string(), count, voters };
+        Entry { report: Some(report), ..Entry::default() }
+    }
+
+    /// Lets a server apply its next script, if the log has one, and returns the reply.
+    fn apply(&mut self, number: usize) -> Option<String> {
+        let machine = &mut self.servers[number].machine;
+        let Entry { time, requests, report } = self.log.get(machine.index() as usize)?.clone();
+        let script = Script { time, requests, report, quota: u64::MAX, ..Script::default() };
+        let replies = machine.apply(machine.index() + 1, script).unwrap().unwrap();
+        Some(String::from_utf8(replies.bytes).unwrap().trim_end().to_owned())
+    }
+
+    fn catch_up(&mut self, number: usize) -> Option<String> {
+        std::iter::from_fn(|| self.apply(number)).last()
+    }
+
+    fn ask(&mut self, number: usize, line: &str) -> String {
+        let mut requests = Vec::new();
+        put_request(&line.split(' ').map(str::as_bytes).collect::<Vec<_>>(), &mut requests);
+        self.log.push(Entry { requests, ..Entry::default() });
+        self.catch_up(number).unwrap()
+    }
+
+    /// Lets some servers report, and apply the whole log.
+    fn exchange(&mut self, numbers: &[usize]) {
+        for number in numbers {
+            self.log.push(self.report(*number));
         }
-        for heard in 0..walls.len() {
-            let others = (1..walls.len()).map(|voter| (voter <= heard).then_some(walls[voter]));
-            let time = agreed(walls[0], &others.collect::<Vec<_>>(), false);
-            assert!(time.is_none_or(|time| time.abs_diff(TODAY) <= 1000), "{walls:?}: {time:?}");
-            assert!(heard < 2 * minority || time == Some(TODAY), "{walls:?}: {time:?}");
+        for number in numbers {
+            self.catch_up(*number);
         }
     }
+
+    /// Lets time pass, with an exchange between some servers after every 100 ms.
+    fn run(&mut self, milliseconds: u64, numbers: &[usize]) {
+        for _ in 0..milliseconds / 100 {
+            self.pass(100 * MS);
+            self.exchange(numbers);
+        }
+    }
+
+    fn restart(&mut self, number: usize) {
+        let mut bytes = Vec::new();
+        let index = self.servers[number].machine.index();
+        self.servers[number].machine.snapshot().unwrap().write_to(&mut bytes).unwrap();
+        self.servers[number] = self.server(number);
+        self.servers[number].machine.restore(index, &mut &bytes[..]).unwrap();
+    }
 }
 
 #[test]
-fn the_clock_of_a_learner_does_not_count() {
-    let now = Reading { monotonic: 0, wall: TODAY + YEAR };
-    let voters = ["s1".to_owned()];
-    let round = Round { began: now, question: ASKED, member: "s0", voters: &[], is_over: false };
-    let mut clock = Clock::default();
-    let member = "s1".to_owned();
-    let answer = Inquiry::Answer { question: ASKED, member, wall: TODAY, is_agreed: false };
-    clock.hear(ASKED + 1, answer, now);
-    assert!(!clock.agree(&round, now));
-    assert!(clock.agree(&Round { voters: &voters, ..round }, now));
-    assert_eq!(clock.time(now), TODAY);
+fn a_lock_from_a_server_that_has_heard_the_others_late_lasts() {
+    let mut cluster = Cluster::new(&[100; 3]);
+    cluster.run(100, &[0, 2]);
+    cluster.pass(4000 * MS);
+    cluster.ask(1, "SET cache x EX 3600");
+    cluster.pass(8000 * MS);
+    assert_eq!(cluster.ask(1, "SET lock a NX PX 3000"), "+OK");
+    cluster.exchange(&[0, 1, 2]);
+    for _ in 0..30 {
+        assert_eq!(cluster.ask(0, "SET lock b NX PX 3000"), "$-1");
+        cluster.run(100, &[0, 1, 2]);
+    }
+    assert_eq!(cluster.ask(0, "SET lock b NX PX 3000"), "+OK");
+}
+
+#[test]
+fn commits_within_a_millisecond_do_not_change_the_rate_of_the_time() {
+    let mut cluster = Cluster::new(&[100; 3]);
+    cluster.ask(0, "SET lease 1 PX 1000");
+    cluster.run(LEAD, &[0, 1, 2]);
+    for turn in 0..2000 {
+        cluster.pass(MS / 5);
+        cluster.ask(turn % 3, "INCR n");
+        cluster.exchange(&[turn % 3]);
+    }
+    cluster.exchange(&[0, 1, 2]);
+    assert_eq!(cluster.ask(0, "PTTL lease"), ":600");
+}
+
+#[test]
+fn one_wrong_clock_changes_no_lifetime() {
+    for wrong in 0..3 {
+        for rate in [0, 92, 108, 1_000_000] {
+            let mut rates = [100; 3];
+            rates[wrong] = rate;
+            let mut cluster = Cluster::new(&rates);
+            cluster.ask(0, "SET lease 1 PX 10000");
+            cluster.run(LEAD + 8000, &[0, 1, 2]);
+            for number in 0..3 {
+                assert_eq!(cluster.ask(number, "PTTL lease"), ":2000", "{rates:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_fast_clock_changes_no_lifetime_while_another_server_is_down() {
+    let mut cluster = Cluster::new(&[108, 100, 100]);
+    cluster.ask(0, "SET lease 1 PX 10000");
+    cluster.run(LEAD + 8000, &[0, 1]);
+    assert_eq!(cluster.ask(0, "PTTL lease"), ":2000");
+}
+
+#[test]
+fn a_lifetime_from_before_the_first_report_is_not_shortened() {
+    let mut cluster = Cluster::without_reports(&[100; 3]);
+    cluster.pass(9000 * MS);
+    cluster.log.push(Entry { time: 1, ..Entry::default() });
+    cluster.ask(0, "SET lease 1 PX 1000");
+    cluster.exchange(&[0, 1, 2]);
+    cluster.run(300, &[0, 1, 2]);
+    assert_eq!(cluster.ask(0, "PTTL lease"), ":700");
+}
+
+/// The claim of `lifetimes.evml`, for the Rust. Reports are late, repeated and out of order.
+#[test]
+fn no_lock_ends_early_in_random_runs_with_a_minority_of_fast_clocks() {
+    let mut locks = 0;
+    for seed in 0..30 {
+        let mut rng = Rng::new(seed);
+        let size = 1 + rng.below(5);
+        let rate = |number| if number < size / 2 { 101 + rng.below(900) } else { 100 };
+        let mut cluster = Cluster::new(&(0..size).map(rate).collect::<Vec<_>>());
+        let mut reports = vec![cluster.report(0); 3];
+        let mut promised = 0;
+        for _ in 0..600 {
+            let number = rng.below(size) as usize;
+            let slot = rng.below(3) as usize;
+            match rng.below(100) {
+                0 => cluster.restart(number),
+                1..10 => cluster.pass(rng.below(LEAD * MS)),
+                10..20 => reports[slot] = cluster.report(number),
+                20..30 => cluster.log.push(reports[slot].clone()),
+                30..50 => drop(cluster.apply(number)),
+                50..80 => cluster.exchange(&[number]),
+                _ => {
+                    let length = 1 + rng.below(3 * LEAD);
+                    if cluster.ask(number, &format!("SET lock 1 NX PX {length}")) == "+OK" {
+                        let now = cluster.real_time.load(Ordering::Relaxed);
+                        assert!(now >= promised, "seed {seed}: free at {now}, not {promised}");
+                        promised = now + length * MS;
+                        locks += 1;
+                    }
+                }
+            }
+        }
+    }
+    assert!(locks > 100, "only {locks} locks were given");
 }

@@ -6,11 +6,12 @@ use evc_log::{StateMachine, WriteTo};
 
 use super::{Machine, OVER_QUOTA, Script, Watch};
 use crate::budget::Budget;
-use crate::raft::member::time::Time;
+use crate::raft::member::clock::Clock;
+use crate::raft::member::time::{LEAD, Report};
 use crate::resp::put_request;
 
 fn machine() -> Machine {
-    Machine::new(Budget::new(1 << 20), Time::of_machine())
+    Machine::new(Budget::new(1 << 20), Clock::of_machine())
 }
 
 /// A script of commands that `;` separates.
@@ -54,13 +55,45 @@ fn keys_expire_by_the_time_of_scripts_which_never_goes_back() {
     assert_eq!(at(1000, "PEXPIRE c 5; PTTL c; GET b"), ":1 :5 $-1");
 }
 
+/// A script with a report. Each letter of `voters` is a name.
+fn report(member: &str, count: u64, voters: &str, text: &str) -> Script {
+    let voters = voters.chars().map(String::from).collect();
+    Script { report: Some(Report { member: member.to_owned(), count, voters }), ..script(0, text) }
+}
+
 #[test]
-fn only_the_log_lets_a_key_expire() {
+fn the_time_is_the_count_that_a_majority_of_the_voters_has_reached() {
     let mut machine = machine();
-    apply(&mut machine, script(1000, "SET a 1 PX 500"));
-    assert!(machine.read(script(1499, "GET a"), true).is_ok());
-    assert!(machine.read(script(1499, "GET a"), false).is_err());
-    assert!(machine.read(script(1500, "GET a"), true).is_err());
+    assert_eq!(apply(&mut machine, report("a", 0, "abc", "SET k 1 PX 90; PTTL k")), "+OK :90");
+    let mut left =
+        |member, count, voters| apply(&mut machine, report(member, LEAD + count, voters, "PTTL k"));
+    assert_eq!(left("a", 30, "abc"), ":90");
+    assert_eq!(left("d", 30, "abc"), ":90", "a learner does not count");
+    assert_eq!(left("b", 10, "abc"), ":80");
+    assert_eq!(left("a", 0, "abc"), ":80");
+    assert_eq!(left("c", 90, "abc"), ":60");
+    assert_eq!(left("d", 90, "abcd"), ":60", "a half is no majority");
+    assert_eq!(left("a", 50, "abd"), ":40", "a former voter does not count");
+    assert_eq!(left("b", 90, "abd"), ":-2");
+}
+
+#[test]
+fn the_first_report_ends_timestamps_and_the_format_of_earlier_versions() {
+    let format = |machine: &mut Machine| {
+        let mut bytes = Vec::new();
+        machine.snapshot().unwrap().write_to(&mut bytes).unwrap();
+        bytes[7]
+    };
+    let mut machine = machine();
+    let old = script(1000, "SET k 1 PX 500");
+    assert_eq!(Machine::required_version(&old), 0);
+    apply(&mut machine, old);
+    assert_eq!(format(&mut machine), 1);
+    let first = report("a", 0, "a", "PTTL k");
+    assert_eq!(Machine::required_version(&first), 1);
+    assert_eq!(apply(&mut machine, first), ":500");
+    assert_eq!(format(&mut machine), 2);
+    assert_eq!(apply(&mut machine, script(9000, "PTTL k")), ":500");
 }
 
 #[test]
