@@ -7,16 +7,16 @@
 //! cargo test -p kv --test servers upgrade:: -- --ignored --nocapture
 //! ```
 //!
-//! If a program is built already, `KV_RELEASED` names that of the last release, and `KV_OLD` that
-//! of the oldest stored clusters.
+//! If a program is built already, `KV_RELEASED` names that of the last release, `KV_FIRST` that
+//! of the first, and `KV_OLD` that of the oldest stored clusters.
 
 mod killed;
 mod programs;
 mod stored;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, LazyLock};
 use std::thread::{sleep, spawn};
 use std::time::Duration;
 
@@ -29,10 +29,11 @@ use crate::machines::until;
 use crate::restarts::load::ask;
 use crate::store::{KEYS, Reader, Work, Worker, judge};
 use programs::{Programs, program_of};
-use stored::{ANERIS, Layout, PBFT, RAFT, Stored, WRITER};
+use stored::{ANERIS, PBFT, RAFT, Stored, WRITER};
 
-/// The commit of version 0.1.0.
-const LAST_RELEASE: &str = "e2fec022";
+/// The commits of versions 0.1.0 and 0.1.1.
+const FIRST_RELEASE: &str = "e2fec022";
+const LAST_RELEASE: &str = "a762c6d4";
 
 /// The number of clients. So many calls can be under way when a server is killed.
 const CLIENTS: usize = 3;
@@ -123,8 +124,8 @@ fn servers_go_on_with_the_data_of_an_earlier_version() {
 }
 
 /// Gives each server today's program while clients work, and judges their history. `replace` does
-/// that for one server.
-fn upgrade_under_load(cluster: &mut Stored, replace: impl Fn(&mut Stored, usize)) {
+/// that for one server, whose log then has to have `expected`.
+fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mut Stored, usize)) {
     let work = Arc::new(Work::new(cluster.ports.clone(), 0));
     let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
     let clients = spawn(move || {
@@ -139,7 +140,7 @@ fn upgrade_under_load(cluster: &mut Stored, replace: impl Fn(&mut Stored, usize)
         // This server takes part again: it knows what the others have done without it.
         ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
         let log = cluster.log(number);
-        assert!(log.contains("takes over from"), "{log}");
+        assert!(log.contains(expected), "{log}");
     }
     work.ended.store(true, Ordering::Relaxed);
     let mut history = clients.join().unwrap();
@@ -155,7 +156,7 @@ fn stored_clusters_are_upgraded_under_load() {
     let old = program_of(WRITER, "KV_OLD");
     for layout in [ANERIS, PBFT] {
         let mut cluster = Stored::start("mixed", layout, &old);
-        upgrade_under_load(&mut cluster, |cluster, number| {
+        upgrade_under_load(&mut cluster, "takes over from", |cluster, number| {
             cluster.replace(number, Path::new(PROGRAM));
         });
     }
@@ -170,38 +171,47 @@ fn stop_or_kill(cluster: &mut Stored, number: usize) {
     }
 }
 
-/// A cluster that runs the program of the last release.
-fn released(layout: Layout) -> Stored {
-    static BUILT: LazyLock<PathBuf> = LazyLock::new(|| program_of(LAST_RELEASE, "KV_RELEASED"));
-    Stored::start_from(LAST_RELEASE, "released", layout, &BUILT)
-}
-
-/// Old members ignore the questions of new ones about the time, and must have the same keys.
-#[test]
-#[ignore = "long"]
-fn a_released_cluster_on_raft_is_upgraded_under_load() {
-    upgrade_under_load(&mut released(RAFT), |cluster, number| {
-        stop_or_kill(cluster, number);
-        for writer in &cluster.ports {
-            ask::<()>(*writer, cmd("SET").arg(&["ticket", "1", "EX", "100000"]));
-            ask::<()>(*writer, cmd("SET").arg(&["lock", "1", "PX", "1"]));
-            for reader in &cluster.ports {
-                let left: i64 = ask(*reader, cmd("TTL").arg("ticket"));
-                assert!((99_000..=100_000).contains(&left), "{left}");
-                until("the lock has expired", || !ask::<bool>(*reader, cmd("EXISTS").arg("lock")));
+/// Also checks that old and new members of Raft have the same lifetimes, and after the last server
+/// that these outlast the change to reports.
+fn stop_or_kill_with_lifetimes(cluster: &mut Stored, number: usize) {
+    stop_or_kill(cluster, number);
+    if number == 0 {
+        ask::<()>(cluster.ports[0], cmd("SET").arg(&["first ticket", "1", "EX", "100000"]));
+    }
+    if number + 1 == cluster.ports.len() {
+        let info = || ask::<String>(cluster.ports[number], &cmd("INFO"));
+        until("the members have the new version", || info().contains("command_version:1"));
+    }
+    for writer in &cluster.ports {
+        ask::<()>(*writer, cmd("SET").arg(&["ticket", "1", "EX", "100000"]));
+        ask::<()>(*writer, cmd("SET").arg(&["lock", "1", "PX", "1"]));
+        for reader in &cluster.ports {
+            until("the lock has expired", || !ask::<bool>(*reader, cmd("EXISTS").arg("lock")));
+            for key in ["ticket", "first ticket"] {
+                let left: i64 = ask(*reader, cmd("TTL").arg(key));
+                assert!((99_000..=100_000).contains(&left), "{key}: {left}");
             }
         }
-    });
+    }
+}
+
+/// Upgrades a cluster of each protocol from the program of a commit.
+fn upgrade_release(commit: &str, variable: &str, expected: &str) {
+    let old = program_of(commit, variable);
+    let start = |layout| Stored::start_from(commit, &format!("released {commit}"), layout, &old);
+    upgrade_under_load(&mut start(RAFT), expected, stop_or_kill_with_lifetimes);
+    upgrade_under_load(&mut start(ANERIS), expected, stop_or_kill);
+    upgrade_under_load(&mut start(PBFT), expected, stop_or_kill);
 }
 
 #[test]
 #[ignore = "long"]
-fn a_released_cluster_on_aneris_is_upgraded_under_load() {
-    upgrade_under_load(&mut released(ANERIS), stop_or_kill);
+fn clusters_of_the_first_release_are_upgraded_under_load() {
+    upgrade_release(FIRST_RELEASE, "KV_FIRST", "takes over from");
 }
 
 #[test]
 #[ignore = "long"]
-fn a_released_cluster_on_pbft_is_upgraded_under_load() {
-    upgrade_under_load(&mut released(PBFT), stop_or_kill);
+fn clusters_of_the_last_release_are_upgraded_under_load() {
+    upgrade_release(LAST_RELEASE, "KV_RELEASED", " events");
 }

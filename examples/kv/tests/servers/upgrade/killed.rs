@@ -2,21 +2,54 @@
 
 use std::path::Path;
 
+use redis::cmd;
+
 use super::stored::{ANERIS, PBFT, RAFT, Stored};
 use super::{PROGRAM, has_the_stored_data};
+use crate::machines::until;
+use crate::restarts::load::ask;
 
-#[test]
-fn killed_servers_of_an_earlier_release_go_on() {
+/// Starts the clusters that a commit has written. The log of each server has to have `expected`.
+fn killed_servers_go_on(writer: &str, expected: &[&str]) {
     let program = Path::new(PROGRAM);
     for layout in [RAFT, ANERIS, PBFT] {
-        let mut cluster = Stored::start_from("e2fec022", "killed", layout, program);
+        let mut cluster = Stored::start_from(writer, writer, layout, program);
         let servers = cluster.ports.len();
         has_the_stored_data(&cluster, 21);
         for number in 0..servers {
             let log = cluster.log(number);
-            assert!(log.contains(" 0.1.0`: ") && log.contains("events repeated"), "{log}");
+            assert!(expected.iter().all(|part| log.contains(part)), "{log}");
         }
         (0..servers).for_each(|number| cluster.restart(number, program));
         has_the_stored_data(&cluster, 21 + servers as i64);
     }
+}
+
+#[test]
+fn killed_servers_of_version_0_1_0_go_on() {
+    killed_servers_go_on("e2fec022", &[" 0.1.0`: ", "events repeated"]);
+}
+
+#[test]
+fn killed_servers_of_version_0_1_1_go_on() {
+    killed_servers_go_on("a762c6d4", &[" events"]);
+}
+
+fn has_the_stored_lifetimes(cluster: &Stored) {
+    has_the_stored_data(cluster, 21);
+    for port in &cluster.ports {
+        until("the lock has expired", || !ask::<bool>(*port, cmd("EXISTS").arg("lock")));
+        for key in ["early", "late"] {
+            let left: i64 = ask(*port, cmd("TTL").arg(key));
+            assert!((3_999_990_000..=4_000_000_000).contains(&left), "{key}: {left}");
+        }
+    }
+}
+
+#[test]
+fn lifetimes_of_version_0_1_1_go_on_in_its_folders_and_its_backup() {
+    let mut cluster = Stored::start_from("a762c6d4", "lifetimes", RAFT, Path::new(PROGRAM));
+    has_the_stored_lifetimes(&cluster);
+    cluster.restore(Path::new(PROGRAM));
+    has_the_stored_lifetimes(&cluster);
 }

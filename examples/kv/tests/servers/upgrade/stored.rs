@@ -3,6 +3,12 @@
 //! In each, `count` is 20 and `greeting` is `hello`. In those of 0fb90244, the first server was
 //! replaced as the leader, and a command was under way when the servers stopped. In those of
 //! e2fec022, the second server was stopped and started once, and in the end all were killed.
+//!
+//! In those of a762c6d4, the first two servers were stopped and started in turn, so the states of
+//! PBFT have the signatures of a change of view. In the end all were killed. On Raft, `early` and
+//! `late` have lifetimes of 4,000,000,000 s, and `lock` has one of 1 s, also in the backup.
+//!
+//! The archives lack the files `reserve`, which only hold space on the disk.
 
 use std::fs;
 use std::net::TcpStream;
@@ -35,6 +41,7 @@ pub const PBFT: Layout = Layout {
 pub struct Stored {
     layout: Layout,
     folder: PathBuf,
+    options: &'static [&'static str],
     servers: Vec<Server>,
     /// Where the servers answer clients.
     pub ports: Vec<u16>,
@@ -72,7 +79,7 @@ impl Stored {
         let port = |number| address(number).rsplit_once(':').unwrap().1.parse().unwrap();
         let ports = numbers.clone().map(port).collect();
 
-        let mut stored = Self { layout, folder, servers: Vec::new(), ports };
+        let mut stored = Self { layout, folder, options: &[], servers: Vec::new(), ports };
         stored.servers = numbers.map(|number| stored.server(number, program)).collect();
         stored
     }
@@ -87,6 +94,14 @@ impl Stored {
     pub fn restart(&mut self, number: usize, program: &Path) {
         self.servers[number].kill().unwrap();
         self.servers[number] = self.server(number, program);
+    }
+
+    /// Kills all servers on Raft, and begins a new cluster from the stored backup.
+    pub fn restore(&mut self, program: &Path) {
+        self.servers.clear();
+        fs::rename(self.folder.join("data"), self.folder.join("old")).unwrap();
+        self.options = &["--restore", "old/s1.backup"];
+        self.servers = (0..self.ports.len()).map(|number| self.server(number, program)).collect();
     }
 
     /// Edits the configuration, kills a server, and starts it again.
@@ -107,7 +122,7 @@ impl Stored {
         let port = self.ports[number];
         let mut command = Command::new(program);
         command.current_dir(&self.folder).args(["--protocol", self.layout.protocol]);
-        command.args(["--config", "cluster.toml", "--data", "data"]);
+        command.args(["--config", "cluster.toml", "--data", "data"]).args(self.options);
         command.args(["--listen", &format!("127.0.0.1:{port}")]);
         command.args(self.layout.nodes[number].iter().flat_map(|node| ["--node", node]));
         // Earlier versions have no time limit, and no option for it.
