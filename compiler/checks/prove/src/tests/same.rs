@@ -177,6 +177,7 @@ fn the_specifications_of_the_repository() {
         examples/handover/one-slot.evml: not checked: it spawns machines
         examples/jobs/jobs.evml: equal
         examples/kv/kv.evml: not checked: it spawns machines
+        examples/kv/lifetimes.evml: equal
         examples/leader-ring/leader-ring.evml: equal
         examples/lease/caches.evml: equal
         examples/paxos/batching.evml: not checked: it spawns machines

@@ -74,6 +74,7 @@ const EXAMPLES: &[Example] = &[
     medium("handover/one-slot", "one-slot-full"),
     medium("jobs/jobs", "full"),
     medium("kv/kv", "full"),
+    medium("kv/lifetimes", "lifetimes-full"),
     medium("leader-ring/leader-ring", "full"),
     medium("lease/caches", "full"),
     Example { checks: &["served"], ..large("paxos/batching", "batching-full") },

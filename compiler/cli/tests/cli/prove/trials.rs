@@ -4,10 +4,11 @@ use crate::command::{Ended, root, run_in};
 use crate::solver::has_solver;
 
 /// The proofs that take a few seconds, without their endings.
-const SHORT: [&str; 6] = [
+const SHORT: [&str; 7] = [
     "byzantine-paxos/consensus",
     "byzantine-paxos/voting",
     "four-fifths/four-fifths",
+    "kv/lifetimes",
     "pbft/pbft-paper",
     "ring-automaton/automaton",
     "ring-automaton/election",
