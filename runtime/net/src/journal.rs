@@ -6,13 +6,15 @@
 //! messages to itself need not wait. When the log has become long, a `snapshot` of the node's state
 //! replaces it. After a restart, `restore` reads the snapshot, and `replay` lets the process handle
 //! the events since then. Each log begins with a `head`, which describes the log to another version
-//! for a `takeover`. If a restart makes up for some events, messages wait only for `barriers`.
+//! for a `takeover`. If a restart makes up for some events, messages wait only for `barriers`,
+//! and a kill leaves an `owed_restart`.
 
 mod barriers;
 pub(crate) mod entry;
 mod error;
 mod head;
 pub mod history;
+mod owed_restart;
 mod replay;
 pub(crate) mod restart_notes;
 pub(crate) mod restore;
@@ -150,11 +152,11 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     })?;
     let (untouched, kept) = Untouched::read(disk)?;
     let storage = restorer.process.storage();
-    let Restored { mut snapshot, head, lineage, snapshot_events, takeover } =
+    let Restored { mut snapshot, head, lineage, repeated, takeover } =
         restorer.restore(&shown, &kept, None)?;
     let has_barriers = schema::restart(schema).is_some();
-    if !has_barriers {
-        // Only another version can have left the epoch open, so the takeover stores this change.
+    if takeover.is_some() || !has_barriers {
+        // The state of a takeover owes no restart, and only a log with barriers can lack events.
         snapshot.counts.epoch = snapshot.counts.epoch.closed();
     }
     let stored = restart_notes::Stored::read(&kept);
@@ -212,7 +214,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         age: snapshot.age,
         is_stored: storage.shape.is_ok(),
         has_lengths,
-        since: if takeover.is_some() { 0 } else { snapshot.events - snapshot_events },
+        since: if takeover.is_some() { 0 } else { repeated },
         bytes: batches.map(Vec::len).sum(),
     };
     journal.barrier();
@@ -265,6 +267,11 @@ impl<M> Journal<M> {
         self.counts.epoch.advance();
         *barrier = Barrier { entry: self.entries, messages: 0 };
         self.is_urgent = true;
+    }
+
+    /// Records that the node sends no more messages, so that its next state lacks no event.
+    pub fn close_epoch(&mut self) {
+        self.counts.epoch = self.counts.epoch.closed();
     }
 
     /// Holds a message to another location back until the events that it needs are durable: those

@@ -195,11 +195,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// If the node cannot keep its state on disk any more. It then sends no message that follows
     /// from an event that it would forget.
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
-        if self.admission.wait_until_admitted(&mut self.stopping).await {
+        let is_admitted = self.admission.wait_until_admitted(&mut self.stopping).await;
+        if is_admitted {
             self.handle_all(first).await;
         }
         let has_folder = self.journal.is_some();
-        let kept = if self.admission.is_excluded() {
+        let kept = if !is_admitted && self.durability.is_some() {
+            self.leave_log().await
+        } else if self.admission.is_excluded() {
             self.wait_as_excluded().await
         } else {
             self.close_journal().await
@@ -260,6 +263,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
+    /// Leaves the log as the node has found it, and waits until the run stops. A state in its place
+    /// would hide from a takeover that the node owes a restart.
+    async fn leave_log(&mut self) -> Result<(), StoreError> {
+        if let Some(journal) = self.journal.take() {
+            journal.discard().await?;
+        }
+        self.stopping.wait().await;
+        Ok(())
+    }
+
     /// Drops the messages that an excluded node holds, and waits until the run stops.
     async fn wait_as_excluded(&mut self) -> Result<(), StoreError> {
         if let Some(journal) = self.journal.take() {
@@ -274,6 +287,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     async fn close_journal(&mut self) -> Result<(), StoreError> {
         let _storing = self.stopper.storing();
         if self.saved().await && self.journal.as_ref().is_some_and(Journal::has_events) {
+            self.journal.iter_mut().for_each(Journal::close_epoch);
             // With a snapshot, another version of the specification can start without replaying
             // events.
             self.save();

@@ -68,6 +68,11 @@ impl Starts {
         StartId { index: self.forgotten + self.starts.len() as u64 - 1, nonce: start.nonce }
     }
 
+    /// Whether some start has begun with these numbers of messages.
+    pub fn has_begun_at(&self, numbers: &BTreeMap<Loc, u64>) -> bool {
+        self.starts.iter().any(|start| start.sent == *numbers)
+    }
+
     /// Whether this history contains everything that a peer has seen of the node. `next` is the
     /// number of the node's next message to that peer.
     pub fn cover(&self, peer: Loc, witnessed: Witnessed, next: u64) -> bool {

@@ -18,6 +18,7 @@ mod faults;
 mod hostile;
 mod inputs;
 pub mod kit;
+mod layouts;
 mod link_failures;
 mod reconnection;
 mod remote;

@@ -24,7 +24,6 @@ const MESSAGES_MAX: u64 = 1 << 16;
 pub(crate) struct Epoch {
     /// The number of earlier epochs.
     number: u64,
-    /// Whether the node may have sent messages in it that its log does not count.
     is_open: bool,
 }
 
@@ -38,6 +37,11 @@ impl Epoch {
     /// all messages that it may have sent.
     pub fn closed(self) -> Self {
         Self { number: self.number + u64::from(self.is_open), is_open: false }
+    }
+
+    /// Whether the node may have sent messages in it that its log does not count.
+    pub fn is_open(self) -> bool {
+        self.is_open
     }
 
     /// The difference between the number of a message and the count of those before it.

@@ -69,7 +69,7 @@ pub enum DataError {
         "the folder `{folder}` contains events that were handled with {what}. Replaying them \
          could give the node a state other than the one that its peers know. Name the version \
          that handled them with `--from`; or start that version once more, and stop it with \
-         SIGTERM or Ctrl-C"
+         SIGTERM or Ctrl-C when it no longer waits for its peers"
     )]
     Changed {
         /// The folder.

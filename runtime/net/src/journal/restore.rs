@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use evc_runtime::specification::{Instance, Program, Specification};
 use evc_runtime::upgrade::{Codec, Table};
-use evc_runtime::{Effects, Loc, Process, Schema, schema, text};
+use evc_runtime::{Effects, Loc, Process, Schema, text};
 use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter, Place, words};
 use crate::generated::Generated;
-use crate::journal::entry::Entry;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
+use crate::journal::owed_restart;
 use crate::journal::replay::{EventCallback, Replay};
 use crate::journal::snapshot::Snapshot;
 use crate::journal::takeover::{Report, StateOrigin, Successor};
@@ -262,18 +262,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         let unstorable = |why| refused(format!("in the old version, {why}"));
         process.storage().shape.map_err(unstorable)?;
         let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
-        let Restored { mut snapshot, head, snapshot_events, .. } =
-            restorer.restore_as(*signs, folder, kept, on_event)?;
-        let repeated = snapshot.events - snapshot_events;
-        // The node was killed, so its log may lack events. Only a restart makes up for these.
-        if let Some(restart) = schema::restart(schema).filter(|_| snapshot.events > 0) {
-            let run = kept.run.expect("a folder with events has a run");
-            let fx = Effects::new();
-            let mut replay =
-                Replay { at: *at, run, schema, signs: *signs, snapshot, fx, on_event: None };
-            replay.event(Entry::Initial(restart)).expect("the entry contains its message");
-            snapshot = replay.snapshot;
-        }
+        let Restored { snapshot, head, repeated, .. } =
+            restorer.restore_as(Role::Predecessor { signs: *signs }, folder, kept, on_event)?;
         Ok((head, snapshot.save(schema), repeated))
     }
 }
@@ -287,14 +277,23 @@ pub(crate) struct Restorer<'a, P, S> {
     pub predecessor: Option<&'a Predecessor>,
 }
 
+/// The role in which a version restores a folder.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    /// It goes on with the state.
+    Node,
+    /// It hands the state over. It has signed its messages or not, whatever the configuration says.
+    Predecessor { signs: bool },
+}
+
 /// A node as restored from its folder.
 pub(crate) struct Restored<P: Process> {
     pub snapshot: Snapshot<P, P::Msg>,
     /// The head of its next log.
     pub head: Head,
     pub lineage: Lineage,
-    /// How many events the snapshot covers.
-    pub snapshot_events: u64,
+    /// How many events of the log were replayed.
+    pub repeated: u64,
     /// The takeover, if there was one. Then the folder needs a new state.
     pub takeover: Option<Report>,
 }
@@ -304,6 +303,8 @@ struct Folder<'f> {
     name: &'f str,
     kept: &'f Kept,
     heads: Vec<Head>,
+    /// Whether its state owes a restart, although its logs are empty.
+    owes_restart: bool,
 }
 
 impl Folder<'_> {
@@ -312,6 +313,11 @@ impl Folder<'_> {
         let logs =
             self.heads.iter().zip(&self.kept.logs).map(|(head, log)| (head, &log.batches[..]));
         logs.filter(|(_, batches)| !batches.is_empty())
+    }
+
+    /// The nodes whose code has to run before a takeover: to replay events, or to handle a restart.
+    fn unfinished(&self) -> impl Iterator<Item = &Head> {
+        self.events().map(|(head, _)| head).chain(self.heads.first().filter(|_| self.owes_restart))
     }
 
     /// The node that has written the state. In an older format, the head does not describe that
@@ -421,31 +427,33 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         kept: &Kept,
         on_event: Option<EventCallback<'_>>,
     ) -> Result<Restored<P>, DataError> {
-        let signs = signs(self.config, self.at);
-        self.restore_as(signs, name, kept, on_event)
+        self.restore_as(Role::Node, name, kept, on_event)
     }
 
-    /// Does the same for a node that signs its messages or not, whatever the configuration says.
+    /// Does the same in any role.
     fn restore_as(
         self,
-        signs: bool,
+        role: Role,
         name: &str,
         kept: &Kept,
         on_event: Option<EventCallback<'_>>,
     ) -> Result<Restored<P>, DataError> {
         let Self { at, config, schema, process, predecessor } = self;
-        let heads = Head::read_all(&kept.logs);
-        let heads = heads.map_err(|error| DataError::unreadable(name, error))?;
+        let signs = match role {
+            Role::Node => signs(config, at),
+            Role::Predecessor { signs } => signs,
+        };
+        let unreadable = |error| DataError::unreadable(name, error);
+        let heads = Head::read_all(&kept.logs).map_err(unreadable)?;
         if let Some(first) = heads.first().filter(|first| first.at != at.name()) {
             return Err(DataError::Foreign { folder: name.to_owned(), owner: first.at.clone() });
         }
-        let folder = Folder { name, kept, heads };
+        let owes_restart = owed_restart::is_owed_by_state(kept).map_err(unreadable)?;
+        let folder = Folder { name, kept, heads, owes_restart };
         let mut head = Head::of(at, &config.parameters, signs, schema, &process);
-        let other = folder.events().find(|(stored, _)| stored.difference(&head).is_some());
-        let written = other.map(|(stored, _)| stored).or(folder.heads.first());
-        let events = other.map(|(stored, _)| stored);
-        let predecessor =
-            predecessor.and_then(|known| known.version_for(events, &head, config, at));
+        let other = folder.unfinished().find(|stored| stored.difference(&head).is_some());
+        let written = other.or(folder.heads.first());
+        let predecessor = predecessor.and_then(|known| known.version_for(other, &head, config, at));
         let old = match predecessor.zip(written) {
             Some((named, stored)) if stored.difference(&head).is_some() => {
                 Some(named.as_in(stored, config, at))
@@ -474,19 +482,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             let origin = StateOrigin { head: stored, is_same_version, knows_parameters: true };
             let (snapshot, done) = successor.load_state(&origin, &state, process)?;
             let takeover = Some(report(&origin, repeated, done.unwrap_or_default()));
-            return Ok(Restored {
-                snapshot_events: snapshot.events,
-                snapshot,
-                head,
-                lineage,
-                takeover,
-            });
+            return Ok(Restored { repeated, snapshot, head, lineage, takeover });
         }
-        if let Some(conflict) = events.and_then(|stored| stored.type_conflict(&head)) {
+        if let Some(conflict) = other.and_then(|stored| stored.type_conflict(&head)) {
             let reasons = vec![conflict.to_string()];
             return Err(DataError::Refused { folder: name.to_owned(), reasons });
         }
-        if let Some(what) = other.and_then(|(stored, _)| stored.difference(&head)) {
+        if let Some(what) = other.and_then(|stored| stored.difference(&head)) {
             return Err(DataError::Changed { folder: name.to_owned(), what });
         }
         let mut takeover = None;
@@ -505,9 +507,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         };
         let snapshot_events = snapshot.events;
         let run = kept.run.unwrap_or_default();
-        let replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
-        let snapshot = repeat(&folder, config, replay)?;
-        Ok(Restored { snapshot, head, lineage, snapshot_events, takeover })
+        let mut replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
+        repeat(&folder, config, &mut replay)?;
+        let repeated = replay.snapshot.events - snapshot_events;
+        // A version also takes over from itself, for example if a Rust type in its state is new.
+        let hands_over = role != Role::Node || takeover.is_some();
+        if hands_over && folder.unfinished().next().is_some() {
+            owed_restart::settle(&mut replay);
+        }
+        Ok(Restored { snapshot: replay.snapshot, head, lineage, repeated, takeover })
     }
 }
 
@@ -515,8 +523,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
 fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Folder<'_>,
     config: &Config,
-    mut replay: Replay<'_, '_, P, S>,
-) -> Result<Snapshot<P, P::Msg>, DataError> {
+    replay: &mut Replay<'_, '_, P, S>,
+) -> Result<(), DataError> {
     for loc in config.external() {
         replay.snapshot.outputs.entry(loc).or_default();
     }
@@ -530,5 +538,5 @@ fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
             repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;
         }
     }
-    Ok(replay.snapshot)
+    Ok(())
 }

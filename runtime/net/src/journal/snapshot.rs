@@ -55,7 +55,12 @@ impl MessageCounts {
     /// For each location to which the node has sent something, a number that is greater than those
     /// of all these messages, and of all that the node may have sent after the end of its log.
     pub fn next_numbers(&self) -> BTreeMap<Loc, u64> {
-        self.sent.iter().map(|(to, sent)| (*to, sent + self.epoch.closed().offset())).collect()
+        self.numbers_in(self.epoch.closed())
+    }
+
+    /// The number that the next message to each of these locations would have in an epoch.
+    pub fn numbers_in(&self, epoch: Epoch) -> BTreeMap<Loc, u64> {
+        self.sent.iter().map(|(to, sent)| (*to, sent + epoch.offset())).collect()
     }
 
     /// Records a message that has no sender. That of a restart is no initial message.
