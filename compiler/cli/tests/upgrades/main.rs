@@ -10,6 +10,7 @@ mod messages;
 mod notes;
 mod pairs;
 mod released;
+mod restarts;
 mod rust_types;
 mod signatures;
 mod site;
