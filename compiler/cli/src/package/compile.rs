@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
+use sha2::{Digest, Sha256};
 
 use crate::failure::{Outcome, environment};
 use crate::terminal;
@@ -24,10 +25,11 @@ pub fn compile(folder: &Path, place: &Path) -> Outcome<PathBuf> {
     let failed = |error| environment(format!("cannot write to `{}`: {error}", place.display()));
     fs::create_dir_all(&place).map_err(failed)?;
     let _turn = turn(&place).map_err(failed)?;
-    let mut build = cargo(folder, "build");
+    let mut build = cargo(folder, "rustc");
     build.args(["--release", "--message-format=json-render-diagnostics", "--target-dir"]);
     build.arg(&place);
     build.args(terminal::chosen().into_iter().flat_map(|color| ["--color", color]));
+    build.args(["--", "--cfg", &identity(folder)?]);
     let ended = output(build.stderr(Stdio::inherit()), folder)?;
     if !ended.status.success() {
         let folder = folder.display();
@@ -37,6 +39,16 @@ pub fn compile(folder: &Path, place: &Path) -> Outcome<PathBuf> {
     deliver(&program, &place, &folder.join("target")).map_err(|error| {
         environment(format!("cannot copy `{}` to its package: {error}", program.display()))
     })
+}
+
+/// A configuration option for rustc that only the package in this folder has. Without it, cargo
+/// confuses packages of one name in a target folder: it compares only the times of their files, and
+/// takes the program of one package for that of an older one. Dependencies do not get the option.
+fn identity(folder: &Path) -> Outcome<String> {
+    let path = fs::canonicalize(folder)
+        .map_err(|error| environment(format!("cannot read `{}`: {error}", folder.display())))?;
+    let digest = Sha256::digest(path.as_os_str().as_encoded_bytes());
+    Ok(format!("evc_package_{}", evc_config::hexadecimal(&digest)))
 }
 
 /// Prints a note to a terminal, so that the user knows why the command is waiting.

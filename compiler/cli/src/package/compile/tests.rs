@@ -2,8 +2,9 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
-use super::{deliver, program};
+use super::{compile, deliver, program};
 
 #[test]
 fn cargo_says_where_the_program_is() {
@@ -32,4 +33,22 @@ fn a_program_is_copied_to_its_package() {
     // A program that was built in its own folder is not copied.
     assert_eq!(deliver(&path, &own, &own).unwrap(), path);
     fs::remove_dir_all(folder).unwrap();
+}
+
+#[test]
+#[ignore = "slow"]
+fn packages_of_one_name_get_their_own_programs_from_a_shared_target_folder() {
+    let folder = tempfile::tempdir().unwrap();
+    let manifest = "[package]\nname = \"namesake\"\nedition = \"2024\"\n[workspace]\n";
+    for project in ["a", "b"] {
+        let package = folder.path().join(project);
+        let main = format!("fn main() {{ print!({project:?}) }}");
+        fs::create_dir_all(package.join("src")).unwrap();
+        fs::write(package.join("Cargo.toml"), manifest).unwrap();
+        fs::write(package.join("src/main.rs"), main).unwrap();
+    }
+    for project in ["a", "b", "a"] {
+        let program = compile(&folder.path().join(project), &folder.path().join("shared")).unwrap();
+        assert_eq!(Command::new(program).output().unwrap().stdout, project.as_bytes());
+    }
 }
