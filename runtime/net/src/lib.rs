@@ -66,6 +66,7 @@
 //! | data that are too large for messages | [`bulk`] |
 //! | rereading addresses and certificates at SIGHUP | `cluster::reload` |
 //! | warning before certificates expire | `certificates`, `tls::expiry` |
+//! | compiling the node once for all specifications | `erased` |
 //! | signals and health pages on a thread of their own | `background` |
 //!
 //! The nodes of a program step on one thread, which never waits for a file. A process is a
@@ -88,6 +89,7 @@ pub mod counters;
 mod destination;
 pub mod directory;
 pub mod embedded;
+mod erased;
 #[doc(hidden)]
 pub mod frame;
 pub mod gateway;

@@ -21,6 +21,8 @@ use tracing_subscriber::fmt::format::debug_fn;
 
 use crate::cluster::{Cluster, RunError};
 use crate::config::{Config, ConfigError};
+#[cfg(any(feature = "precompiled", debug_assertions))]
+use crate::erased::AnySpecification;
 use crate::gateway::{GatewayError, Gateways};
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
@@ -175,7 +177,25 @@ fn run(
     predecessors: Predecessors<'_>,
 ) -> ExitCode {
     // The values of a specification may be nested deeper than the main thread's stack allows.
-    stack::ample(|| run_on_this_stack(specification, default_config, predecessors))
+    stack::ample(|| {
+        cfg_select! {
+            any(feature = "precompiled", debug_assertions) => {
+                run_precompiled(&AnySpecification::new(specification), default_config, predecessors)
+            }
+            _ => { run_on_this_stack(specification, default_config, predecessors) }
+        }
+    })
+}
+
+/// The one instance of the node that is compiled with this crate.
+#[cfg(any(feature = "precompiled", debug_assertions))]
+#[inline(never)]
+fn run_precompiled(
+    specification: &AnySpecification<'_>,
+    default_config: Option<&str>,
+    predecessors: Predecessors<'_>,
+) -> ExitCode {
+    run_on_this_stack(specification, default_config, predecessors)
 }
 
 fn run_on_this_stack(

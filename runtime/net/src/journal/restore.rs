@@ -12,6 +12,7 @@ use evc_runtime::{Effects, Loc, Process, Schema, text};
 use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter, Place, words};
+use crate::erased::{AnyProcess, AnySchema, AnySpecification};
 use crate::generated::Generated;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
@@ -40,8 +41,12 @@ struct Version {
     install: Arc<Install>,
 }
 
-/// A function that installs a version at a location, which signs its messages or not.
-type Install = dyn Fn(&Config, Loc, bool) -> Result<Box<dyn Installed>, String> + Send + Sync;
+/// A function that installs a version at a location. The types of the version are erased, so the
+/// code that replays its events is compiled once.
+type Install = dyn Fn(&Config, Loc) -> Installation + Send + Sync;
+
+/// The schema of a version, and its process at a location.
+type Installation = Result<(AnySchema, Option<AnyProcess>), String>;
 
 impl Predecessor {
     /// Creates the version called `name`. `install` gives its schema and its process at a location,
@@ -52,12 +57,15 @@ impl Predecessor {
         config: Config,
         install: impl Fn(&Config, Loc) -> Result<(S, Option<P>), String> + Send + Sync + 'static,
     ) -> Self {
-        let install = move |config: &Config, at, signs| {
+        let install = move |config: &Config, at| {
             let (schema, process) = install(config, at)?;
-            let config = config.clone();
-            Ok(Box::new(Old { schema, process, at, config, signs }) as Box<dyn Installed>)
+            Ok((AnySchema::new(schema), process.map(AnyProcess::new)))
         };
-        let version = Version { name: name.to_owned(), config, install: Arc::new(install) };
+        Self::erased(name, config, Arc::new(install))
+    }
+
+    fn erased(name: &str, config: Config, install: Arc<Install>) -> Self {
+        let version = Version { name: name.to_owned(), config, install };
         Self { old: Some(version), own: None, released: Vec::new() }
     }
 
@@ -87,10 +95,11 @@ impl Predecessor {
 
     /// The version of a generated module.
     pub fn of<G: Program>(config: &Config) -> Self {
-        let old = Generated::<G>::MODULE;
-        Self::new(G::NAME, own_config(&old, config), |config, at| {
-            installed(&Generated::<G>::MODULE, config, at)
-        })
+        let config = own_config(&AnySpecification::new(&Generated::<G>::MODULE), config);
+        // A pointer is `'static` even if `G` is not.
+        let install: fn(&Config, Loc) -> Installation =
+            |config, at| install(&AnySpecification::new(&Generated::<G>::MODULE), config, at);
+        Self::erased(G::NAME, config, Arc::new(install))
     }
 
     /// The version of a specification that is known only at run time.
@@ -99,7 +108,9 @@ impl Predecessor {
         S: Specification + Send + Sync + 'static,
     {
         let name = old.name().to_owned();
-        Self::new(&name, own_config(&*old, config), move |config, at| installed(&*old, config, at))
+        let config = own_config(&AnySpecification::new(&*old), config);
+        let install = move |config: &Config, at| install(&AnySpecification::new(&*old), config, at);
+        Self::erased(&name, config, Arc::new(install))
     }
 
     /// The digest and the messages of the old version, if there is one, with the parameters of the
@@ -134,19 +145,15 @@ impl Predecessor {
 }
 
 impl Version {
-    fn installed(
-        &self,
-        config: &Config,
-        at: Loc,
-        signs: bool,
-    ) -> Result<Box<dyn Installed>, DataError> {
+    fn installed(&self, config: &Config, at: Loc, signs: bool) -> Result<Installed, DataError> {
         let failed = |problem| DataError::Predecessor { name: self.name.clone(), problem };
-        (self.install)(config, at, signs).map_err(failed)
+        let (schema, process) = (self.install)(config, at).map_err(failed)?;
+        Ok(Installed { schema, process, at, config: config.clone(), signs })
     }
 
     /// The old node with the parameters of a log. An older format has only a digest of the
     /// parameters, which may cover all parameters of the configuration `now`.
-    fn as_in(&self, head: &Head, now: &Config, at: Loc) -> Result<Box<dyn Installed>, DataError> {
+    fn as_in(&self, head: &Head, now: &Config, at: Loc) -> Result<Installed, DataError> {
         let parameters = match &head.details {
             Some(details) => {
                 let parameter = |(name, text): &(String, String)| Parameter {
@@ -184,7 +191,7 @@ fn with_former_locations(mut config: Config) -> Config {
 }
 
 /// A configuration with the constructors of an old version, and only that version's parameters.
-fn own_config(old: &impl Specification, config: &Config) -> Config {
+fn own_config(old: &AnySpecification<'_>, config: &Config) -> Config {
     let mut config = config.clone();
     let parameters = old.parameters();
     config.constructors = old.constructors();
@@ -192,12 +199,7 @@ fn own_config(old: &impl Specification, config: &Config) -> Config {
     config
 }
 
-/// The schema of an old version, and its process at a location.
-fn installed<I: Instance>(
-    old: &impl Specification<Instance = I>,
-    config: &Config,
-    at: Loc,
-) -> Result<(I::Schema, Option<I::Process>), String> {
+fn install(old: &AnySpecification<'_>, config: &Config, at: Loc) -> Installation {
     let values = config.values(&old.parameters()).map_err(|error| error.to_string())?;
     let instance = old.instance(values)?;
     Ok((instance.messages(), instance.install(at).map_err(|fault| fault.to_string())?))
@@ -209,30 +211,19 @@ fn signs(config: &Config, at: Loc) -> bool {
 }
 
 /// An old version at a location.
-struct Old<P, S> {
-    schema: S,
-    process: Option<P>,
+struct Installed {
+    schema: AnySchema,
+    process: Option<AnyProcess>,
     at: Loc,
     config: Config,
     /// Whether it signs its messages.
     signs: bool,
 }
 
-/// An installed version, with its types erased.
-trait Installed {
-    fn version(&self) -> u128;
-    fn table(&self) -> Table;
-    fn codecs(&self) -> Vec<Codec>;
-    /// The description of its node, if there is one.
-    fn head(&self) -> Option<Head>;
-    /// Restores a folder whose events it has handled.
-    fn repeat(&self, folder: &str, kept: &Kept, on_event: Option<EventCallback<'_>>) -> Replayed;
-}
-
 /// The head of an old node, its state after its events, and how many it has replayed.
 type Replayed = Result<(Head, Vec<u8>, u64), DataError>;
 
-impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
+impl Installed {
     fn version(&self) -> u128 {
         self.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()))
     }
@@ -246,11 +237,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         description.map(|description| description.codecs).unwrap_or_default()
     }
 
+    /// The description of its node, if there is one.
     fn head(&self) -> Option<Head> {
         let parameters = &self.config.parameters;
         Some(Head::of(self.at, parameters, self.signs, &self.schema, self.process.as_ref()?))
     }
 
+    /// Restores a folder whose events it has handled.
     fn repeat(&self, folder: &str, kept: &Kept, on_event: Option<EventCallback<'_>>) -> Replayed {
         let Self { schema, process, at, config, signs } = self;
         let refused =
