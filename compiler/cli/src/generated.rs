@@ -9,7 +9,8 @@ use evc_driver::Analysis;
 use evc_ir::System;
 use evc_runtime::remote::Remote;
 
-use crate::failure::{Outcome, environment, write};
+use crate::failure::{Outcome, environment};
+use crate::package::Files;
 use crate::stepped::{Stepped, cannot_run};
 use crate::variant::Variant;
 use crate::{deployment, package};
@@ -27,7 +28,8 @@ pub fn with<T>(
     let sources = &deployment.analysis.sources;
     let file = &sources.source(deployment.analysis.file).name;
     let rust = rust(system, &deployment.analysis)?;
-    let modules = Modules { system, rust: &rust, old: None, variant: Variant::Default };
+    let modules =
+        Modules { system, rust: &rust, old: None, variant: Variant::Default, is_release: false };
     let package = package(&modules, file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
     let config = package.configuration(deployment, deployment.config.file.as_ref())?;
@@ -47,15 +49,11 @@ pub fn rust<'a>(system: &'a System, analysis: &'a Analysis) -> Outcome<Rust<'a>>
 pub struct Package {
     /// Its folder.
     pub folder: PathBuf,
-    /// The default target folder of cargo for this package.
-    place: PathBuf,
+    files: Files,
 }
 
 /// The default folder for packages.
 pub const PACKAGES: &str = "target/evc";
-
-/// The target folder that packages share. No package can have this name.
-const SHARED: &str = "target/evc/.target";
 
 /// The specifications of a package.
 pub struct Modules<'m> {
@@ -67,26 +65,24 @@ pub struct Modules<'m> {
     pub old: Option<(&'m System, &'m Rust<'m>)>,
     /// The variant that they are for.
     pub variant: Variant,
+    /// Whether the node is compiled for this specification, instead of once for all.
+    pub is_release: bool,
 }
 
 /// Writes the package of a specification. Its program supports TLS if `tls` holds, and signs
-/// messages if the specification does. Files with unchanged content are not written, so that cargo
-/// recompiles only what has changed.
+/// messages if the specification does.
 pub fn package(
     modules: &Modules<'_>,
     file: &str,
     out: Option<&Path>,
     tls: bool,
 ) -> Outcome<Package> {
-    let Modules { system, rust, old, variant } = *modules;
+    let Modules { system, rust, old, variant, is_release } = *modules;
     let name = variant.program(&package::name(file, &system.name));
-    let (folder, place) = match out {
-        None => (Path::new(PACKAGES).join(&name), PathBuf::from(SHARED)),
-        Some(out) => (out.to_owned(), out.join("target")),
-    };
+    let folder = out.map_or_else(|| Path::new(PACKAGES).join(&name), Path::to_owned);
     refuse_foreign(&folder)?;
     let signs = system.authenticates() || system.has_signed_values();
-    let features = [(signs, "signing"), (tls, "tls")];
+    let features = [(!is_release, "precompiled"), (signs, "signing"), (tls, "tls")];
     let features: Vec<_> = features.iter().filter(|(on, _)| *on).map(|(_, name)| *name).collect();
     // A line break in the file name would end the comment that contains it.
     let origin: String = system.file.chars().filter(|c| !c.is_control()).collect();
@@ -98,6 +94,8 @@ pub fn package(
     let mut manifest = package::manifest(&name, &features);
     if variant == Variant::Unoptimised {
         manifest += &package::unoptimised(&name);
+    } else {
+        manifest += &package::optimised(&name);
     }
     let main = match old {
         Some((old, _)) => package::successor(specification, &head, &old.file),
@@ -111,14 +109,10 @@ pub fn package(
     ];
     let old = old.map(|(_, rust)| ("src/old.rs", rust.module()));
     let files = files.into_iter().chain(old).map(|(path, text)| (path.to_owned(), text));
-    for (path, text) in files.chain(package::runtime()) {
-        let path = folder.join(path);
-        if std::fs::read_to_string(&path).is_ok_and(|old| old == text) {
-            continue;
-        }
-        write(&path, &text)?;
-    }
-    Ok(Package { folder, place })
+    let files = Files(files.chain(package::runtime()).collect());
+    let failed = |error| environment(format!("cannot write to `{}`: {error}", folder.display()));
+    files.write(&folder).map_err(failed)?;
+    Ok(Package { folder, files })
 }
 
 /// Refuses a non-empty folder that evc has not written.
@@ -143,6 +137,6 @@ impl Package {
 
     /// Compiles the package with cargo, whose progress is shown, and returns the program's path.
     pub fn compile(&self) -> Outcome<PathBuf> {
-        package::compile(&self.folder, &self.place)
+        package::compile(&self.folder, &self.files)
     }
 }

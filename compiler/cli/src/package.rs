@@ -1,6 +1,8 @@
 //! The contents of the cargo packages that `evc build` and `evc new` write.
 
+mod cache;
 mod compile;
+mod files;
 mod lock;
 mod origin;
 mod project;
@@ -9,6 +11,7 @@ mod runtime;
 use std::path::Path;
 
 pub use compile::{compile, has_cargo};
+pub use files::Files;
 pub use lock::lock;
 pub use origin::module;
 pub use project::fit;
@@ -47,11 +50,43 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
          # Keeps cargo from looking for a workspace in the folders above.\n\
          [workspace]\nexclude = [\"runtime\"]\n\n\
          [features]\ndefault = [{}]\n\
+         # Quick builds of a slightly slower program, also with `--release`.\n\
+         precompiled = [\"evc-net/precompiled\"]\n\
          # Signed messages.\nsigning = [\"evc-net/signing\"]\n\
          # Connections over mutual TLS; needs a C compiler.\ntls = [\"evc-net/tls\"]\n\n\
          [dependencies]\nevc-net = {{ path = \"runtime/net\" }}\n\
          evc-runtime = {{ path = \"runtime/core\" }}\n",
         features.join(", ")
+    )
+}
+
+/// The dependencies that only read the configuration, log, or serve pages.
+const COLD: [&str; 15] = [
+    "evc-base",
+    "evc-config",
+    "http",
+    "httparse",
+    "httpdate",
+    "hyper",
+    "lexopt",
+    "nu-ansi-term",
+    "sharded-slab",
+    "signal-hook-registry",
+    "toml",
+    "toml_datetime",
+    "toml_parser",
+    "tracing-subscriber",
+    "winnow",
+];
+
+/// The end of the manifest of a package that rustc optimises.
+pub fn optimised(name: &str) -> String {
+    let levels =
+        COLD.iter().filter(|cold| **cold != name).map(|it| format!("{it}.opt-level = 0\n"));
+    format!(
+        "\n# No message passes these crates, and the first build is shorter this way.\n\
+         [profile.release.package]\n{}",
+        levels.collect::<String>()
     )
 }
 

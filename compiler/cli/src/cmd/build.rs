@@ -68,6 +68,9 @@ pub struct Arguments {
     /// The way to make the program; all but the default are named NAME-VARIANT
     #[arg(long, value_enum, default_value = "default")]
     variant: Variant,
+    /// Make the fastest program, for deployment; each build then takes much longer
+    #[arg(long)]
+    release: bool,
     /// Write the package without compiling it
     #[arg(long)]
     no_compile: bool,
@@ -88,7 +91,9 @@ pub struct Arguments {
     #[arg(
         long,
         value_name = "PROGRAM",
-        conflicts_with_all = ["out", "emit", "variant", "no_compile", "tls", "from", "no_confirm"]
+        conflicts_with_all = [
+            "out", "emit", "variant", "release", "no_compile", "tls", "from", "no_confirm"
+        ]
     )]
     confirm: Option<PathBuf>,
 }
@@ -143,14 +148,20 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             let program = folder.join(name + std::env::consts::EXE_SUFFIX);
             let old = old.map(|old| Texts::of(&old.analysis));
             Bundle { own: Texts::of(&analysis), old }.write_program(&program)?;
-            release(&program, confirmation.as_ref())
+            announce(&program, confirmation.as_ref())
         }
         Emit::Crate => {
             let rust = of_variant(rust(&system, &analysis)?);
             let before = old.as_ref().map(|old| generated::rust(&old.system, &old.analysis));
             let before = before.transpose()?.map(of_variant);
             let old = old.as_ref().map(|old| &old.system).zip(before.as_ref());
-            let modules = Modules { system: &system, rust: &rust, old, variant };
+            let modules = Modules {
+                system: &system,
+                rust: &rust,
+                old,
+                variant,
+                is_release: arguments.release,
+            };
             let package = generated::package(
                 &modules,
                 &arguments.file,
@@ -160,14 +171,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             if arguments.no_compile {
                 return print(&format!("{}\n", package.folder.display()));
             }
-            release(&package.compile()?, confirmation.as_ref())
+            announce(&package.compile()?, confirmation.as_ref())
         }
     }
 }
 
 /// Prints the path of a program that is not found wrong. A wrong one is removed, so that no script
 /// deploys it.
-fn release(program: &Path, confirmation: Option<&Confirmation<'_>>) -> Outcome {
+fn announce(program: &Path, confirmation: Option<&Confirmation<'_>>) -> Outcome {
     let confirmed = confirmation.map_or(Ok(()), |confirmation| confirmation.confirm(program));
     if let Err(Failure::Incomplete) = confirmed {
         std::fs::remove_file(program).map_err(|error| {
@@ -188,6 +199,10 @@ fn refuse_senseless(arguments: &Arguments) -> Outcome {
     if arguments.emit.language().is_some() && is_for_program {
         return Err(environment("a client is the same for all node programs")
             .help("leave out `--variant`, `--tls` and `--from`"));
+    }
+    if arguments.release && (arguments.emit != Emit::Crate || variant == Variant::Interpreted) {
+        return Err(environment("`--release` only changes how cargo compiles a package")
+            .help("leave out `--release`"));
     }
     let why = match variant {
         Variant::Default | Variant::NoPasses => return Ok(()),

@@ -157,7 +157,8 @@ fn builds(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
         let nodes = placed.iter().filter(|placed| placed.variant == *variant);
         let nodes: Vec<_> =
             nodes.map(|placed| placed.node.name().escape_debug().to_string()).collect();
-        let command = format!("evc build {file}{tls} --variant {variant}");
+        let release = if *variant == Variant::Interpreted { "" } else { " --release" };
+        let command = format!("evc build {file}{tls}{release} --variant {variant}");
         (!nodes.is_empty()).then(|| format!("{command}  # {}\n", nodes.join(", ")))
     };
     Variant::value_variants().iter().filter_map(line).collect()

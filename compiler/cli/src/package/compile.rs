@@ -1,61 +1,91 @@
 //! Compiles packages with cargo.
 
 use std::ffi::OsString;
-use std::fs::{self, File, TryLockError};
-use std::io::{IsTerminal, Write};
+use std::fs;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 
+use super::cache::{BYTES_MAX, Cache, Sharing};
+use super::files::Files;
 use crate::failure::{Outcome, environment};
 use crate::terminal;
 
-/// Compiles the package in a folder, shows cargo's progress, and returns the path of the program.
-/// The target folder is `place`, unless the user's cargo settings determine another one. Packages
-/// with the same target folder share their compiled dependencies. The program is always copied to
-/// the package's own folder `target`.
-pub fn compile(folder: &Path, place: &Path) -> Outcome<PathBuf> {
-    let place = setting(folder)?.unwrap_or_else(|| place.to_owned());
-    if !place.exists() {
-        let words = "cargo compiles it now; the first time takes longest";
-        tell(&format!("The package is in `{}`; {words}.", folder.display()));
+/// A variable with the digest of a package's own sources, which its copy in a cache reads. Cargo
+/// then compiles each other text anew, even if the times of its files say that nothing has changed.
+const SOURCES_VARIABLE: &str = "EVC_SOURCES";
+
+/// Compiles the package that has these files in a folder, and shows cargo's progress. Returns the
+/// path of the program, in the package's own folder `target`.
+///
+/// Cargo works in a [cache](super::cache): in the target folder of the user's cargo settings, or
+/// else in the user's cache folder. If that cannot be written, the package gets a cache of its own.
+pub fn compile(folder: &Path, files: &Files) -> Outcome<PathBuf> {
+    let shared = match setting(folder)? {
+        Some(target) => Some(target.join("evc-builds")),
+        None => evc_lsp::cache_folder().map(|cache| cache.join("evc/builds")),
+    };
+    compile_with(shared.as_deref(), folder, files)
+}
+
+fn compile_with(shared: Option<&Path>, folder: &Path, files: &Files) -> Outcome<PathBuf> {
+    let runtime = files.digest("runtime/");
+    let mut copy = files.clone();
+    let main = copy.0.iter_mut().find(|(path, _)| path == "src/main.rs");
+    let (_, main) = main.expect("a package has a program");
+    *main += &format!("\nconst _: &str = env!({SOURCES_VARIABLE:?});\n");
+    let fill = |place: &Path, sharing| {
+        let filled = Cache::lock(place, sharing).and_then(|cache| {
+            cache.shrink(runtime, BYTES_MAX)?;
+            copy.write(&cache.entry(runtime)).map(|()| cache)
+        });
+        filled.map_err(|error| format!("cannot write to `{}`: {error}", place.display()))
+    };
+    let shared = shared.ok_or_else(|| "the user has no cache folder".to_owned());
+    let cache = match shared.and_then(|shared| fill(shared, Sharing::Shared)) {
+        Ok(cache) => cache,
+        Err(why) => {
+            note(&format!("{why}; this package compiles a runtime of its own"))?;
+            fill(&folder.join("target/evc-builds"), Sharing::Private).map_err(environment)?
+        }
+    };
+    let entry = cache.entry(runtime);
+    if !cache.has(runtime) {
+        note(&format!(
+            "cargo now compiles the runtime of evc, which takes a few minutes. This happens once: \
+             later builds find it in `{}`",
+            entry.display()
+        ))?;
     }
-    let failed = |error| environment(format!("cannot write to `{}`: {error}", place.display()));
-    fs::create_dir_all(&place).map_err(failed)?;
-    let _turn = turn(&place).map_err(failed)?;
-    let mut build = cargo(folder, "rustc");
+
+    let target = entry.join("target");
+    let mut build = cargo(&entry, "build");
     build.args(["--release", "--message-format=json-render-diagnostics", "--target-dir"]);
-    build.arg(&place);
+    build.arg(&target).env("CARGO_BUILD_BUILD_DIR", "{workspace-root}/target");
+    build.env(SOURCES_VARIABLE, files.digest("src/").to_string());
     build.args(terminal::chosen().into_iter().flat_map(|color| ["--color", color]));
-    build.args(["--", "--cfg", &identity(folder)?]);
     let ended = output(build.stderr(Stdio::inherit()), folder)?;
     if !ended.status.success() {
-        let folder = folder.display();
-        return Err(environment(format!("cargo could not compile the package in `{folder}`")));
+        let failure = format!("cargo could not compile the package in `{}`", folder.display());
+        return Err(environment(failure).help(format!(
+            "cargo worked on a copy in `{}`; if that folder is the cause, remove it or set \
+             `CARGO_TARGET_DIR`",
+            entry.display()
+        )));
     }
     let program = program(&ended.stdout)?;
-    deliver(&program, &place, &folder.join("target")).map_err(|error| {
+    cache
+        .record_use(runtime)
+        .map_err(|error| environment(format!("cannot write to `{}`: {error}", entry.display())))?;
+    deliver(&program, &target, &folder.join("target")).map_err(|error| {
         environment(format!("cannot copy `{}` to its package: {error}", program.display()))
     })
 }
 
-/// A configuration option for rustc that only the package in this folder has. Without it, cargo
-/// confuses packages of one name in a target folder: it compares only the times of their files, and
-/// takes the program of one package for that of an older one. Dependencies do not get the option.
-fn identity(folder: &Path) -> Outcome<String> {
-    let path = fs::canonicalize(folder)
-        .map_err(|error| environment(format!("cannot read `{}`: {error}", folder.display())))?;
-    let digest = Sha256::digest(path.as_os_str().as_encoded_bytes());
-    Ok(format!("evc_package_{}", evc_config::hexadecimal(&digest)))
-}
-
-/// Prints a note to a terminal, so that the user knows why the command is waiting.
-fn tell(words: &str) {
-    if std::io::stderr().is_terminal() {
-        let _ = writeln!(std::io::stderr(), "{words}");
-    }
+fn note(text: &str) -> Outcome {
+    writeln!(io::stderr(), "note: {text}").map_err(environment)
 }
 
 /// Whether cargo is installed.
@@ -106,23 +136,6 @@ fn setting(folder: &Path) -> Outcome<Option<PathBuf>> {
     Ok((!is_usual).then_some(place))
 }
 
-/// Waits until no other evc compiles in this target folder, and locks the folder until the returned
-/// file is dropped. Programs with the same name overwrite each other there, so each must be copied
-/// before the lock is released.
-fn turn(place: &Path) -> std::io::Result<File> {
-    let file = File::create(place.join("evc.lock"))?;
-    match file.try_lock() {
-        Ok(()) => {}
-        Err(TryLockError::WouldBlock) => {
-            tell("Waiting for another evc that is compiling a package.");
-            file.lock()?;
-        }
-        // Some file systems do not support locks. Cargo also works without them there.
-        Err(TryLockError::Error(_)) => {}
-    }
-    Ok(file)
-}
-
 /// The program that cargo reports to have built. Its path varies, because the user's cargo settings
 /// may select a target.
 fn program(messages: &[u8]) -> Outcome<PathBuf> {
@@ -136,12 +149,11 @@ fn program(messages: &[u8]) -> Outcome<PathBuf> {
 
 /// Copies a program from the target folder `place` to the same relative path in `out`, unless it is
 /// already there. Returns the new path.
-fn deliver(program: &Path, place: &Path, out: &Path) -> std::io::Result<PathBuf> {
+fn deliver(program: &Path, place: &Path, out: &Path) -> io::Result<PathBuf> {
     let built = fs::canonicalize(program)?;
-    let inside = built.strip_prefix(fs::canonicalize(place)?).map_err(std::io::Error::other)?;
+    let inside = built.strip_prefix(fs::canonicalize(place)?).map_err(io::Error::other)?;
     let path = out.join(inside);
-    let is_there = fs::canonicalize(&path).is_ok_and(|there| there == built)
-        || fs::read(&path).is_ok_and(|old| fs::read(&built).is_ok_and(|new| old == new));
+    let is_there = fs::read(&path).is_ok_and(|old| fs::read(&built).is_ok_and(|new| old == new));
     if !is_there {
         // Renames the copy, because the old program may be running.
         let copy = path.with_extension("new");

@@ -111,9 +111,8 @@ fn cargo_has_the_colours_that_are_asked_for() {
     ] {
         let arguments = [&["build", SPEC, "--out", package][..], options].concat();
         let ended = end_of(with(&arguments, &[]).env("CARGO", &cargo).current_dir(root()), b"");
-        assert!(ended.err.contains("called: rustc"), "{}", ended.err);
+        assert!(ended.err.contains("called: build"), "{}", ended.err);
         let called = ended.err.lines().find(|line| line.starts_with("called: "));
-        let called = called.and_then(|line| line.split(" -- ").next());
         let color = called.and_then(|line| line.find("--color").and_then(|at| line.get(at..)));
         assert_eq!(color, wanted, "{}", ended.err);
     }

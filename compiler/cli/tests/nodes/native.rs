@@ -23,7 +23,7 @@ fn workplace() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("native specifications")
 }
 
-/// Cargo's target folder for all packages: the one that `evc` uses in the workplace.
+/// Cargo's target folder for all packages.
 fn compiled_in() -> PathBuf {
     workplace().join("target/evc/.target")
 }
@@ -541,11 +541,11 @@ fn generated_rust_that_does_otherwise_is_found() {
     std::fs::write(workplace().join("adders.toml"), ADDED).expect("a file can be written");
     let spec = ADDERS.replace("LIMIT", "100");
     std::fs::write(workplace().join("simulated.evml"), spec).expect("a file can be written");
-    // Simulates a faulty compiler: nodes send nothing from 3 on.
+    // Simulates a faulty compiler: nodes send nothing from 3 on. The third argument is the manifest.
     let cargo = workplace().join("cargo.sh");
     let real = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let script = format!(
-        "#!/bin/sh\nsed -i 's/ < 9/ < 3/' target/evc/simulated/src/spec.rs\nexec '{real}' \"$@\"\n"
+        "#!/bin/sh\nsed -i 's/ < 9/ < 3/' \"${{3%/*}}/src/spec.rs\"\nexec '{real}' \"$@\"\n"
     );
     std::fs::write(&cargo, script).expect("a file can be written");
     let allowed = std::fs::Permissions::from_mode(0o755);

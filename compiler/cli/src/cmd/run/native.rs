@@ -18,6 +18,7 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
         rust: &rust,
         old: old.map(|old| &old.system).zip(before.as_ref()),
         variant: Variant::Default,
+        is_release: false,
     };
     let package =
         generated::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;

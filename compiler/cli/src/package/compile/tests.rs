@@ -3,8 +3,11 @@
 use std::fs;
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
-use super::{compile, deliver, program};
+use walkdir::WalkDir;
+
+use super::{Files, compile_with, deliver, program};
 
 #[test]
 fn cargo_says_where_the_program_is() {
@@ -30,25 +33,47 @@ fn a_program_is_copied_to_its_package() {
         assert_eq!(fs::read_to_string(&path).unwrap(), text);
     }
     assert_eq!(fs::read_dir(path.parent().unwrap()).unwrap().count(), 1);
-    // A program that was built in its own folder is not copied.
-    assert_eq!(deliver(&path, &own, &own).unwrap(), path);
     fs::remove_dir_all(folder).unwrap();
+}
+
+/// Builds a package whose program prints the name of its project, and runs that program.
+fn build_and_run(shared: &Path, projects: &Path, project: &str) {
+    let manifest = "[package]\nname = \"namesake\"\nedition = \"2024\"\n[workspace]\n";
+    let main = format!("fn main() {{ print!({project:?}) }}");
+    let files = Files(vec![("Cargo.toml".into(), manifest.into()), ("src/main.rs".into(), main)]);
+    let folder = projects.join(project);
+    let program = compile_with(Some(shared), &folder, &files).unwrap();
+    assert!(program.starts_with(folder));
+    assert_eq!(Command::new(program).output().unwrap().stdout, project.as_bytes());
 }
 
 #[test]
 #[ignore = "slow"]
-fn packages_of_one_name_get_their_own_programs_from_a_shared_target_folder() {
+fn packages_of_one_name_get_their_own_programs() {
     let folder = tempfile::tempdir().unwrap();
-    let manifest = "[package]\nname = \"namesake\"\nedition = \"2024\"\n[workspace]\n";
-    for project in ["a", "b"] {
-        let package = folder.path().join(project);
-        let main = format!("fn main() {{ print!({project:?}) }}");
-        fs::create_dir_all(package.join("src")).unwrap();
-        fs::write(package.join("Cargo.toml"), manifest).unwrap();
-        fs::write(package.join("src/main.rs"), main).unwrap();
+    let shared = folder.path().join("shared");
+    let build = |project| build_and_run(&shared, folder.path(), project);
+    std::thread::scope(|scope| {
+        for project in ["a", "b", "c"] {
+            scope.spawn(move || build(project));
+        }
+    });
+    build("a");
+    // The clock has been set back, so all that cargo has written seems newer than the next text.
+    let future = fs::metadata(&shared).unwrap().modified().unwrap() + Duration::from_hours(1);
+    for file in WalkDir::new(&shared).into_iter().map(Result::unwrap) {
+        if file.file_type().is_file() {
+            fs::File::open(file.path()).unwrap().set_modified(future).unwrap();
+        }
     }
-    for project in ["a", "b", "a"] {
-        let program = compile(&folder.path().join(project), &folder.path().join("shared")).unwrap();
-        assert_eq!(Command::new(program).output().unwrap().stdout, project.as_bytes());
-    }
+    build("b");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_package_is_built_although_the_cache_cannot_be_written() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("no folder");
+    fs::write(&file, "").unwrap();
+    build_and_run(&file.join("shared"), folder.path(), "a");
 }

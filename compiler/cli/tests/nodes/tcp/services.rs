@@ -306,9 +306,9 @@ fn units_run_as_few_variants_as_the_limit_allows() {
         paxos-a2.service: /usr/local/bin/paxos-no-passes
         paxos-a3.service: /usr/local/bin/paxos-unoptimised
         # The nodes need these programs:
-        evc build examples/paxos/paxos.evml --variant default  # r1, a1
-        evc build examples/paxos/paxos.evml --variant no-passes  # r2, a2
-        evc build examples/paxos/paxos.evml --variant unoptimised  # l1, a3
+        evc build examples/paxos/paxos.evml --release --variant default  # r1, a1
+        evc build examples/paxos/paxos.evml --release --variant no-passes  # r2, a2
+        evc build examples/paxos/paxos.evml --release --variant unoptimised  # l1, a3
         evc build examples/paxos/paxos.evml --variant interpreted  # l2
     "#]]
     .assert_eq(&placement(&home, &["--max-alike", "2"]));
@@ -321,9 +321,9 @@ fn units_run_as_few_variants_as_the_limit_allows() {
         paxos-a2.service: /usr/local/bin/paxos-no-passes
         paxos-a3.service: /usr/local/bin/paxos-unoptimised
         # The nodes need these programs:
-        evc build examples/paxos/paxos.evml --variant default  # r1, r2, l1, l2, a1
-        evc build examples/paxos/paxos.evml --variant no-passes  # a2
-        evc build examples/paxos/paxos.evml --variant unoptimised  # a3
+        evc build examples/paxos/paxos.evml --release --variant default  # r1, r2, l1, l2, a1
+        evc build examples/paxos/paxos.evml --release --variant no-passes  # a2
+        evc build examples/paxos/paxos.evml --release --variant unoptimised  # a3
     "#]]
     .assert_eq(&placement(&home, &["--max-alike", "1", "--among", "a3,a1,a2,a1"]));
 }
