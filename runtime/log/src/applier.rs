@@ -13,6 +13,7 @@ use tracing::{info, warn};
 
 use crate::archive::Archive;
 use crate::batch::{Batch, hash64};
+use crate::blocking::on_ample_stack;
 use crate::calls::{InFlight, ReadyReads};
 use crate::catalog::{Catalog, incoming_path};
 use crate::chain::Chain;
@@ -71,8 +72,6 @@ pub(crate) struct Progress {
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
     pub is_cancelled: AtomicBool,
-    /// Whether a peer has applied other batches, and it is open which of the two is right.
-    pub is_in_doubt: AtomicBool,
 }
 
 /// The sending end of an applier's queue.
@@ -363,7 +362,8 @@ impl<M: StateMachine> Applier<M> {
         let checkpoint = Some(self.archive.chain().last());
         let write =
             move || snapshot::write(&file, header, checkpoint, image, &progress.is_cancelled);
-        let written = host::spawn("snapshot", write).map_err(Failure::of_file(&path))?;
+        let written = host::spawn("snapshot", || on_ample_stack(write));
+        let written = written.map_err(Failure::of_file(&path))?;
         self.snapshot_task = Some(SnapshotTask { path, header, written });
         Ok(())
     }

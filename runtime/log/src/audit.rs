@@ -1,69 +1,162 @@
 //! The audit: a member compares its [hash chain](crate::chain) with those of its peers.
 //!
 //! Raft compares only terms and indices, so it can miss that a loss of data has left members with
-//! different commands. If a peer differs, the member holds its calls back and asks the voters. It
-//! goes on only if a majority of them confirms its own chain, or no answer differs any more.
+//! different commands. The audit asks each peer on its own, so that one that hangs delays no other,
+//! and derives the member's [standing](crate::standing) from the answers. The member stops only if
+//! a majority of the voters has one and the same other chain. No timeout decides a tie, because it
+//! would stop the right member as often as the wrong one.
 
-use std::collections::BTreeMap;
-use std::io;
-use std::sync::atomic::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use evc_runtime::Loc;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout};
-use tracing::{debug, warn};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until, timeout};
+use tracing::{debug, error, info, warn};
 
 use crate::applier::{Job, Jobs};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
+use crate::folder::store_verdict;
 use crate::machine::StateMachine;
-use crate::status::Status;
+use crate::standing::{Answer, Standing, Tally};
+use crate::status::{Member, Status};
 use crate::transfer::Whereabouts;
 use crate::transfer::fetch::Peers;
 
-/// The pause between two comparisons.
+/// The pause between two questions to a peer.
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// The pause between two questions to the voters.
+/// The same pause while the member is not confirmed.
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 
 /// How long a member waits for the answer of a peer.
-const ANSWER_TIME_MAX: Duration = Duration::from_secs(2);
+const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
+
+/// How long it waits for a peer without which it can go on.
+const GRACE_PERIOD: Duration = Duration::from_secs(2);
+
+/// The checkpoint of a peer; `None` if the position is too old for that peer.
+type Response = io::Result<Option<Checkpoint>>;
 
 /// The state of the task.
 pub(crate) struct Audit<M: StateMachine> {
     pub at: Loc,
+    pub folder: PathBuf,
     pub chain: Chain,
     pub jobs: Jobs<M>,
     pub status: watch::Receiver<Status>,
     pub peers: Peers,
-    /// How long the member waits for a majority to confirm its chain.
-    pub patience: Duration,
+    pub standing: watch::Sender<Standing>,
+    pub tally: Tally,
 }
 
 impl<M: StateMachine> Audit<M> {
     /// Compares the chains until the member has stopped, or fails if it has to.
     pub async fn run(mut self) -> Result<(), Failure> {
-        // The checkpoint with which each peer has last agreed, and the address that it has heard
-        // then. An idle member asks no more.
-        let mut agreed = BTreeMap::new();
-        let has_peers = |status: &Status| status.members.len() > 1 && !status.is_removed;
-        while self.status.wait_for(has_peers).await.is_ok() {
-            let last = self.chain.last();
-            let address = self.whereabouts().map(|own| own.address);
-            let is_due = |peer: &Loc| agreed.get(peer) != Some(&(last, address.clone()));
-            for (peer, theirs) in self.ask(last.position, is_due).await {
+        let begun = Instant::now();
+        let mut last_round = None;
+        let mut questions = JoinSet::new();
+        let mut awaited = BTreeSet::new();
+        // The address of this member that each peer was last told.
+        let mut told = BTreeMap::new();
+        loop {
+            self.update_roster();
+            let is_confirmed = self.update_standing(begun.elapsed() >= GRACE_PERIOD);
+            let pause = if is_confirmed { INTERVAL } else { RETRY_AFTER };
+            tokio::select! {
+                biased;
+                Some(ended) = questions.join_next() => {
+                    let (peer, response) = ended.expect("a question does not panic");
+                    awaited.remove(&peer);
+                    self.record(peer, response).await;
+                }
+                () = sleep_until(last_round.map_or(begun, |last| last + pause)) => {
+                    self.arbitrate().await?;
+                    last_round = Some(Instant::now());
+                    let end = self.chain.last().position;
+                    let address = self.whereabouts().map(|own| own.address);
+                    for &peer in &self.tally.peers {
+                        // An idle member asks no more.
+                        let is_current = self.tally.answers.get(&peer) == Some(&Answer::Agrees(end))
+                            && told.get(&peer) == Some(&address);
+                        if !is_current && awaited.insert(peer) {
+                            told.insert(peer, address.clone());
+                            questions.spawn(self.question(peer, end, ANSWER_TIME_MAX));
+                        }
+                    }
+                }
+                Ok(()) = self.status.changed(), if !is_confirmed => {}
+            }
+        }
+    }
+
+    /// Takes the roster of the status, once the node has reported one.
+    fn update_roster(&mut self) {
+        let status = self.status.borrow();
+        let Tally { peers, voters, leader, answers, .. } = &mut self.tally;
+        let loc = |member: &Member| Loc::new(&member.name);
+        if status.is_removed {
+            peers.clear();
+        } else if !status.members.is_empty() {
+            *peers = status.members.iter().map(loc).filter(|loc| *loc != self.at).collect();
+        }
+        *voters = status.members.iter().filter(|member| member.votes).map(loc).collect();
+        *leader = status.leader.as_deref().map(Loc::new);
+        answers.retain(|peer, _| peers.contains(peer));
+    }
+
+    /// Publishes the standing, and returns whether the member is confirmed.
+    fn update_standing(&self, is_late: bool) -> bool {
+        let before = *self.standing.borrow();
+        let now = self.tally.standing(before, is_late);
+        if now != before {
+            self.standing.send_replace(now);
+            if now == Standing::Disputed {
+                warn!(
+                    "{}: answers no call until a majority confirms its commands; start all members",
+                    self.at
+                );
+            } else if before == Standing::Disputed {
+                info!("{}: the dispute about its commands has ended", self.at);
+            }
+        }
+        now == Standing::Confirmed
+    }
+
+    /// Compares the response of a peer with the chain, and enters the result in the tally.
+    async fn record(&mut self, peer: Loc, response: Response) {
+        let answer = match response {
+            Ok(Some(theirs)) => {
+                if theirs.origin < self.chain.first().origin {
+                    self.adopt(theirs.position).await;
+                }
                 match self.chain.agrees_with(theirs) {
-                    Some(true) => drop(agreed.insert(peer, (theirs, address.clone()))),
-                    Some(false) => self.arbitrate(peer, theirs.position).await?,
-                    None if theirs.origin < last.origin => self.adopt(theirs.position).await,
-                    None => {}
+                    Some(true) => Answer::Agrees(theirs.position),
+                    Some(false) => Answer::Differs(theirs),
+                    None if theirs.origin == self.chain.first().origin => Answer::Behind,
+                    None => Answer::Abstains,
                 }
             }
-            sleep(INTERVAL).await;
+            Ok(None) => Answer::Ahead,
+            Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
+                match self.tally.answers.get(&peer) {
+                    Some(Answer::Closed | Answer::Abstains) => Answer::Abstains,
+                    _ => Answer::Closed,
+                }
+            }
+            Err(_) => Answer::Unreachable,
+        };
+        if let Answer::Differs(theirs) = answer
+            && !self.tally.differs(&peer)
+        {
+            warn!("{}: has applied other commands than {peer}", self.at);
+            self.tally.position = self.tally.position.max(theirs.position);
         }
-        Ok(())
+        self.tally.answers.insert(peer, answer);
     }
 
     /// Adopts the chain with the earliest origin, unless the peers that have it differ. It does so
@@ -71,7 +164,7 @@ impl<M: StateMachine> Audit<M> {
     async fn adopt(&self, common_position: u64) {
         let own = self.chain.first();
         for position in [own.position, common_position] {
-            let answers = self.ask(position, |_| true).await.into_values();
+            let answers = self.ask(position, |_| true, GRACE_PERIOD).await.into_values();
             let is_offer = |it: &Checkpoint| it.position == position && it.origin < own.origin;
             let offers: Vec<Checkpoint> = answers.filter(is_offer).collect();
             let Some(earliest) = offers.iter().min_by_key(|offer| offer.origin) else { continue };
@@ -85,60 +178,55 @@ impl<M: StateMachine> Audit<M> {
         }
     }
 
-    /// Decides whether this member may go on, although a peer differs from it at a position.
-    async fn arbitrate(&self, peer: Loc, position: u64) -> Result<(), Failure> {
-        warn!("{}: has applied other commands than {peer}, and asks the voters", self.at);
-        self.jobs.progress.is_in_doubt.store(true, Ordering::Relaxed);
-        let deadline = Instant::now() + self.patience;
-        loop {
-            let answers = self.ask(position, |_| true).await;
-            let members = self.status.borrow().members.clone();
-            let voters = members.iter().filter(|member| member.votes);
-            let voters: Vec<Loc> = voters.map(|member| Loc::new(&member.name)).collect();
-            let differs = |theirs: &Checkpoint| self.chain.agrees_with(*theirs) == Some(false);
-            let confirms = |theirs: &Checkpoint| {
-                theirs.position == position && self.chain.agrees_with(*theirs) == Some(true)
-            };
-            let is_ally = |loc: &&Loc| **loc == self.at || answers.get(*loc).is_some_and(confirms);
-            let is_opponent = |loc: &&Loc| answers.get(*loc).is_some_and(differs);
-            let is_majority = |count: usize| 2 * count > voters.len();
-            if !answers.values().any(differs) || is_majority(voters.iter().filter(is_ally).count())
-            {
-                self.jobs.progress.is_in_doubt.store(false, Ordering::Relaxed);
-                return Ok(());
-            }
-            if is_majority(voters.iter().filter(is_opponent).count()) || Instant::now() >= deadline
-            {
+    /// Stores the verdict and fails, if the member is outvoted. Answers for different positions do
+    /// not show whether the peers agree with each other, so it asks them all for the same one.
+    async fn arbitrate(&self) -> Result<(), Failure> {
+        for position in self.tally.contested_positions() {
+            let mut others = self.ask(position, |it| self.tally.differs(it), ANSWER_TIME_MAX).await;
+            others.retain(|_, theirs| self.chain.agrees_with(*theirs) == Some(false));
+            if let Some(peer) = self.tally.winner(&others) {
+                // This blocks the task, so that a stop cannot release the folder in between.
+                if let Err(failure) = store_verdict(&self.folder, peer) {
+                    error!("{}: cannot store that it has diverged: {failure}", self.at);
+                }
                 return Err(Failure::Diverged { peer: peer.to_string() });
             }
-            sleep(RETRY_AFTER).await;
         }
+        Ok(())
     }
 
-    /// The checkpoints of some peers at a position, or at the end of a shorter chain.
+    /// The checkpoints of those of some peers that give one in time.
     async fn ask(
         &self,
         position: u64,
         is_asked: impl Fn(&Loc) -> bool,
+        patience: Duration,
     ) -> BTreeMap<Loc, Checkpoint> {
-        let members = self.status.borrow().members.clone();
-        let peers = members.iter().map(|member| Loc::new(&member.name));
-        let mut answers = BTreeMap::new();
-        for peer in peers.filter(|peer| *peer != self.at && is_asked(peer)) {
-            match self.ask_peer(peer, position).await {
-                Ok(answer) => answers.extend(answer.map(|checkpoint| (peer, checkpoint))),
-                // The peer is down, or runs version 0.1.0.
-                Err(error) => {
-                    debug!("{}: cannot compare its commands with {peer}: {error}", self.at)
-                }
-            }
-        }
-        answers
+        let peers = self.tally.peers.iter().filter(|peer| is_asked(peer));
+        let questions: JoinSet<_> =
+            peers.map(|it| self.question(*it, position, patience)).collect();
+        let responses = questions.join_all().await.into_iter();
+        responses.filter_map(|(peer, response)| Some((peer, response.ok()??))).collect()
     }
 
-    async fn ask_peer(&self, peer: Loc, position: u64) -> io::Result<Option<Checkpoint>> {
-        let Some(client) = self.peers.client(peer) else { return Ok(None) };
-        timeout(ANSWER_TIME_MAX, client.checkpoint(position, self.whereabouts())).await?
+    /// Asks a peer for its checkpoint at a position, or at the end of a shorter chain.
+    fn question(
+        &self,
+        peer: Loc,
+        position: u64,
+        patience: Duration,
+    ) -> impl Future<Output = (Loc, Response)> + use<M> {
+        let at = self.at;
+        let client = self.peers.client(peer).ok_or(ErrorKind::AddrNotAvailable);
+        let sender = self.whereabouts();
+        async move {
+            let response: Response =
+                async { timeout(patience, client?.checkpoint(position, sender)).await? }.await;
+            if let Err(error) = &response {
+                debug!("{at}: cannot compare its commands with {peer}: {error}");
+            }
+            (peer, response)
+        }
     }
 
     /// The address of this member in its committed roster, if it has one there.

@@ -1,6 +1,9 @@
-//! Work on files, which must not block the runtime.
+//! Work that needs another thread, because it blocks or recurses deeply.
 
 use evc_net::host;
+use evc_runtime::stack;
+use evc_store::fs;
+use tokio::runtime::Handle;
 
 use crate::error::Failure;
 
@@ -9,4 +12,18 @@ pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
     host::blocking(work).await.ok_or(Failure::Panicked)?
+}
+
+/// Runs the user's code on a stack of 256 MiB, and blocks. Versions up to 0.1.1 have stored any
+/// command that the stack of its proposer could decode, so a member needs a much larger stack.
+pub(crate) fn on_ample_stack<T: Send>(work: impl FnOnce() -> T + Send) -> T {
+    // The new thread would not belong to the simulation.
+    if fs::is_simulated() {
+        return work();
+    }
+    let runtime = Handle::try_current();
+    stack::ample_once(|| {
+        let _context = runtime.as_ref().map(Handle::enter);
+        work()
+    })
 }

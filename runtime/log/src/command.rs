@@ -10,33 +10,51 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use rmpv::Value;
+use rmpv::decode::read_value_with_max_depth;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::batch::hash64;
+use crate::blocking::on_ample_stack;
+use crate::nesting;
 use crate::settings::COMMAND_BYTES_MAX;
 
-/// Encodes a command. Fails if it is too long, or cannot be decoded again, because such a command
-/// would stop all members.
+/// The depth up to which a command is checked on the caller's stack, which saves a thread.
+const SHALLOW_DEPTH_MAX: usize = 32;
+
+/// Encodes a command. Fails if it is too long or too deep, or cannot be decoded again, because such
+/// a command would stop all members.
 pub(crate) fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Vec<u8>, String> {
-    let bytes = rmp_serde::to_vec_named(command).map_err(|error| error.to_string())?;
+    let bytes = nesting::encode(command)?;
     if bytes.len() > COMMAND_BYTES_MAX {
         return Err(format!("expected at most {COMMAND_BYTES_MAX} bytes, found {}", bytes.len()));
     }
-    decode::<C>(&bytes)?;
+    on_stack_for(&bytes, || decode::<C>(&bytes).map(drop))?;
     Ok(bytes)
+}
+
+/// Runs a check of an encoded command on a stack that has room for its depth.
+fn on_stack_for<T: Send>(bytes: &[u8], check: impl FnOnce() -> T + Send) -> T {
+    if nesting::exceeds(bytes, SHALLOW_DEPTH_MAX) { on_ample_stack(check) } else { check() }
 }
 
 /// Decodes a command. Fails if the bytes have a variant or a field that this program does not know.
 pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C, String> {
     let (command, again) = round_trip::<C>(bytes)?;
-    if again == bytes {
-        return Ok(command);
+    if again != bytes {
+        on_stack_for(bytes, || check_fields::<C>(bytes, &again))?;
     }
-    let parse = |mut bytes| rmpv::decode::read_value(&mut bytes).map_err(|error| error.to_string());
+    Ok(command)
+}
+
+/// Fails if a command has lost an unknown field in the round trip from `bytes` to `again`.
+fn check_fields<C: Serialize + DeserializeOwned>(bytes: &[u8], again: &[u8]) -> Result<(), String> {
+    let parse = |mut bytes| {
+        read_value_with_max_depth(&mut bytes, usize::MAX).map_err(|error| error.to_string())
+    };
     let original = parse(bytes)?;
     let mut lost = LostFields::default();
-    lost.collect(&original, &parse(&again)?);
+    lost.collect(&original, &parse(again)?);
     // A known field also disappears if it has an alias, or is left out at its default. To tell the
     // cases apart, replace its value by an invalid one: only an unknown field, which serde skips,
     // accepts that.
@@ -48,7 +66,7 @@ pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C,
             ));
         }
     }
-    Ok(command)
+    Ok(())
 }
 
 /// Decodes a command, and encodes it again.

@@ -23,6 +23,7 @@ use crate::proposals::{Proposal, Proposals};
 use crate::protocol::{FetchRequest, Messages, Msg, integer, natural};
 use crate::raft::{Change, Report};
 use crate::reads::Reads;
+use crate::standing::Standing;
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 
@@ -60,6 +61,7 @@ pub(crate) struct Driver<M: StateMachine> {
     pub proposals: Proposals<M::Reply>,
     pub reads: Reads<M>,
     pub status: watch::Sender<Status>,
+    pub standing: watch::Receiver<Standing>,
     /// The running transfer, if any. It returns its request, and the position that it has reached.
     pub transfer: JoinSet<(FetchRequest, io::Result<u64>)>,
     /// The latest request that has arrived during the running transfer.
@@ -105,6 +107,10 @@ impl<M: StateMachine> Driver<M> {
                         stop();
                     }
                 }
+                Ok(()) = self.standing.changed() => {
+                    let is_disputed = *self.standing.borrow() == Standing::Disputed;
+                    self.counters.readiness().set(Unready::Disputed, is_disputed);
+                }
                 Some(ended) = self.transfer.join_next() => {
                     let (request, reached) = ended.expect("a transfer does not panic");
                     self.on_fetched(request, reached);
@@ -141,11 +147,11 @@ impl<M: StateMachine> Driver<M> {
     }
 
     /// Sends the queued calls to the node. Without a leader they stay in the queue, so that a call
-    /// that times out is known to have no effect. They also stay during an audit's dispute.
+    /// that times out is known to have no effect. They also stay until the audit has confirmed the
+    /// member.
     fn send_calls(&mut self) {
         self.proposals.allow(self.jobs.progress.command_version.load(Ordering::Relaxed));
-        let is_in_doubt = self.jobs.progress.is_in_doubt.load(Ordering::Relaxed);
-        if is_in_doubt || self.status.borrow().leader.is_none() {
+        if *self.standing.borrow() != Standing::Confirmed || self.status.borrow().leader.is_none() {
             return;
         }
         while let Some(batch) = self.proposals.next() {

@@ -26,7 +26,7 @@ pub enum CallError {
     /// The command was sent. It may have been applied, or may be applied later, but at most once.
     #[error("the command was sent, but its outcome is unknown")]
     Unknown,
-    /// The command is too long, or cannot be encoded and decoded again.
+    /// The command is too long or too deep, or cannot be encoded and decoded again.
     #[error("the command cannot be replicated: {0}")]
     Invalid(String),
     /// The cluster has removed this member, or knows that it has lost data.
@@ -142,6 +142,13 @@ pub enum StreamError {
     /// The next command cannot be read.
     #[error(transparent)]
     Unreadable(#[from] Failure),
+    /// The next command has more than 1,024 levels, and could overflow the caller's stack. Only
+    /// versions up to 0.1.1 have accepted such commands.
+    #[error("command {index} is nested too deeply for a stream; follow the commands after it")]
+    TooDeep {
+        /// Its index.
+        index: u64,
+    },
 }
 
 /// The reason why a member cannot start, or has stopped by itself.
@@ -226,15 +233,17 @@ pub enum Failure {
          restore a new cluster from that backup"
     )]
     Contradicted,
-    /// Another member has applied other commands, and no majority has confirmed those of this one.
+    /// A majority of the voters has applied other commands. The member's folder records this, so
+    /// each later start fails, too.
     #[error(
-        "this member has applied other commands than `{peer}`, and no majority confirms its own, \
-         so some member has lost data. Keep a copy of this member's folder. If a majority goes on, \
-         remove this member and let it join with an empty folder. Otherwise start one member \
-         alone, make a backup of it, and restore a new cluster from that backup"
+        "this member has applied other commands than a majority with `{peer}`, so some member has \
+         lost data. Keep a copy of this member's folder, remove the member, and let it join with \
+         an empty folder. To keep its commands instead, stop all other members, delete the file \
+         `diverged` in its folder, start it, make a backup of it, and restore a new cluster from \
+         that backup"
     )]
     Diverged {
-        /// The other member.
+        /// A member that has the commands of the majority.
         peer: String,
     },
     /// The cluster has agreed on a version of commands that this program does not know.

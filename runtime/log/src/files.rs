@@ -20,6 +20,15 @@ pub(crate) fn create_temporary(path: &Path) -> io::Result<File> {
     File::create(path)
 }
 
+/// Replaces a file in a member's folder by a text and a line break, atomically.
+pub(crate) fn replace(path: &Path, text: &str) -> io::Result<()> {
+    let temporary = temporary(path);
+    let mut file = create_temporary(&temporary)?;
+    file.write_all(format!("{text}\n").as_bytes())?;
+    file.sync()?;
+    rename(&temporary, path)
+}
+
 /// Truncates a file that an earlier start has written, and opens it for writing at its new end.
 ///
 /// After a failed sync, Linux keeps the bytes in its cache, but no later sync writes them. So this
@@ -45,8 +54,12 @@ pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Syncs the parent folder of `path`, which makes the name of the file or folder durable.
 pub(crate) fn sync_parent(path: &Path) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    fs::sync_folder(folder.unwrap_or(Path::new(".")))
+    fs::sync_folder(parent(path))
+}
+
+/// The folder that contains `path`.
+pub(crate) fn parent(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// Creates a folder and its parents, so that they all survive a crash.

@@ -5,6 +5,7 @@
 //! | `member.json` | its identity |
 //! | `snapshot`, `batches-*` | its archive |
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
+//! | `diverged` | the verdict of an audit that it has lost: the name of a peer of the majority |
 //! | `node` | the data folder of its node |
 
 use std::io::{self, ErrorKind};
@@ -14,6 +15,7 @@ use evc_net::Config;
 use evc_net::config::file_name;
 use evc_net::directory::INCARNATION;
 use evc_net::handshake::MessageId;
+use evc_runtime::Loc;
 use evc_store::Note;
 use evc_store::fs::{self, File};
 use tracing::warn;
@@ -31,15 +33,36 @@ pub(crate) fn node_folder(folder: &Path) -> PathBuf {
     folder.join("node")
 }
 
+fn verdict_path(folder: &Path) -> PathBuf {
+    folder.join("diverged")
+}
+
+/// Records that a majority with this peer has other commands, so that the member starts no more.
+pub(crate) fn store_verdict(folder: &Path, peer: Loc) -> Result<(), Failure> {
+    let path = verdict_path(folder);
+    files::replace(&path, peer.name()).map_err(Failure::of_file(path))
+}
+
+/// Fails if the folder has a verdict, whatever the content of that file is.
+fn check_verdict(folder: &Path) -> Result<(), Failure> {
+    let path = verdict_path(folder);
+    match files::if_found(fs::read(&path)).map_err(Failure::of_file(path))? {
+        Some(peer) => Err(Failure::Diverged { peer: String::from_utf8_lossy(&peer).trim().into() }),
+        None => Ok(()),
+    }
+}
+
 /// Reads the identity in a member's folder. If there is none, creates the folder and the identity,
-/// provided that `start` allows it.
+/// provided that `start` allows it. Fails if the member has diverged.
 pub(crate) fn open_identity(
     config: &Config,
     name: &str,
     folder: &Path,
     start: &Start,
 ) -> Result<Identity, Failure> {
-    let Some(identity) = Identity::read(folder)? else {
+    let identity = Identity::read(folder)?;
+    check_verdict(folder)?;
+    let Some(identity) = identity else {
         return create(config, name, folder, start);
     };
     let starts = node_folder(folder).join(file_name(identity.loc())).join(Note::Starts.name());

@@ -1,7 +1,7 @@
 //! The identity of a member: its name and its cluster, in the file `member.json` of its folder.
 
 use std::collections::BTreeMap;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use evc_runtime::Loc;
@@ -126,11 +126,7 @@ impl Identity {
         let path = path(folder);
         let write = || -> io::Result<()> {
             let checked = Checksummed { identity: self.clone(), checksum: Some(self.checksum()?) };
-            let temporary = files::temporary(&path);
-            let mut file = files::create_temporary(&temporary)?;
-            file.write_all(format!("{}\n", serde_json::to_string_pretty(&checked)?).as_bytes())?;
-            file.sync()?;
-            files::rename(&temporary, &path)
+            files::replace(&path, &serde_json::to_string_pretty(&checked)?)
         };
         write().map_err(Failure::of_file(&path))
     }

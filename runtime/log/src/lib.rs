@@ -64,13 +64,15 @@
 //! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
 //!    the `ledger` of requests and `versions`.
 //! 5. `snapshot`, `segment`, `batch`, `item` and `command` are the formats of the archive's files,
-//!    and `transfer` copies the files of a `catalog` between members.
+//!    and `transfer` copies the files of a `catalog` between members. `nesting` limits the depth of
+//!    commands, and `backup` writes a snapshot for the user.
 //! 6. Two tasks look for silent faults: `scrub` reads the files, and `audit` compares the hash
-//!    `chain` of the batches with those of the peers.
+//!    `chain` of the batches with those of the peers. Its result is the member's `standing`.
 
 mod applier;
 mod archive;
 mod audit;
+mod backup;
 mod batch;
 mod blocking;
 mod calls;
@@ -87,6 +89,7 @@ mod ledger;
 mod log;
 mod machine;
 mod members;
+mod nesting;
 mod open;
 mod proposals;
 mod protocol;
@@ -103,18 +106,19 @@ mod scrub;
 mod segment;
 mod settings;
 mod snapshot;
+mod standing;
 mod status;
 mod streams;
 mod tasks;
 mod transfer;
 mod versions;
 
+pub use backup::write_backup;
 pub use error::{CallError, ChangeError, Failure, StreamError};
 pub use evc_net::{Config, ConfigError};
 pub use log::Log;
 pub use machine::{StateMachine, WriteTo};
 pub use request::{ParseRequestIdError, Replies, RequestId};
-pub use settings::{COMMAND_BYTES_MAX, Settings, Start};
-pub use snapshot::write_backup;
+pub use settings::{COMMAND_BYTES_MAX, COMMAND_DEPTH_MAX, Settings, Start};
 pub use status::{Member, Status};
 pub use streams::{Commands, Leaders};

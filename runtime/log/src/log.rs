@@ -12,7 +12,7 @@ use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tracing::warn;
 
 use crate::applier::Job;
-use crate::blocking::blocking;
+use crate::backup::Destinations;
 use crate::calls::{Limits, PendingRead, Waiter};
 use crate::command::encode;
 use crate::driver::Call;
@@ -22,7 +22,6 @@ use crate::machine::StateMachine;
 use crate::proposals::Proposal;
 use crate::protocol::application;
 use crate::request::RequestId;
-use crate::snapshot;
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
@@ -39,6 +38,7 @@ pub(crate) struct Shared<M: StateMachine> {
     /// The last configuration of its node.
     pub config: Mutex<Config>,
     pub limits: Limits,
+    pub backups: Destinations,
     pub calls: mpsc::UnboundedSender<Call<M>>,
     pub status: watch::Receiver<Status>,
     pub server: Arc<Server<M>>,
@@ -178,15 +178,20 @@ impl<M: StateMachine> Log<M> {
     /// [begin](crate::Start::Restore), and returns the index of its last command. After a
     /// successful [`read`](Self::read), the file has all earlier commands.
     ///
+    /// The path always has a whole file, the old one or a new one, also if the future is dropped.
+    /// If calls at this member overlap, the newest of their states stays.
+    ///
     /// A backup normally needs no majority. The exception is a member that has applied no command
     /// of its cluster. It may be new or have lost its disk, so it first does a read, which confirms
     /// that it has missed nothing.
     ///
     /// # Errors
-    /// If the file cannot be written, the member has stopped, or it needs a majority and reaches
-    /// none. An existing file at `path` is then unchanged.
+    /// If the file cannot be written, the member has stopped, a peer disputes its commands, or it
+    /// needs a majority and reaches none. An existing file at `path` is then unchanged.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
+        let destination = self.0.backups.at(&path);
+        self.0.server.await_audit().await.map_err(Failure::of_file(&path))?;
         let failed = |why: String| Failure::of_file(&path)(std::io::Error::other(why));
         let current_state = || {
             let (sender, receiver) = oneshot::channel();
@@ -206,9 +211,7 @@ impl<M: StateMachine> Log<M> {
             self.read(|_| ()).await.map_err(unconfirmed)?;
             image = current_state().await.map_err(stopped)?;
         }
-        let header = image.header;
-        let write = move || snapshot::replace(&path, header, image).map(|()| header.index);
-        blocking(write).await
+        destination.write(image.header, image).await
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again. Services

@@ -16,7 +16,8 @@ pub trait StateMachine: Send + 'static {
     /// field that it does not know. So give such commands a [version](Self::required_version), and
     /// leave a new field out while it has its default, with `#[serde(skip_serializing_if = "…")]`.
     /// Stored commands keep their fields, so never remove one. As in JSON, `Some(None)` and
-    /// `Some(())` become `None`.
+    /// `Some(())` become `None`. Its [length](crate::COMMAND_BYTES_MAX) and its
+    /// [depth](crate::COMMAND_DEPTH_MAX) are limited.
     type Command: Serialize + DeserializeOwned;
 
     /// The result of a command, which the proposing member returns to its caller. If the state

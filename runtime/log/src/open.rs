@@ -10,7 +10,7 @@ use tracing::info;
 
 use crate::applier::Applier;
 use crate::batch::hash64;
-use crate::blocking::blocking;
+use crate::blocking::{blocking, on_ample_stack};
 use crate::calls::InFlight;
 use crate::error::Failure;
 use crate::files::damaged;
@@ -38,7 +38,8 @@ impl<M: StateMachine> Log<M> {
     ///
     /// # Errors
     /// If the configuration or the address cannot be used, a file of the folder is damaged or
-    /// missing and cannot be repaired, or `machine` has commands that the folder lacks.
+    /// missing and cannot be repaired, `machine` has commands that the folder lacks, or the member
+    /// has [diverged](Failure::Diverged).
     pub async fn open(
         config: &Config,
         name: &str,
@@ -114,6 +115,7 @@ impl<M: StateMachine> Log<M> {
         };
         let can_repair = identity.cluster != 0 && !repair.peers.is_empty();
         let own_number = companion.has_run().then_some(recovery.own_number);
+        let recovered_peers = recovery.peers.clone();
         let in_flight = InFlight::new();
         let opened = async {
             if can_repair {
@@ -132,7 +134,7 @@ impl<M: StateMachine> Log<M> {
                 }
                 Ok((applier, jobs, renewed))
             };
-            blocking(open).await
+            blocking(|| on_ample_stack(open)).await
         };
         let (applier, jobs, identity) = match opened.await {
             Ok(opened) => opened,
@@ -151,6 +153,7 @@ impl<M: StateMachine> Log<M> {
             companion,
             incoming,
             peers,
+            recovered_peers,
             shutdown: shutdown_sender,
             applier,
             jobs,

@@ -8,6 +8,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use crate::nesting;
+
 /// The identifier of a request, which all its attempts pass to
 /// [`Log::propose_once`](crate::Log::propose_once). A client can keep it as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -94,10 +96,10 @@ impl<R> Replies<R> {
 
 impl<R: Serialize + DeserializeOwned + PartialEq> Replies<R> {
     /// They keep the last 16 MiB of replies, also in snapshots. They drop a reply that its
-    /// encoding would change, such as `Some(())`.
+    /// encoding would change, such as `Some(())`, or that is [too deep](crate::COMMAND_DEPTH_MAX).
     pub const KEPT: Self = Self {
         encode: |reply| {
-            let bytes = rmp_serde::to_vec_named(reply).ok()?;
+            let bytes = nesting::encode(reply).ok()?;
             (rmp_serde::from_slice::<R>(&bytes).ok()? == *reply).then_some(bytes)
         },
         decode: |bytes| rmp_serde::from_slice(bytes).ok(),

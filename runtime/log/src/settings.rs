@@ -6,6 +6,10 @@ use std::time::Duration;
 /// The maximum length of an encoded command: 4 MiB.
 pub const COMMAND_BYTES_MAX: usize = 4 << 20;
 
+/// The maximum nesting depth of a command: 256. Each struct, tuple, sequence, map and variant with
+/// data is one level, and a variant with named fields or with several fields is two.
+pub const COMMAND_DEPTH_MAX: usize = 256;
+
 /// The way in which a member starts if it has no data folder. A member with a folder always
 /// continues from that folder.
 #[derive(Clone, Debug, PartialEq, Eq)]

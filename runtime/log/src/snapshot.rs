@@ -34,7 +34,6 @@ use evc_store::fs::File;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::Checkpoint;
-use crate::error::Failure;
 use crate::files::{self, SYNC_BYTES, damaged, is_damage};
 use crate::machine::WriteTo;
 use crate::segment::{read_record, write_record};
@@ -227,7 +226,7 @@ impl Write for Writer<'_> {
 
     fn flush(&mut self) -> io::Result<()> {
         if self.is_cancelled.load(Ordering::Relaxed) {
-            return Err(io::Error::other("the member is stopping"));
+            return Err(io::Error::other("the snapshot is cancelled"));
         }
         if !self.chunk.is_empty() {
             self.cursor.store(&mut self.file, &self.chunk)?;
@@ -258,20 +257,4 @@ pub(crate) fn write(
         Ok(out.cursor.offset)
     };
     write().or_else(|error| files::remove(path).and(Err(error)))
-}
-
-/// Replaces a file by a snapshot, atomically.
-pub(crate) fn replace(path: &Path, header: Header, state: impl WriteTo) -> Result<(), Failure> {
-    let temporary = files::temporary(path);
-    let written = write(&temporary, header, None, state, &AtomicBool::new(false));
-    written.and_then(|_| files::rename(&temporary, path)).map_err(Failure::of_file(path))
-}
-
-/// Writes a backup of data from outside a log, so that a new cluster can [start from
-/// it](crate::Start::Restore). The state machine restores the data with the index 1.
-///
-/// # Errors
-/// If the file cannot be written.
-pub fn write_backup(path: &Path, state: impl WriteTo) -> Result<(), Failure> {
-    replace(path, Header::new(1, 1), state)
 }

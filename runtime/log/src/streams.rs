@@ -17,16 +17,23 @@ use crate::error::{Failure, StreamError};
 use crate::files::damaged;
 use crate::log::Log;
 use crate::machine::StateMachine;
+use crate::nesting;
 use crate::segment;
+use crate::standing::Standing;
 use crate::status::Status;
 
 /// How many bytes of commands a stream reads at a time.
 const CHUNK_BYTES: usize = 1 << 20;
 
+/// The greatest depth that a stream decodes, which is the limit of rmp-serde for all but enums. A
+/// command need not be `Send`, so the stream has to use the stack of its caller.
+const DEPTH_MAX: usize = 1024;
+
 /// The commands that a member applies, from [`Log::commands`]. It does not keep the member running.
 pub struct Commands<M: StateMachine> {
     jobs: Jobs<M>,
     status: watch::Receiver<Status>,
+    standing: watch::Receiver<Standing>,
     /// The signal for the scrubber that a file may be damaged.
     suspicion: Arc<Notify>,
     end: Arc<SetOnce<Result<(), Failure>>>,
@@ -66,6 +73,7 @@ impl<M: StateMachine> Log<M> {
         Commands {
             jobs: self.0.server.jobs.clone(),
             status: self.0.status.clone(),
+            standing: self.0.server.standing.clone(),
             suspicion: Arc::clone(&self.0.server.suspicion),
             end: Arc::clone(&self.0.end),
             wanted: from.max(1),
@@ -96,7 +104,7 @@ impl Leaders {
 
 impl<M: StateMachine> Commands<M> {
     /// Waits for the next command, and returns it with its index. Cancelling the future loses
-    /// nothing.
+    /// nothing. The stream pauses while a peer disputes the commands of the member.
     ///
     /// # Errors
     /// If the member has stopped or is removed, no longer has that command, or cannot read it.
@@ -105,7 +113,11 @@ impl<M: StateMachine> Commands<M> {
         if self.ready.is_empty() {
             self.fill().await?;
         }
+        self.standing.wait_for(Standing::allows_copies).await.map_err(|_| StreamError::Stopped)?;
         let bytes = self.ready.front().expect("a chunk has a command");
+        if nesting::exceeds(bytes, DEPTH_MAX) {
+            return Err(StreamError::TooDeep { index });
+        }
         let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
         self.ready.pop_front();
         self.wanted += 1;

@@ -14,6 +14,8 @@ use tracing::error;
 
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
+use crate::backup::Destinations;
+use crate::blocking::on_ample_stack;
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::error::Failure;
@@ -25,6 +27,7 @@ use crate::protocol::{Messages, Node};
 use crate::reads::Reads;
 use crate::scrub;
 use crate::settings::Settings;
+use crate::standing::{Standing, Tally};
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
@@ -41,6 +44,8 @@ pub(crate) struct Parts<M: StateMachine> {
     pub companion: Companion<Messages>,
     pub incoming: Incoming,
     pub peers: Peers,
+    /// The other members in the stored state of its node.
+    pub recovered_peers: Vec<Loc>,
     /// The sender that ends all transfers when it is dropped.
     pub shutdown: watch::Sender<()>,
     pub applier: Applier<M>,
@@ -61,6 +66,20 @@ impl<M: StateMachine> Parts<M> {
             command_version: jobs.progress.command_version.load(Ordering::Relaxed),
             ..Status::default()
         });
+        let last = applier.chain().last();
+        // An empty chain has nothing to compare.
+        let is_empty = last.position == last.origin;
+        let standing = if is_empty { Standing::Confirmed } else { Standing::Unchecked };
+        let audit = Audit {
+            at,
+            folder: self.folder.clone(),
+            chain: applier.chain(),
+            jobs: jobs.clone(),
+            status: status.subscribe(),
+            peers: peers.clone(),
+            standing: watch::Sender::new(standing),
+            tally: Tally::new(at, self.recovered_peers, last.position),
+        };
         let server = Server {
             folder: self.folder,
             identity: Mutex::new(identity),
@@ -70,6 +89,7 @@ impl<M: StateMachine> Parts<M> {
             chain: applier.chain(),
             command_version: applier.command_version(),
             status: status.subscribe(),
+            standing: audit.standing.subscribe(),
             suspicion: Arc::default(),
         };
         let (calls, called) = mpsc::unbounded_channel();
@@ -78,6 +98,7 @@ impl<M: StateMachine> Parts<M> {
             at,
             config: Mutex::new(self.config),
             limits: Limits::new(settings),
+            backups: Destinations::default(),
             calls,
             status: status.subscribe(),
             server: Arc::new(server),
@@ -96,13 +117,14 @@ impl<M: StateMachine> Parts<M> {
             proposals: self.proposals,
             reads: Reads::new(),
             status,
+            standing: audit.standing.subscribe(),
             transfer: JoinSet::new(),
             next_fetch: None,
             is_report_pending: false,
         };
-        let applier = host::spawn("state machine", move || applier.run());
+        let applier = host::spawn("state machine", || on_ample_stack(|| applier.run()));
         let applier = applier.map_err(Failure::of_machine)?;
-        let background = Background::start(&member, &cluster, self.incoming, settings);
+        let background = Background::start(&member, &cluster, self.incoming, audit, settings);
         let stopper = cluster.stopper();
         let end = Arc::clone(&member.end);
         let transfers = member.peers.shutdown.clone();
@@ -142,6 +164,7 @@ impl Background {
         member: &Arc<Shared<M>>,
         cluster: &Cluster<Node, Messages>,
         incoming: Incoming,
+        audit: Audit<M>,
         settings: &Settings,
     ) -> Self {
         let Shared { at, server, status, peers, .. } = &**member;
@@ -158,14 +181,6 @@ impl Background {
         services.spawn(negotiation.run());
 
         let mut checks = JoinSet::new();
-        let audit = Audit {
-            at: *at,
-            chain: server.chain.clone(),
-            jobs: server.jobs.clone(),
-            status: status.clone(),
-            peers: peers.clone(),
-            patience: settings.call_timeout,
-        };
         let stopper = cluster.stopper();
         checks.spawn(async move { audit.run().await.inspect_err(|_| stopper.stop()) });
         let identity = server.identity().clone();

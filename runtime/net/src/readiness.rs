@@ -21,6 +21,9 @@ pub enum Unready {
     Retired,
     /// Its protocol needs a leader, and it knows none. The application reports this.
     NoLeader,
+    /// A peer has other data, and it is open which of the two is right. The application reports
+    /// this.
+    Disputed,
 }
 
 impl Unready {
@@ -33,6 +36,7 @@ impl Unready {
         Self::CertificateExpired,
         Self::Retired,
         Self::NoLeader,
+        Self::Disputed,
     ];
 
     /// Its name in metrics and on the page `/ready`.
@@ -46,6 +50,7 @@ impl Unready {
             Self::CertificateExpired => "certificate expired",
             Self::Retired => "retired",
             Self::NoLeader => "no leader",
+            Self::Disputed => "disputed",
         }
     }
 

@@ -91,6 +91,23 @@ impl Disk {
         }
     }
 
+    /// Changes the proposer of the first batch, and renews the checksum of its record. Returns
+    /// `false` if a snapshot has replaced that batch.
+    pub fn forge(&mut self) -> bool {
+        let file = |name: &str| self.names.iter().find(|(path, _)| path.ends_with(name))?.1.clone();
+        let segment = file(&format!("batches-{:020}", 1));
+        let Some(segment) = segment.filter(|_| file("snapshot").is_none()) else { return false };
+        lock(&segment).damage(|bytes| {
+            let (length, rest) = bytes.split_first_chunk_mut().expect("a record has a length");
+            let (checksum, rest) = rest.split_first_chunk_mut().expect("a record has a checksum");
+            let (batch, _) = rest.split_at_mut(u32::from_be_bytes(*length) as usize);
+            *batch.first_mut().expect("a batch has a header") ^= 1;
+            let covered = [&1_u64.to_be_bytes(), &length[..], batch].concat();
+            *checksum = crc32fast::hash(&covered).to_be_bytes();
+        });
+        true
+    }
+
     /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns
     /// a word for the damage.
     pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {

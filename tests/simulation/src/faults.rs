@@ -113,12 +113,7 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
         Fault::End(end) => cluster.end(victim, end),
         Fault::Blackout => cluster.servers.iter().for_each(|it| cluster.end(it, End::PowerLoss)),
         Fault::Cut => world.network.links().link(victim.name, other.name).is_cut = true,
-        Fault::Isolation => {
-            for server in &cluster.servers {
-                world.network.links().link(victim.name, server.name).is_cut = true;
-                world.network.links().link(server.name, victim.name).is_cut = true;
-            }
-        }
+        Fault::Isolation => cluster.set_isolated(victim, true),
         Fault::Reset => world.network.links().reset(victim.name),
         Fault::SlowLink => {
             let mut links = world.network.links();

@@ -52,7 +52,7 @@ async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<Stri
     added.ok()
 }
 
-/// Makes backups, and restores each one.
+/// Makes backups, and restores each one. Each overlaps with another call, which may be cancelled.
 pub async fn keep_backups(cluster: Arc<Cluster>) {
     let Cluster { world, judge, .. } = &*cluster;
     let file = Path::new(OFFICE).join("backup");
@@ -67,9 +67,12 @@ pub async fn keep_backups(cluster: Arc<Cluster>) {
         if log.read(|_| ()).await.is_err() {
             continue;
         }
-        if let Err(failure) = log.backup(&file).await {
-            let has_stopped = timeout(600 * POLL, log.stopped()).await.is_ok();
-            judge.require(has_stopped, format_args!("a backup fails: {failure}"));
+        world.disks.of(OFFICE).sync_millis = 20;
+        let rival = timeout(world.dice.millis(30), log.backup(&file));
+        if let (Err(failure), _) | (_, Ok(Err(failure))) = tokio::join!(log.backup(&file), rival) {
+            let is_excused = cluster.servers.iter().any(|server| server.state().is_forged)
+                || timeout(600 * POLL, log.stopped()).await.is_ok();
+            judge.require(is_excused, format_args!("a backup fails: {failure}"));
             continue;
         }
         let list = List::new(judge, &Arc::default()).with_version(u32::MAX);

@@ -11,6 +11,7 @@ use tokio::time::{sleep, timeout};
 use tracing::info;
 
 use crate::clients::Clients;
+use crate::divergence;
 use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
 use crate::operator;
@@ -121,6 +122,10 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
         cluster.end(&server, End::Kill);
     }
     await_progress(&cluster, &clients, "after its faults").await;
+    if dice.one_in(2) && divergence::is_possible(&cluster, &clients).await {
+        divergence::cause(&cluster).await;
+        await_progress(&cluster, &clients, "after a divergence").await;
+    }
 
     background.shutdown().await;
     for server in &cluster.servers {

@@ -32,6 +32,8 @@ pub enum End {
 pub enum Mishap {
     /// One of its files is damaged.
     Rot,
+    /// Its first batch changes, and keeps a valid checksum.
+    Forgery,
     /// It gets an empty disk.
     LostDisk,
     /// It gets another address.
@@ -54,6 +56,9 @@ pub struct State {
     /// Whether a file of it has been damaged, and whether that is one that peers cannot repair.
     pub has_rot: bool,
     pub is_irreparable: bool,
+    /// Whether it has a changed batch, and whether it has stopped for that reason.
+    pub is_forged: bool,
+    has_diverged: bool,
     /// Whether the operator has to add it to the cluster.
     pub awaits_operator: bool,
     /// Whether it must not start again.
@@ -89,6 +94,8 @@ impl Server {
             relapses: false,
             has_rot: false,
             is_irreparable: false,
+            is_forged: false,
+            has_diverged: false,
             awaits_operator: false,
             stays_down: false,
             is_down: true,
@@ -142,6 +149,14 @@ impl Cluster {
             state.end = Some(end);
             self.world.set_off(server.name, end != End::Stop);
             server.ends.notify_one();
+        }
+    }
+
+    /// Cuts or mends all links of a server.
+    pub fn set_isolated(&self, server: &Server, is_cut: bool) {
+        for other in &self.servers {
+            self.world.network.links().link(server.name, other.name).is_cut = is_cut;
+            self.world.network.links().link(other.name, server.name).is_cut = is_cut;
         }
     }
 
@@ -211,6 +226,10 @@ impl Cluster {
             return self.rot(server);
         }
         let mut state = server.state();
+        if mishap == Mishap::Forgery {
+            state.is_forged = self.world.disks.of(server.name).forge();
+            return;
+        }
         state.awaits_operator = true;
         if mishap == Mishap::Move {
             state.port += 1;
@@ -220,6 +239,8 @@ impl Cluster {
             state.has_joined = true;
             state.has_rot = false;
             state.is_irreparable = false;
+            state.is_forged = false;
+            state.has_diverged = false;
             self.judge.count("disks replaced");
         }
     }
@@ -231,6 +252,7 @@ impl Cluster {
         let had_rot = server.state().has_rot;
         let data = PathBuf::from(server.name);
         let log = Log::open_with(&config, server.name, data, start, list, &self.settings).await?;
+        self.judge.require(!server.state().has_diverged, "a diverged member starts again");
         let applied = log.status().applied;
         let loss = format!("{} opens with {applied} of its {kept} commands", server.name);
         self.judge.require(applied >= kept, loss);
@@ -287,6 +309,15 @@ impl Cluster {
             Err(Failure::MachineAhead { .. }) if state.has_rot => {
                 self.judge.count("state machines emptied");
             }
+            // A service manager restarts the member once, before the operator replaces it.
+            Err(Failure::Diverged { .. }) if state.is_forged => {
+                if std::mem::replace(&mut state.has_diverged, true) {
+                    state.mishap = Some(Mishap::LostDisk);
+                    self.judge.count("diverged members replaced");
+                }
+            }
+            // Its node has replayed the right batch.
+            Err(Failure::Contradicted) if state.is_forged => state.mishap = Some(Mishap::LostDisk),
             Err(failure) => self.judge.require(false, format_args!("{}: {failure}", server.name)),
         }
     }

@@ -9,7 +9,7 @@ use crate::batch::{Batch, BatchId};
 use crate::catalog::{incoming_path, snapshot_path};
 use crate::error::Failure;
 use crate::segment;
-use crate::snapshot::{self, Header, replace};
+use crate::snapshot::{self, Header};
 
 /// The length of the record of each batch here.
 const RECORD_BYTES: usize = 8 + 16 + 4 + 2;
@@ -48,7 +48,7 @@ fn fill(folder: &Path, last: u64) -> Archive {
 fn install_snapshot(archive: &mut Archive, position: u64) {
     let path = incoming_path(&archive.catalog().folder);
     let header = Header::new(position, position);
-    replace(&path, header, Vec::new()).unwrap();
+    snapshot::write(&path, header, None, Vec::new(), &AtomicBool::new(false)).unwrap();
     archive.install_snapshot(&path, header).unwrap();
 }
 
@@ -168,7 +168,9 @@ fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
         let folder = tempfile::tempdir().unwrap();
         let mut archive = fill(folder.path(), 5);
         if is_interrupted {
-            replace(&snapshot_path(folder.path()), Header::new(20, 20), Vec::new()).unwrap()
+            let path = snapshot_path(folder.path());
+            let running = AtomicBool::new(false);
+            snapshot::write(&path, Header::new(20, 20), None, Vec::new(), &running).unwrap();
         } else {
             install_snapshot(&mut archive, 20)
         }

@@ -6,7 +6,8 @@ use std::io::Read;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 
-use super::{CHUNK_BYTES, Header, Reader, replace};
+use super::{CHUNK_BYTES, Reader};
+use crate::backup::write_backup;
 
 fn read(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
@@ -20,7 +21,7 @@ fn bytes_of_any_length_come_back() {
     let path = folder.path().join("snapshot");
     for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, 2 * CHUNK_BYTES + 1] {
         let bytes: Vec<u8> = (0..=250).cycle().take(length).collect();
-        replace(&path, Header::new(3, 7), bytes.clone()).unwrap();
+        write_backup(&path, bytes.clone()).unwrap();
         assert!(read(&path).unwrap() == bytes, "{length}");
     }
 }
@@ -41,7 +42,7 @@ proptest! {
     ) {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("snapshot");
-        replace(&path, Header::new(3, 7), bytes).unwrap();
+        write_backup(&path, bytes).unwrap();
         let mut file = fs::read(&path).unwrap();
         let at = place.index(file.len());
         fs::write(&path, &file[..at]).unwrap();

@@ -15,12 +15,13 @@ use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
 use crate::applier::Jobs;
 use crate::catalog::{Catalog, snapshot_path};
 use crate::chain::Chain;
-use crate::error::Failure;
+use crate::error::{CallError, Failure};
 use crate::files::{damaged, is_damage};
 use crate::identity::Identity;
 use crate::machine::StateMachine;
 use crate::segment;
 use crate::snapshot::{self, Cursor};
+use crate::standing::Standing;
 use crate::status::Status;
 
 /// How many transfers a member serves at a time. Further ones wait.
@@ -38,6 +39,7 @@ pub(crate) struct Server<M: StateMachine> {
     /// The newest version of commands that the member knows.
     pub command_version: u32,
     pub status: watch::Receiver<Status>,
+    pub standing: watch::Receiver<Standing>,
     /// The signal for the scrubber that a file may be damaged.
     pub suspicion: Arc<Notify>,
 }
@@ -82,10 +84,24 @@ impl<M: StateMachine> Server<M> {
         Ok(())
     }
 
+    /// Waits until the peers have had the time to compare their chains, and fails in a dispute.
+    pub async fn await_audit(&self) -> io::Result<()> {
+        match self.standing.clone().wait_for(|it| *it != Standing::Unchecked).await {
+            Ok(standing) if standing.allows_copies() => Ok(()),
+            Ok(_) => Err(io::Error::other(
+                "a peer has applied other commands, and no majority confirms those of this member; \
+                 start all members, or stop the peer",
+            )),
+            Err(_) => Err(io::Error::other(CallError::Stopped)),
+        }
+    }
+
     fn answer(&self, peer: Loc, connection: &mut Connection) -> io::Result<()> {
         match connection.receive()? {
             Request::AssignCluster { cluster } => connection.send(&self.assign_cluster(cluster)?),
             Request::Fetch { after, resume } => {
+                // A peer with a copy of wrong batches would help to outvote the right ones.
+                host::block_on(self.await_audit())?;
                 let catalog = self.jobs.sync()?;
                 let start = catalog.segments.iter().rposition(|first| *first - 1 <= after);
                 let sent = match start {

@@ -1,11 +1,15 @@
 //! Members that have applied different commands with the same terms and indices.
 
 use std::fs;
+use std::net::TcpListener;
 use std::time::Duration;
 
-use evc_log::{CallError, Failure};
+use evc_log::{CallError, Failure, Log, StreamError};
+use tokio::time::{sleep, timeout};
 
 use crate::cluster::{Cluster, List};
+
+const RIGHT: [(u64, u32); 3] = [(1, 1), (2, 1), (3, 1)];
 
 /// A stopped cluster whose member `s1` has another first command than the others.
 async fn diverged() -> Cluster {
@@ -21,37 +25,109 @@ async fn diverged() -> Cluster {
     for log in &logs {
         log.stop().await.unwrap();
     }
+    forge(&cluster, "s1", 2);
+    cluster
+}
+
+/// Replaces the first command of a stopped member, with a valid checksum.
+fn forge(cluster: &Cluster, name: &str, command: u8) {
     // The first record has its length, its checksum, and a batch that ends with the command.
-    let path = cluster.folder.path().join(format!("s1/batches-{:020}", 1));
+    let path = cluster.folder.path().join(format!("{name}/batches-{:020}", 1));
     let mut bytes = fs::read(&path).unwrap();
     let (length, rest) = bytes.split_first_chunk_mut::<4>().unwrap();
     let (checksum, rest) = rest.split_first_chunk_mut::<4>().unwrap();
     let batch = rest.get_mut(..u32::from_be_bytes(*length) as usize).unwrap();
-    *batch.last_mut().unwrap() = 2;
+    *batch.last_mut().unwrap() = command;
     *checksum = crc32fast::hash(&[&1_u64.to_be_bytes(), &length[..], batch].concat()).to_be_bytes();
     fs::write(path, bytes).unwrap();
-    cluster
+}
+
+/// Waits until a member refuses a backup, because a peer differs.
+async fn await_dispute(cluster: &Cluster, log: &Log<List<u32>>) {
+    loop {
+        match log.backup(cluster.folder.path().join("backup")).await {
+            Ok(_) => sleep(Duration::from_millis(10)).await,
+            Err(why) => return assert!(why.to_string().contains("no majority confirms"), "{why}"),
+        }
+    }
+}
+
+/// Requires that a member neither answers nor stops, although it has a leader.
+async fn assert_waits(log: &Log<List<u32>>) {
+    let mut leaders = log.leaders();
+    while leaders.next().await.unwrap().leader.is_none() {}
+    assert_eq!(log.read(List::all).await, Err(CallError::NotSent));
+    assert_eq!(log.propose(4).await, Err(CallError::NotSent));
 }
 
 #[tokio::test]
-async fn the_member_that_differs_from_the_majority_stops_at_each_start() {
+async fn an_outvoted_member_answers_nothing_and_starts_no_more() {
     let cluster = diverged().await;
     let others = [cluster.list("s2").await, cluster.list("s3").await];
-    for _ in 0..2 {
-        let stopped = cluster.list("s1").await.stopped().await;
-        assert!(matches!(stopped, Err(Failure::Diverged { .. })), "{stopped:?}");
+    let first = cluster.list("s1").await;
+    assert_eq!(first.read(List::all).await, Err(CallError::Stopped));
+    assert!(matches!(first.stopped().await, Err(Failure::Diverged { .. })));
+    for log in &others {
+        assert_eq!(log.read(List::all).await.unwrap(), RIGHT);
     }
     for log in &others {
-        assert_eq!(log.read(List::all).await.unwrap(), [(1, 1), (2, 1), (3, 1)]);
+        log.stop().await.unwrap();
+    }
+    let failure = cluster.open("s1", List::<u32>::default()).await.err();
+    assert!(matches!(failure, Some(Failure::Diverged { peer }) if peer == "s2"));
+
+    // The operator can still get its commands.
+    fs::remove_file(cluster.folder.path().join("s1/diverged")).unwrap();
+    let alone = cluster.list("s1").await;
+    assert_eq!(alone.backup(cluster.folder.path().join("backup")).await.unwrap(), 3);
+}
+
+#[tokio::test]
+async fn two_members_that_differ_wait_until_a_third_decides() {
+    let mut cluster = diverged().await;
+    let hung = TcpListener::bind(&cluster.config.named("s3").unwrap().address).unwrap();
+    cluster.settings.call_timeout = Duration::from_millis(100);
+    let first = cluster.list("s1").await;
+    let second = cluster.list("s2").await;
+    for log in [&first, &second] {
+        assert_waits(log).await;
+        await_dispute(&cluster, log).await;
+    }
+    let mut commands = first.commands(1);
+    timeout(cluster.settings.call_timeout, commands.next()).await.unwrap_err();
+
+    drop(hung);
+    let _third = cluster.list("s3").await;
+    assert!(matches!(first.stopped().await, Err(Failure::Diverged { .. })));
+    assert!(matches!(commands.next().await, Err(StreamError::Stopped)));
+    loop {
+        match second.read(List::all).await {
+            Err(CallError::NotSent | CallError::Behind) => {}
+            list => break assert_eq!(list.unwrap(), RIGHT),
+        }
     }
 }
 
 #[tokio::test]
-async fn of_two_members_that_differ_one_stops_if_no_third_decides() {
+async fn two_members_with_different_wrong_commands_do_not_outvote_the_third() {
     let mut cluster = diverged().await;
-    let _patient = cluster.list("s1").await;
+    forge(&cluster, "s2", 3);
     cluster.settings.call_timeout = Duration::from_millis(100);
-    let second = cluster.list("s2").await;
-    assert!(matches!(second.stopped().await, Err(Failure::Diverged { peer }) if peer == "s1"));
-    assert_eq!(second.propose(4).await, Err(CallError::Stopped));
+    let [_first, _second, third] = cluster.trio().await;
+    await_dispute(&cluster, &third).await;
+    assert_waits(&third).await;
+    third.stop().await.unwrap();
+}
+
+#[tokio::test]
+async fn a_member_in_a_dispute_repairs_no_peer() {
+    let mut cluster = diverged().await;
+    cluster.settings.call_timeout = Duration::from_millis(100);
+    let disputing = [cluster.list("s1").await, cluster.list("s2").await];
+    for log in &disputing {
+        await_dispute(&cluster, log).await;
+    }
+    fs::write(cluster.folder.path().join("s3/snapshot"), "damage").unwrap();
+    let failure = cluster.open("s3", List::<u32>::default()).await.err();
+    assert!(matches!(failure, Some(Failure::File { .. })), "{failure:?}");
 }

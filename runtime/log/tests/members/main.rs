@@ -2,10 +2,12 @@
 
 #![allow(clippy::unwrap_used, reason = "a test ends at what it does not expect")]
 
+mod backups;
 mod calls;
 mod cluster;
 mod contradiction;
 mod damage;
+mod depth;
 mod divergence;
 mod files;
 mod moves;

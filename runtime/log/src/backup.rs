@@ -1,0 +1,127 @@
+//! Backups: [snapshots](crate::snapshot) at paths that the user chooses.
+//!
+//! Calls for one path may overlap, also in different programs. So each call writes a *draft* with a
+//! name of its own, `PATH.NONCE.new`, and renames the draft when it is complete.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, SystemTime};
+
+use evc_net::host;
+use evc_store::fs;
+use tracing::warn;
+
+use crate::blocking::{blocking, on_ample_stack};
+use crate::error::Failure;
+use crate::files::{self, if_found};
+use crate::machine::WriteTo;
+use crate::snapshot::{self, Header};
+
+/// The time without a write after which a draft counts as that of a killed program.
+const ABANDONED_AFTER: Duration = Duration::from_secs(3600);
+
+/// The number of hexadecimal digits in the name of a draft.
+const NONCE_DIGITS: usize = 16;
+
+/// The destinations of a member's open backups.
+#[derive(Default)]
+pub(crate) struct Destinations(Mutex<BTreeMap<PathBuf, Arc<Destination>>>);
+
+impl Destinations {
+    /// The destination with a path. Calls that overlap share it.
+    pub fn at(&self, path: &Path) -> Arc<Destination> {
+        let mut open = host::lock(&self.0);
+        open.retain(|_, destination| Arc::strong_count(destination) > 1);
+        Arc::clone(open.entry(path.to_owned()).or_insert_with(|| Arc::new(Destination::new(path))))
+    }
+}
+
+/// The file of a backup.
+pub(crate) struct Destination {
+    path: PathBuf,
+    /// The index of the last state that was put there. A slower call must not put an older one back.
+    index: Mutex<u64>,
+}
+
+/// A guard that cancels the work of a thread when it is dropped.
+#[derive(Default)]
+struct Cancellation(Arc<AtomicBool>);
+
+impl Drop for Cancellation {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
+
+impl Destination {
+    fn new(path: &Path) -> Self {
+        Self { path: path.to_owned(), index: Mutex::new(0) }
+    }
+
+    /// Replaces the file on another thread, which gives up if the future is dropped. Returns the
+    /// index that the file has then.
+    pub async fn write(
+        self: Arc<Self>,
+        header: Header,
+        state: impl WriteTo + Send + 'static,
+    ) -> Result<u64, Failure> {
+        let cancellation = Cancellation::default();
+        let is_cancelled = Arc::clone(&cancellation.0);
+        blocking(move || on_ample_stack(|| self.replace(header, state, &is_cancelled))).await
+    }
+
+    fn replace(
+        &self,
+        header: Header,
+        state: impl WriteTo,
+        is_cancelled: &AtomicBool,
+    ) -> Result<u64, Failure> {
+        if let Err(error) = self.remove_abandoned_drafts() {
+            warn!("cannot remove unfinished backups beside `{}`: {error}", self.path.display());
+        }
+        let draft = self.path.with_added_extension(format!("{:0NONCE_DIGITS$x}.new", header.nonce));
+        let replaced = snapshot::write(&draft, header, None, state, is_cancelled).and_then(|_| {
+            let mut index = host::lock(&self.index);
+            if header.index >= *index && !is_cancelled.load(Ordering::Relaxed) {
+                files::rename(&draft, &self.path)?;
+                *index = header.index;
+            }
+            Ok(*index)
+        });
+        files::remove(&draft).and(replaced).map_err(Failure::of_file(&self.path))
+    }
+
+    /// Removes the drafts of killed programs. If a writer is only slow, its call fails.
+    #[expect(clippy::disallowed_methods, reason = "files have the time of the system")]
+    fn remove_abandoned_drafts(&self) -> io::Result<()> {
+        // Simulated files have no times.
+        let Some(own) = self.path.file_name().filter(|_| !fs::is_simulated()) else {
+            return Ok(());
+        };
+        let prefix = format!("{}.", own.display());
+        let is_draft = |name: &&String| {
+            let nonce = name.strip_prefix(&prefix).and_then(|rest| rest.strip_suffix(".new"));
+            nonce.is_some_and(|it| it.len() == NONCE_DIGITS && u64::from_str_radix(it, 16).is_ok())
+        };
+        for name in fs::names(files::parent(&self.path))?.iter().filter(is_draft) {
+            let draft = self.path.with_file_name(name);
+            let modified = if_found(draft.metadata().and_then(|metadata| metadata.modified()))?;
+            if modified.is_some_and(|modified| modified + ABANDONED_AFTER < SystemTime::now()) {
+                files::remove(&draft)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Writes a backup of data from outside a log, so that a new cluster can [start from
+/// it](crate::Start::Restore). The state machine restores the data with the index 1.
+///
+/// # Errors
+/// If the file cannot be written.
+pub fn write_backup(path: &Path, state: impl WriteTo) -> Result<(), Failure> {
+    Destination::new(path).replace(Header::new(1, 1), state, &AtomicBool::new(false)).map(drop)
+}

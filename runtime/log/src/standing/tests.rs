@@ -1,0 +1,57 @@
+//! The standing of the member `s1` after the answers of the other voters.
+
+use evc_runtime::Loc;
+
+use super::Answer::{self, Abstains, Agrees, Ahead, Behind, Closed, Differs, Unreachable};
+use super::Standing::{Confirmed, Disputed, Unchecked, Undisputed};
+use super::Tally;
+use crate::chain::Checkpoint;
+
+const OTHER: Checkpoint = Checkpoint { origin: 0, position: 5, hash: 1 };
+
+fn tally(answers: &[Answer]) -> Tally {
+    let voters: Vec<Loc> = (1..=answers.len() + 1).map(|it| Loc::new(&format!("s{it}"))).collect();
+    let peers = voters[1..].to_vec();
+    let answers = peers.iter().copied().zip(answers.iter().copied()).collect();
+    Tally { at: voters[0], leader: Some(voters[0]), peers, voters, position: 5, answers }
+}
+
+#[test]
+fn a_start_needs_a_majority_that_has_compared_the_whole_chain_or_cannot_compare() {
+    for (answers, expected) in [
+        ([Agrees(5), Differs(OTHER)], Confirmed),
+        ([Agrees(4), Differs(OTHER)], Disputed),
+        ([Abstains, Differs(OTHER)], Disputed),
+        ([Abstains, Unreachable], Confirmed),
+        ([Abstains, Ahead], Unchecked),
+        ([Agrees(4), Behind], Undisputed),
+        ([Closed, Unreachable], Undisputed),
+    ] {
+        assert_eq!(tally(&answers).standing(Unchecked, false), expected, "{answers:?}");
+    }
+}
+
+#[test]
+fn silence_neither_confirms_a_member_nor_ends_its_confirmation() {
+    let silence = tally(&[Unreachable, Unreachable]);
+    assert_eq!(silence.standing(Disputed, true), Undisputed);
+    assert_eq!(silence.standing(Confirmed, true), Confirmed);
+}
+
+#[test]
+fn a_follower_that_reaches_only_the_leader_needs_only_the_leader() {
+    let mut tally = tally(&[Agrees(5), Unreachable, Unreachable, Unreachable]);
+    assert_eq!(tally.standing(Unchecked, true), Undisputed);
+    tally.leader = Some(tally.peers[0]);
+    assert_eq!(tally.standing(Unchecked, true), Confirmed);
+}
+
+#[test]
+fn only_a_majority_with_one_checkpoint_wins() {
+    let tally = tally(&[Unreachable, Unreachable]);
+    let first = (tally.peers[0], OTHER);
+    let winner = |second| tally.winner(&[first, second].into());
+    assert_eq!(winner((tally.peers[1], OTHER)), Some(tally.peers[0]));
+    assert_eq!(winner((tally.peers[1], Checkpoint { hash: 2, ..OTHER })), None);
+    assert_eq!(winner((Loc::new("learner"), OTHER)), None);
+}
