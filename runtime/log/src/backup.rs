@@ -42,7 +42,7 @@ impl Destinations {
 /// The file of a backup.
 pub(crate) struct Destination {
     path: PathBuf,
-    /// The index of the last state that was put there. A slower call must not put an older one back.
+    /// The index of the last state in the file. A slower call must not put an older one back.
     index: Mutex<u64>,
 }
 

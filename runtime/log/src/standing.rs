@@ -88,7 +88,7 @@ impl Tally {
         let accepts = |member: &Loc| {
             self.confirms(member) || self.answers.get(member) == Some(&Answer::Abstains)
         };
-        // A call needs a majority or the leader, so waiting for one of them costs no availability.
+        // A member that reaches neither a majority nor the leader could answer no call anyway.
         let is_accepted = self.is_majority(accepts)
             || self.leader.is_some_and(|leader| leader != self.at && accepts(&leader));
         if self.is_majority(|voter| self.confirms(voter)) {

@@ -131,6 +131,25 @@ async fn a_read_behind_a_slow_state_machine_ends_at_its_deadline() {
 }
 
 #[tokio::test]
+async fn a_member_that_starts_answers_only_when_a_peer_has_compared_all_its_commands() {
+    let mut cluster = Cluster::new(2);
+    let (gate, stall) = mpsc::channel();
+    let _slow = cluster.open("s2", Stalled(stall)).await.unwrap();
+    let first = cluster.open("s1", List::<()>::default()).await.unwrap();
+    for _ in 0..2 {
+        first.propose(()).await.unwrap();
+    }
+    first.stop().await.unwrap();
+    cluster.settings.call_timeout = Duration::from_millis(300);
+    let first = cluster.open("s1", List::<()>::default()).await.unwrap();
+    let mut leaders = first.leaders();
+    while leaders.next().await.unwrap().leader.is_none() {}
+    assert_eq!(first.read(|_| ()).await, Err(CallError::NotSent));
+    drop(gate);
+    while first.read(|_| ()).await.is_err() {}
+}
+
+#[tokio::test]
 async fn a_command_that_a_program_cannot_decode_stops_it() {
     #[derive(Clone, Serialize, Deserialize)]
     enum Old {
