@@ -17,6 +17,9 @@
 //! name such as `s3+7f3a` is a location of its own with the certificate of `s3`, its *machine*.
 
 mod address;
+pub(crate) mod destination;
+pub(crate) mod guest_links;
+pub(crate) mod routes;
 #[cfg(test)]
 mod tests;
 

@@ -19,7 +19,7 @@ use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use crate::connection::Stream;
+use crate::transport::connection::Stream;
 
 /// The pause between two attempts of a simulated thread to take a lock.
 const LOCK_PAUSE: Duration = Duration::from_millis(1);

@@ -9,16 +9,20 @@
 //! for a `takeover`. If a restart makes up for some events, messages wait only for `barriers`,
 //! and a kill leaves an `owed_restart`.
 
+pub(crate) mod admission;
 mod barriers;
 pub(crate) mod entry;
 mod error;
 mod head;
 pub mod history;
+pub(crate) mod inquiry;
+pub(crate) mod note_writer;
 mod owed_restart;
 mod replay;
 pub(crate) mod restart_notes;
 pub(crate) mod restore;
 pub(crate) mod snapshot;
+pub(crate) mod starts;
 mod takeover;
 mod writer;
 
@@ -35,8 +39,8 @@ use tracing::{info, warn};
 
 use crate::config::file_name;
 use crate::directory::Directory;
-use crate::handshake::MessageId;
-use crate::lineage::Lineage;
+use crate::transport::handshake::MessageId;
+use crate::versions::lineage::Lineage;
 use barriers::{Barrier, Offsets};
 use entry::Entry;
 use restart_notes::RestartNotes;

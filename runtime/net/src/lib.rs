@@ -46,95 +46,38 @@
 //!
 //! # Where things happen
 //!
-//! | behaviour | module |
+//! | folder | has |
 //! |---|---|
-//! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
-//! | refusing a node that has lost its state | `handshake::restart_guard` |
-//! | excluding a node with a stale data folder | `starts`, `inquiry`; `admission` |
-//! | keeping the order of messages across the connections of a peer | `listener::order` |
-//! | limits for unfinished frames, and for decoded messages | `listener::reassembly`, `inbox` |
-//! | timers and messages to oneself; actions | `timers`; `actions` |
-//! | logging events, and holding messages until they are on disk | `journal` |
-//! | taking over the state of another version | `journal::takeover` |
-//! | verifying signatures only if a message has an effect | `unverified` |
-//! | output, log and trace that never block a node | `spool` |
-//! | refusing what clients must not send | `inputs` |
-//! | adding and retiring locations | [`directory`]; `routes`, `node::peers` |
-//! | clients without an address | `listener::guests`, `guest_links` |
-//! | requests with their replies | [`calls`] |
-//! | the states of running nodes | [`inspect`] |
-//! | data that are too large for messages | [`bulk`] |
-//! | rereading addresses and certificates at SIGHUP | `cluster::reload` |
-//! | warning before certificates expire | `certificates`, `tls::expiry` |
-//! | compiling the node once for all specifications | `erased` |
-//! | signals and health pages on a thread of their own | `background` |
+//! | `transport` | sockets, TLS, handshakes; links that reconnect; listeners that keep the order |
+//! | `directory` | the addition and retirement of locations, and the routes to peers and guests |
+//! | `node` | the loop of a node, with its inbox, timers and actions |
+//! | `journal` | the log of events, takeovers, and the exclusion of a node with a stale folder |
+//! | `versions` | the versions that a node works with, and the translation of their messages |
+//! | `signing` | signatures, which are verified only if their message has an effect |
+//! | `clients` | all kinds of clients, requests with replies, and what clients must not send |
+//! | `report` | outputs, logs, traces, metrics and states, none of which blocks a node |
+//! | `cluster` | starts, stops and signals |
+//! | `erased` | the types with which the node is compiled once for all specifications |
 //!
 //! The nodes of a program step on one thread, which never waits for a file. A process is a
 //! deterministic function of its events, so a data folder needs only a log of the events. The
 //! handshake transfers the number of the first message, so a trace can say which message each event
 //! received.
 
-mod actions;
 pub mod addresses;
-mod admission;
-mod background;
-pub mod bulk;
-pub mod calls;
-mod certificates;
-pub mod client;
+mod clients;
 pub mod cluster;
-pub mod companion;
-mod connection;
-pub mod counters;
-mod destination;
 pub mod directory;
-pub mod embedded;
 mod erased;
-#[doc(hidden)]
-pub mod frame;
-pub mod gateway;
 mod generated;
-mod guest_links;
-#[doc(hidden)]
-pub mod handshake;
 #[doc(hidden)]
 pub mod host;
-mod http;
-mod inbox;
-pub mod inputs;
-mod inquiry;
-pub mod inspect;
 pub mod journal;
-mod lineage;
-#[doc(hidden)]
-pub mod link;
-#[doc(hidden)]
-pub mod listener;
-pub mod metrics;
 mod node;
-mod note_writer;
-pub mod observe;
-mod printable;
 pub mod program;
-mod queue;
-mod readiness;
-mod recorder;
-mod renumbering;
-mod routes;
-mod security;
+mod report;
 pub mod signing;
-mod socket;
-mod spool;
-mod starts;
-mod stop;
-mod streams;
-pub mod switch;
-mod timers;
-#[cfg(feature = "tls")]
-pub mod tls;
-mod translator;
-mod types;
-mod unverified;
+mod transport;
 mod versions;
 
 #[cfg(test)]
@@ -144,10 +87,33 @@ mod tests;
 #[doc(hidden)]
 pub use evc_runtime as runtime;
 
+pub use clients::calls;
+pub use clients::client;
+pub use clients::companion;
+pub use clients::embedded;
+pub use clients::gateway;
+pub use clients::inputs;
+pub use report::counters;
+pub use report::inspect;
+pub use report::metrics;
+pub use report::observe;
+pub use transport::bulk;
+#[doc(hidden)]
+pub use transport::frame;
+#[doc(hidden)]
+pub use transport::handshake;
+#[doc(hidden)]
+pub use transport::link;
+#[doc(hidden)]
+pub use transport::listener;
+#[cfg(feature = "tls")]
+pub use transport::tls;
+pub use versions::switch;
+
 pub use addresses::Addresses;
 pub use calls::{CallError, Calls, Limits};
-pub use certificates::Certificates;
 pub use client::{Client, ClientError};
+pub use cluster::stop::Stopper;
 pub use cluster::{
     Cluster, ClusterBuilder, Options, RunError, Signal, Signals, block_on, run, run_from,
     run_with_gateways, run_with_liars,
@@ -161,15 +127,15 @@ pub use evc_config::node as config;
 #[doc(hidden)]
 pub use evc_runtime::remote;
 pub use gateway::{GatewayError, Gateways};
-pub use inbox::INBOX_MAX;
 pub use inputs::InputError;
 pub use inspect::{InspectError, Inspector};
 pub use journal::{DataError, Predecessor};
+pub use node::inbox::INBOX_MAX;
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
-pub use printable::{printable, printable_lines};
 pub use program::{
     LOG_LEVELS, Log, NodeMain, Program, node_main, node_main_from, node_main_with, start_log,
 };
-pub use readiness::{Readiness, Unready};
-pub use stop::Stopper;
+pub use report::printable::{printable, printable_lines};
+pub use report::readiness::{Readiness, Unready};
 pub use tracing::level_filters::LevelFilter;
+pub use transport::certificates::Certificates;

@@ -14,10 +14,13 @@
 //! Any other fault is reported, and the node continues with the state before the step. A process
 //! that has halted, or a location without one, consumes its messages without effect.
 
+pub(crate) mod actions;
 mod durability;
+pub(crate) mod inbox;
 mod peers;
 mod post;
 mod record;
+pub(crate) mod timers;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -32,24 +35,24 @@ use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, timeout_at};
 use tracing::{Level, error, trace, trace_span, warn};
 
-use crate::actions::{Actions, Pacing};
-use crate::admission::Admission;
-use crate::destination::Destinations;
-use crate::guest_links::GuestLinks;
-use crate::handshake::MessageId;
-use crate::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
-use crate::inspect::Inspections;
+use crate::cluster::stop::{Stopper, Stopping};
+use crate::directory::destination::Destinations;
+use crate::directory::guest_links::GuestLinks;
+use crate::directory::routes::Routes;
+use crate::journal::admission::Admission;
 use crate::journal::entry::Entry;
 use crate::journal::snapshot::{Snapshot, Timer};
 use crate::journal::{CompanionHandle, Held, Journal};
-use crate::link::FLUSH_TIME_MAX;
-use crate::metrics;
-use crate::observe::Reporter;
-use crate::routes::Routes;
+use crate::node::actions::{Actions, Pacing};
+use crate::node::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
+use crate::node::timers::{Delayed, Queues};
+use crate::report::inspect::Inspections;
+use crate::report::metrics;
+use crate::report::observe::Reporter;
+use crate::signing::unverified::{ProcessCopier, Unverified};
 use crate::signing::{Signer, Verifier};
-use crate::stop::{Stopper, Stopping};
-use crate::timers::{Delayed, Queues};
-use crate::unverified::{ProcessCopier, Unverified};
+use crate::transport::handshake::MessageId;
+use crate::transport::link::FLUSH_TIME_MAX;
 
 pub(crate) use durability::Durability;
 

@@ -19,17 +19,17 @@ use tracing::level_filters::LevelFilter;
 use tracing_subscriber::field::MakeExt;
 use tracing_subscriber::fmt::format::debug_fn;
 
+use crate::clients::gateway::{GatewayError, Gateways};
 use crate::cluster::{Cluster, RunError};
 use crate::config::{Config, ConfigError};
 #[cfg(any(feature = "precompiled", debug_assertions))]
 use crate::erased::AnySpecification;
-use crate::gateway::{GatewayError, Gateways};
-use crate::handshake::VERSION;
 use crate::journal::Predecessor;
-use crate::observe::Console;
-use crate::printable::{printable, printable_lines};
 use crate::remote;
-use crate::streams::LogWriter;
+use crate::report::observe::Console;
+use crate::report::printable::{printable, printable_lines};
+use crate::report::streams::LogWriter;
+use crate::transport::handshake::VERSION;
 
 pub use builder::NodeMain;
 pub use evc_runtime::specification::{Instance, Program, Specification};

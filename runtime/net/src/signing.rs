@@ -41,6 +41,7 @@ mod keys;
 mod keys;
 pub(crate) mod scopes;
 mod tree;
+pub(crate) mod unverified;
 pub(crate) mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,7 +53,7 @@ use evc_runtime::signed_types::SignedTypes;
 use evc_runtime::{Loc, Schema};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
-use crate::handshake::push_name;
+use crate::transport::handshake::push_name;
 use keys::{PreparedKey, PrivateKey};
 use scopes::{EVERY_VERSION, Scopes};
 use values::ValueVerification;

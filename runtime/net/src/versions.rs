@@ -5,6 +5,11 @@
 //! once it has agreed to a [switch](crate::switch), it refuses older versions. Clients are never
 //! refused for their version.
 
+pub(crate) mod lineage;
+pub(crate) mod renumbering;
+pub mod switch;
+pub(crate) mod translator;
+
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
@@ -12,7 +17,7 @@ use evc_runtime::upgrade::Table;
 use evc_store::{Disk, Note, Notes};
 
 use crate::directory::Directory;
-use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
+use crate::versions::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
 /// The description that one side of a connection gives of its specification.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -8,7 +8,8 @@ use std::{fs, io};
 pub struct Files(pub Vec<(String, String)>);
 
 impl Files {
-    /// Writes the files that differ from those in a folder, so that cargo compiles only these again.
+    /// Writes the files that differ from those in a folder, so that cargo compiles only these
+    /// again.
     pub fn write(&self, folder: &Path) -> io::Result<()> {
         for (path, text) in &self.0 {
             let path = folder.join(path);

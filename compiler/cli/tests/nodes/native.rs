@@ -541,7 +541,8 @@ fn generated_rust_that_does_otherwise_is_found() {
     std::fs::write(workplace().join("adders.toml"), ADDED).expect("a file can be written");
     let spec = ADDERS.replace("LIMIT", "100");
     std::fs::write(workplace().join("simulated.evml"), spec).expect("a file can be written");
-    // Simulates a faulty compiler: nodes send nothing from 3 on. The third argument is the manifest.
+    // Simulates a faulty compiler: nodes send nothing from 3 on. The third argument is the
+    // manifest.
     let cargo = workplace().join("cargo.sh");
     let real = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let script = format!(

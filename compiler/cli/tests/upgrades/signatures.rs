@@ -64,8 +64,8 @@ fn a_signed_value_of_the_old_version_is_passed_on_by_the_new_one() {
     sees(&a);
 }
 
-/// The text signs two types of one form. The killed `b` has one value of `a` in its snapshot and one
-/// in its log, and their signatures have no tags.
+/// The text signs two types of one form. The killed `b` has one value of `a` in its snapshot and
+/// one in its log, and their signatures have no tags.
 #[test]
 #[ignore = "slow"]
 fn stored_signatures_of_a_release_without_tags_stay_valid() {

@@ -10,11 +10,11 @@ use super::foreground;
 use super::open::OpenNode;
 use super::{Cluster, Options, RunError, Setup};
 use crate::addresses::is_of_this_machine;
+use crate::clients::gateway::Gateways;
 use crate::config::{Config, Place};
 use crate::directory::Directory;
-use crate::gateway::Gateways;
 use crate::journal::Predecessor;
-use crate::observe::{Observer, Silent};
+use crate::report::observe::{Observer, Silent};
 
 /// The nodes to start in this program, and their settings; created by [`Cluster::builder`].
 ///

@@ -11,7 +11,7 @@ use super::reload::follow;
 use super::signals::{Signal, Signals};
 use super::{Cluster, RunError};
 use crate::config::Config;
-use crate::streams;
+use crate::report::streams;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// Does the same as [`Cluster::run`] until a signal (SIGINT, or SIGTERM where it exists) ends

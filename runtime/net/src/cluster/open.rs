@@ -6,9 +6,9 @@ use evc_runtime::{Loc, Process, Schema};
 use tokio::sync::mpsc;
 
 use super::{Cluster, Prepared};
-use crate::bulk::{Dialer, Incoming};
-use crate::companion::{Companion, Outbound};
-use crate::inbox::inbox;
+use crate::clients::companion::{Companion, Outbound};
+use crate::node::inbox::inbox;
+use crate::transport::bulk::{Dialer, Incoming};
 
 /// How many bulk connections may wait for the application.
 const INCOMING_MAX: usize = 16;

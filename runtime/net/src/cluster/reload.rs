@@ -9,9 +9,9 @@ use tokio::task::spawn_blocking;
 use tracing::{info, warn};
 
 use super::RunError;
-use crate::certificates::Certificates;
 use crate::config::Config;
 use crate::directory::{Directory, Moves};
+use crate::transport::certificates::Certificates;
 
 /// A condition on a configuration that is read again.
 pub(super) type Check = fn(&Config) -> Result<(), RunError>;

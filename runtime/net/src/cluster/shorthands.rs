@@ -6,8 +6,8 @@ use evc_runtime::{Loc, Process, Schema};
 
 use super::open::OpenNode;
 use super::{Cluster, Options, RunError};
+use crate::clients::gateway::Gateways;
 use crate::config::Config;
-use crate::gateway::Gateways;
 use crate::journal::Predecessor;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {

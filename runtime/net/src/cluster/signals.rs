@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 use tracing::warn;
 
-use crate::background::Background;
-use crate::stop::Stopper;
+use crate::cluster::background::Background;
+use crate::cluster::stop::Stopper;
 
 /// The time limit for the program to end by itself after the first signal, not counting the time in
 /// which nodes store their state. Links need most of this time.

@@ -8,15 +8,15 @@ use evc_runtime::{Loc, Process, Schema};
 use evc_store::{Disk, Notes};
 use tokio::time::Instant;
 
-use crate::actions::after;
 use crate::directory::Directory;
-use crate::handshake::MessageId;
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
 use crate::journal::snapshot::{MessageCounts, Timer};
 use crate::journal::{self, DataError, Journal, Reopened};
-use crate::lineage::Lineage;
-use crate::timers::{Delayed, Queues};
+use crate::node::actions::after;
+use crate::node::timers::{Delayed, Queues};
+use crate::transport::handshake::MessageId;
+use crate::versions::lineage::Lineage;
 
 /// The state in which a node starts.
 pub(crate) struct Start<P: Process> {

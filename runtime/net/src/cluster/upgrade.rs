@@ -7,8 +7,8 @@ use super::start::Start;
 use crate::config::Config;
 use crate::directory::Directory;
 use crate::journal::{DataError, Predecessor};
-use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::signing::PublicKeys;
+use crate::versions::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::versions::{VersionSettings, Versions};
 
 /// A node that starts.

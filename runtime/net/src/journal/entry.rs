@@ -22,8 +22,8 @@
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};
 
-use crate::handshake::MessageId;
-use crate::renumbering::Renumbering;
+use crate::transport::handshake::MessageId;
+use crate::versions::renumbering::Renumbering;
 
 /// An event of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use evc_store::Log;
 use sha2::{Digest, Sha256};
 
 use crate::config::Parameter;
-use crate::lineage::{self, UNKNOWN};
+use crate::versions::lineage::{self, UNKNOWN};
 
 /// The description at the start of each log.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -17,7 +17,7 @@ use evc_store::{Kept, Note};
 use super::entry::Entry;
 use super::replay::Replay;
 use super::snapshot::Stored;
-use crate::starts::Starts;
+use crate::journal::starts::Starts;
 
 /// Whether a folder owes a restart although its logs are empty: evc 0.1.1 has stored the state
 /// before the first event of a start. The state is then still in the epoch that this start has

@@ -9,10 +9,10 @@ use evc_runtime::trace::live::{Origin, Sent};
 use evc_runtime::wire::Reader;
 use evc_runtime::{Effects, Fault, Loc, Process, Record, Schema, Send};
 
-use crate::handshake::MessageId;
 use crate::journal::entry::{self, Entry};
 use crate::journal::snapshot::{Snapshot, Timer};
-use crate::renumbering::Renumbering;
+use crate::transport::handshake::MessageId;
+use crate::versions::renumbering::Renumbering;
 
 /// An event of a node, as a replay reports it.
 #[derive(Clone, Debug)]

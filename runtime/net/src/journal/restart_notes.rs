@@ -8,10 +8,10 @@ use evc_runtime::Loc;
 use evc_runtime::wire::WireError;
 use evc_store::{Disk, Kept, Note, Notes, StoreError};
 
-use crate::admission::{DataFolder, Unconfirmed};
-use crate::handshake::{MessageId, Peers};
-use crate::note_writer::NoteWriter;
-use crate::starts::Starts;
+use crate::journal::admission::{DataFolder, Unconfirmed};
+use crate::journal::note_writer::NoteWriter;
+use crate::journal::starts::Starts;
+use crate::transport::handshake::{MessageId, Peers};
 
 /// The notes after the current start has been added.
 pub(crate) struct RestartNotes {

@@ -20,8 +20,8 @@ use crate::journal::owed_restart;
 use crate::journal::replay::{EventCallback, Replay};
 use crate::journal::snapshot::Snapshot;
 use crate::journal::takeover::{Report, StateOrigin, Successor};
-use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
-use crate::renumbering::Renumbering;
+use crate::versions::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
+use crate::versions::renumbering::Renumbering;
 
 /// The code that nodes take over from: the version that `--from` names, their own version with the
 /// parameters in their data folders, and the versions of earlier releases.

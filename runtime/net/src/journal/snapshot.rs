@@ -25,7 +25,7 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Header, Loc, Process, Schema, Value, schema};
 
 use super::barriers::Epoch;
-use crate::handshake::MessageId;
+use crate::transport::handshake::MessageId;
 
 /// A delayed message.
 #[derive(Clone)]

@@ -5,9 +5,9 @@ use std::sync::PoisonError;
 use evc_runtime::{Loc, Process, Schema};
 
 use super::Node;
-use crate::destination::{Destination, LocalChannel};
-use crate::link::Link;
-use crate::observe::Loss;
+use crate::directory::destination::{Destination, LocalChannel};
+use crate::report::observe::Loss;
+use crate::transport::link::Link;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Opens a link to each new location, and closes those to retired ones. `local_channel` gives

@@ -4,10 +4,10 @@ use evc_runtime::trace::live::Sent;
 use evc_runtime::{Effects, Header, Loc, Process, Schema};
 
 use super::{Blocked, Node, TURNS_WHEN_FULL};
-use crate::destination::{Destination, LocalChannel};
-use crate::frame;
-use crate::inbox::{Delivery, PushError};
-use crate::observe::Loss;
+use crate::directory::destination::{Destination, LocalChannel};
+use crate::node::inbox::{Delivery, PushError};
+use crate::report::observe::Loss;
+use crate::transport::frame;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Sends a message if its queue has space, or reports it as lost.

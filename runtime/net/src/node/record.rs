@@ -6,8 +6,8 @@ use evc_runtime::trace::live::Origin;
 use evc_runtime::{Effects, Process, Record, Schema};
 
 use super::{Cause, Input, Node, Step};
-use crate::handshake::MessageId;
-use crate::recorder::Recorder;
+use crate::report::recorder::Recorder;
+use crate::transport::handshake::MessageId;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     pub(super) fn step_recorded(

@@ -41,7 +41,7 @@ use tokio::task::JoinSet;
 
 use super::keys::{SignedMessage, verify_batch};
 use super::{SignatureError, Signer, Verifier, tree};
-use crate::handshake::push_name;
+use crate::transport::handshake::push_name;
 
 /// The subject of a signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

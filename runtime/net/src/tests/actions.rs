@@ -8,7 +8,7 @@ use evc_runtime::{Header, Loc};
 use super::kit::{
     Messages, client, config, config_with, msg, player, receive, send, start, start_so,
 };
-use crate::observe::Rejection;
+use crate::report::observe::Rejection;
 use crate::{ConfigError, Options};
 
 #[tokio::test]

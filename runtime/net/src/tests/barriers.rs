@@ -6,11 +6,11 @@ use evc_runtime::{Effects, Loc, Process};
 use super::data::Folder;
 use super::kit::{Messages, Msg, config, msg, player, within};
 use crate::Directory;
-use crate::handshake::MessageId;
 use crate::journal::entry::Entry;
 use crate::journal::restore::Restorer;
 use crate::journal::{self, Held, Journal};
 use crate::node::Durability;
+use crate::transport::handshake::MessageId;
 
 #[test]
 fn an_event_is_durable_if_a_restart_would_show_it() {

@@ -15,7 +15,7 @@ use super::kit::{
     LIMIT, Messages, Running, Seen, client, exchange, msg, player, send, start, unused,
 };
 use crate::config::{dns_name, file_name};
-use crate::security::Security;
+use crate::transport::security::Security;
 use crate::versions::Purpose;
 use crate::{Cluster, Config, Options, Silent};
 
@@ -197,15 +197,15 @@ async fn nobody_speaks_for_another_location() {
     let config = config(&folder);
     let mut nodes = start(&config, &["a", "b"]).await;
     // The certificate is that of the client, but the hello names `b`.
-    let from = crate::security::Security::of(&config, Loc::new("client")).unwrap();
-    let hello = |from, to| crate::handshake::Hello {
-        version: crate::handshake::version(false),
+    let from = crate::transport::security::Security::of(&config, Loc::new("client")).unwrap();
+    let hello = |from, to| crate::transport::handshake::Hello {
+        version: crate::transport::handshake::version(false),
         fingerprint: evc_runtime::Schema::fingerprint(&Messages::new()),
         from: Loc::new(from),
         to: Loc::new(to),
-        first: crate::handshake::MessageId::begin(),
+        first: crate::transport::handshake::MessageId::begin(),
     };
-    let route = |hello, address| crate::link::Route {
+    let route = |hello, address| crate::transport::link::Route {
         hello,
         link_context: super::kit::link_context(evc_runtime::Schema::fingerprint(&Messages::new())),
         address: crate::directory::Address::fixed(address),
@@ -216,13 +216,15 @@ async fn nobody_speaks_for_another_location() {
         admission: None,
     };
     let address = super::kit::address(&config, "a");
-    let dialled = crate::link::dial(&route(hello("b", "a"), &address), Purpose::Messages).await;
+    let dialled =
+        crate::transport::link::dial(&route(hello("b", "a"), &address), Purpose::Messages).await;
     let text = dialled.err().unwrap().to_string();
     assert!(text.ends_with("the certificate is not for `b`"), "{text}");
     nodes.until(Seen::Rejected("rejected: certificate")).await;
     // A connection to `b` must not end at `a`.
     let dialled =
-        crate::link::dial(&route(hello("client", "b"), &address), Purpose::Messages).await;
+        crate::transport::link::dial(&route(hello("client", "b"), &address), Purpose::Messages)
+            .await;
     let text = dialled.err().unwrap().to_string();
     assert!(text.contains("certificate not valid for name \"b\""), "{text}");
     nodes.until(Seen::Rejected("rejected: TLS")).await;
@@ -344,7 +346,7 @@ async fn every_location_can_have_a_certificate() {
 fn released_certificates_stay_valid() {
     let tls = Config::parse("src/tests/released/c.toml", "[tls]").unwrap().tls.unwrap();
     for name in ["Node 2", "replica-1.eu-central.example.com"] {
-        let identity = crate::tls::Identity::load(&tls, Loc::new(name));
+        let identity = crate::transport::tls::Identity::load(&tls, Loc::new(name));
         assert!(identity.is_ok(), "{name}: {}", identity.err().unwrap());
     }
 }

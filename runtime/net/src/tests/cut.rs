@@ -6,7 +6,7 @@ use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncWrite, DuplexStream, WriteHalf, duplex, join, split};
 
-use crate::connection::Connection;
+use crate::transport::connection::Connection;
 
 /// Both ends of a connection that buffers `capacity` bytes. The first end can write `bytes` bytes.
 pub fn cut_after(bytes: usize, capacity: usize) -> (Connection, Connection) {

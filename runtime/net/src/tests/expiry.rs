@@ -7,7 +7,7 @@ use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
 use super::certified::{Folder, authority, authority_until, config, refused};
 use super::kit::{Messages, client, msg, player, receive, send, start, within};
-use crate::tls::{Certificate, DAY, Identity, Time, Validity};
+use crate::transport::tls::{Certificate, DAY, Identity, Time, Validity};
 use crate::{Cluster, Config, Options, Readiness, Silent, Unready};
 
 /// The start of a year.

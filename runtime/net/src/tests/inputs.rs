@@ -66,7 +66,8 @@ async fn a_client_in_the_program_is_refused_without_losing_its_next_message() {
             tokio::spawn(cluster.run());
             assert!(matches!(client.send(a, &msg("pong", 99)), Err(Loss::Input(_))));
             client.send(a, &msg("burst", 1)).unwrap();
-            let Some(crate::companion::Turn::Message(first)) = within(client.next()).await else {
+            let Some(crate::clients::companion::Turn::Message(first)) = within(client.next()).await
+            else {
                 panic!("the node sends a message");
             };
             first

@@ -16,9 +16,9 @@ use evc_runtime::{
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
-use crate::link::LinkContext;
-use crate::observe::Reporter;
+use crate::report::observe::Reporter;
 use crate::signing::PublicKeys;
+use crate::transport::link::LinkContext;
 use crate::versions::Versions;
 use crate::{
     Addresses, Client, Cluster, Config, DialError, Loss, Observer, Options, Program, Rejection,

@@ -11,14 +11,16 @@ use super::kit::{
     reporter, send, start, within,
 };
 use crate::Stopper;
-use crate::client::{Listening, listen};
-use crate::connection::LocalDialer;
+use crate::clients::client::{Listening, listen};
 use crate::directory::{Address, Moves};
-use crate::frame;
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version};
-use crate::link::{Link, Route};
-use crate::security::Security;
 use crate::signing::PublicKeys;
+use crate::transport::connection::LocalDialer;
+use crate::transport::frame;
+use crate::transport::handshake::{
+    self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version,
+};
+use crate::transport::link::{Link, Route};
+use crate::transport::security::Security;
 
 #[tokio::test]
 async fn a_peer_that_starts_late_is_reached() {

@@ -15,10 +15,10 @@ use tokio::task::{JoinHandle, yield_now};
 use super::data::Folder;
 use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
-use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::signing::scopes::EVERY_VERSION;
+use crate::signing::unverified::{ConnectionState, ProcessCopier};
 use crate::signing::{PublicKeys, Signer, Verifier};
-use crate::unverified::{ConnectionState, ProcessCopier};
+use crate::transport::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::{
     Client, ClientError, Cluster, Config, Counters, DataError, Options, RunError, Silent, Stopper,
     frame,

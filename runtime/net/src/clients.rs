@@ -1,0 +1,9 @@
+//! Clients: external locations that send inputs to nodes, and receive their outputs.
+
+pub mod calls;
+pub mod client;
+pub mod companion;
+pub mod embedded;
+pub mod gateway;
+pub mod inputs;
+pub(crate) mod types;

@@ -1,0 +1,259 @@
+//! The session of one connection to a gateway.
+//!
+//! Only the session waits for its client. A session takes messages from the backlog only when it
+//! has written the previous ones, and it stops reading while too many replies are unwritten.
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use evc_runtime::{Loc, Schema};
+use tokio::io::AsyncWriteExt;
+use tokio::net::TcpStream;
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::sync::watch;
+use tokio::task::yield_now;
+use tokio::time::timeout;
+use tracing::{info, warn};
+
+use super::backlog::Backlog;
+use super::lines::{Line, Lines};
+use super::reply::Reply;
+use super::request::{Parser, Request};
+use super::value::shortened;
+use crate::clients::embedded::Sender;
+use crate::report::counters::Counters;
+use crate::report::observe::{Loss, Suppressed};
+use crate::transport::socket::PEER_TIMEOUT;
+
+/// The length of unwritten output at which a session stops adding messages, and of unwritten
+/// replies at which it stops adding replies.
+const BATCH_BYTES: usize = 64 << 10;
+
+/// The number of lines after which a session yields to the nodes, which share its thread.
+const LINES_IN_A_ROW: u64 = 32;
+
+/// The shared data of the sessions of one gateway.
+pub(super) struct Shared<S: Schema> {
+    /// The location of the gateway.
+    pub at: Loc,
+    pub parser: Parser<S>,
+    pub state: Mutex<State<S>>,
+    /// The signal that tells sessions that the state has changed.
+    pub changes: watch::Sender<()>,
+    /// The counters of its location, which also limit the lines of the log.
+    pub counters: Arc<Counters>,
+}
+
+/// The state of a gateway.
+pub(super) struct State<S: Schema> {
+    pub sender: Sender<S>,
+    pub backlog: Backlog,
+    /// The number of subscriptions so far. The last one is in force.
+    pub subscriptions: u64,
+    /// Whether the nodes have stopped, so that the backlog gets no more messages.
+    pub has_stopped: bool,
+}
+
+impl<S: Schema> Shared<S> {
+    pub fn lock(&self) -> MutexGuard<'_, State<S>> {
+        // No code under the lock can panic and leave an inconsistent state.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Counts a problem, and logs it less often while its cause persists.
+    pub fn warn(&self, cause: &'static str, problem: std::fmt::Arguments<'_>) {
+        if let Some(suppressed) = self.counters.add(cause, None) {
+            warn!("{}: {problem}{}", self.at, Suppressed(suppressed));
+        }
+    }
+}
+
+/// One connection.
+pub(super) struct Session<S: Schema> {
+    shared: Arc<Shared<S>>,
+    peer: SocketAddr,
+    lines: Lines<OwnedReadHalf>,
+    writer: OwnedWriteHalf,
+    /// The number of lines read.
+    line: u64,
+    /// Whether a line has begun like a JSON object. Until then, the peer may be a browser.
+    speaks_json: bool,
+    /// The number of its subscription, if it has one.
+    subscription: Option<u64>,
+    /// The lines for the client.
+    output: Vec<u8>,
+    /// The length of the part of `output` that is written.
+    written: usize,
+    /// The length of the replies in `output`.
+    replies: usize,
+}
+
+impl<S: Schema> Session<S> {
+    pub fn new(shared: Arc<Shared<S>>, stream: TcpStream, peer: SocketAddr) -> Self {
+        let (reader, writer) = stream.into_split();
+        Self {
+            shared,
+            peer,
+            lines: Lines::new(reader),
+            writer,
+            line: 0,
+            speaks_json: false,
+            subscription: None,
+            output: Vec::new(),
+            written: 0,
+            replies: 0,
+        }
+    }
+
+    /// Serves the client until one side ends the connection.
+    pub async fn run(mut self) {
+        let ended = match self.serve().await {
+            Ok(()) => timeout(PEER_TIMEOUT, self.close()).await.unwrap_or_else(|e| Err(e.into())),
+            Err(error) => Err(error),
+        };
+        let at = self.shared.at;
+        match ended {
+            Ok(()) if self.subscription.is_none() => {}
+            Ok(()) => info!("{at}: the subscription of {} has ended", self.peer),
+            Err(error) => self.shared.warn(
+                "rejected: cut",
+                format_args!(
+                    "the gateway's connection from {} is cut; the last lines may be lost: {error}",
+                    self.peer
+                ),
+            ),
+        }
+    }
+
+    async fn serve(&mut self) -> io::Result<()> {
+        let mut changes = self.shared.changes.subscribe();
+        loop {
+            if let Some(reason) = self.take_backlog() {
+                self.reply(&Reply::Closed { reason });
+                return Ok(());
+            }
+            let unwritten = self.output.get(self.written..).unwrap_or_default();
+            tokio::select! {
+                biased;
+                line = self.lines.next(), if self.replies < BATCH_BYTES => {
+                    let Some(line) = line? else { return Ok(()) };
+                    if !self.answer(&line) {
+                        return Ok(());
+                    }
+                    if self.line.is_multiple_of(LINES_IN_A_ROW) {
+                        yield_now().await;
+                    }
+                }
+                count = self.writer.write(unwritten), if !unwritten.is_empty() => {
+                    self.advance(count?)?;
+                }
+                changed = changes.changed() => changed.expect("the session keeps the sender alive"),
+            }
+        }
+    }
+
+    /// Takes messages from the backlog if the output is empty. Returns the reason for which the
+    /// session has to end, if there is one.
+    fn take_backlog(&mut self) -> Option<&'static str> {
+        let mut state = self.shared.lock();
+        if self.subscription.is_some_and(|number| number != state.subscriptions) {
+            return Some("another connection has subscribed");
+        }
+        if self.subscription.is_some() && self.output.is_empty() {
+            while self.output.len() < BATCH_BYTES
+                && let Some(line) = state.backlog.pop()
+            {
+                self.output.extend(line.as_bytes());
+            }
+        }
+        (state.has_stopped && self.output.is_empty()).then_some("the nodes have stopped")
+    }
+
+    /// Advances the output by a number of written bytes.
+    fn advance(&mut self, count: usize) -> io::Result<()> {
+        if count == 0 {
+            return Err(io::ErrorKind::WriteZero.into());
+        }
+        self.written += count;
+        if self.written == self.output.len() {
+            self.output = Vec::new();
+            self.written = 0;
+            self.replies = 0;
+        }
+        Ok(())
+    }
+
+    /// Carries out a line and replies to it; `false` if the connection has to be closed.
+    fn answer(&mut self, line: &Line) -> bool {
+        self.line += 1;
+        if line.is_blank() {
+            return true;
+        }
+        self.speaks_json |= line.begins_an_object();
+        if !self.speaks_json {
+            self.refuse(line);
+            return false;
+        }
+        match self.shared.parser.parse(line) {
+            Ok(Request::Subscribe) => self.subscribe(),
+            Ok(Request::Send { to, msg }) => self.send(to, &msg),
+            Err(reason) => {
+                self.reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
+            }
+        }
+        true
+    }
+
+    /// Refuses a peer that speaks another protocol. A web page can have a browser send any lines in
+    /// the body of an HTTP request, but not choose the first one.
+    fn refuse(&mut self, first: &Line) {
+        let found = shortened(String::from_utf8_lossy(&first.bytes).trim());
+        let reason = format!("expected a JSON object as the first line, found `{found}`");
+        self.reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
+        self.reply(&Reply::Closed { reason: "a gateway speaks JSON lines over TCP, not HTTP" });
+        let peer = self.peer;
+        self.shared.warn(
+            "rejected: garbage",
+            format_args!("the gateway closes the connection from {peer}: it does not speak JSON"),
+        );
+    }
+
+    fn subscribe(&mut self) {
+        let mut state = self.shared.lock();
+        state.subscriptions += 1;
+        let earlier = self.subscription.replace(state.subscriptions);
+        drop(state);
+        self.shared.changes.send_replace(());
+        if earlier.is_none() {
+            info!("{}: {} has subscribed at the gateway", self.shared.at, self.peer);
+        }
+        self.reply(&Reply::Subscribed { line: self.line, location: self.shared.at });
+    }
+
+    fn send(&mut self, to: Loc, msg: &S::Msg) {
+        let sent = self.shared.lock().sender.send(to, msg);
+        match sent {
+            Ok(()) => self.reply(&Reply::Queued { line: self.line }),
+            Err(loss) => {
+                let retry = matches!(loss, Loss::QueueFull);
+                let reason = format!("the message is not sent to `{to}`: {loss}");
+                self.reply(&Reply::Error { line: self.line, retry, reason: &reason });
+            }
+        }
+    }
+
+    fn reply(&mut self, reply: &Reply<'_>) {
+        let text = reply.text();
+        self.replies += text.len();
+        self.output.extend(text.as_bytes());
+    }
+
+    /// Writes the rest of the output, and waits until the client closes its end: a socket that is
+    /// closed with unread input resets the connection, which may discard the last lines.
+    async fn close(&mut self) -> io::Result<()> {
+        self.writer.write_all(self.output.get(self.written..).unwrap_or_default()).await?;
+        self.writer.shutdown().await?;
+        self.lines.discard().await
+    }
+}

@@ -1,0 +1,81 @@
+//! The destinations of a node: how its messages reach the other locations.
+
+use evc_runtime::Loc;
+
+use crate::node::inbox::{LocalSender, NodeSender};
+use crate::transport::link::Link;
+
+/// The link to another location, and the local channel that bypasses it, if any.
+pub(crate) struct Destination<M> {
+    /// The link. It does the handshake with a node of this program even if it carries no messages.
+    pub link: Link,
+    pub local_channel: Option<LocalChannel<M>>,
+    /// Whether messages to it are outputs.
+    pub external: bool,
+}
+
+/// A channel within the program that delivers messages without decoding them.
+pub(crate) enum LocalChannel<M> {
+    Client(LocalSender<M>),
+    Node(NodeSender<M>),
+}
+
+/// The destinations of a node.
+pub(crate) struct Destinations<M> {
+    /// Their locations, in order.
+    locations: Vec<Loc>,
+    all: Vec<Destination<M>>,
+}
+
+/// The greatest number of locations for which a linear search is faster than a binary search.
+const FEW: usize = 16;
+
+impl<M> Destinations<M> {
+    pub const fn new() -> Self {
+        Self { locations: Vec::new(), all: Vec::new() }
+    }
+
+    /// Adds or replaces the destination of a location.
+    pub fn insert(&mut self, to: Loc, destination: Destination<M>) {
+        if let Some(known) = self.get_mut(to) {
+            *known = destination;
+            return;
+        }
+        let at = self.locations.partition_point(|loc| *loc < to);
+        self.locations.insert(at, to);
+        self.all.insert(at, destination);
+    }
+
+    /// Removes the destinations of some locations, and returns these locations.
+    pub fn remove(&mut self, is_gone: impl Fn(Loc) -> bool) -> Vec<Loc> {
+        let gone: Vec<Loc> = self.locations.iter().copied().filter(|loc| is_gone(*loc)).collect();
+        for loc in &gone {
+            let at = self.position(*loc).expect("it is one of the locations");
+            self.locations.remove(at);
+            self.all.remove(at);
+        }
+        gone
+    }
+
+    #[inline]
+    fn position(&self, to: Loc) -> Option<usize> {
+        match self.locations.len() {
+            0..=FEW => self.locations.iter().position(|loc| *loc == to),
+            _ => self.locations.binary_search(&to).ok(),
+        }
+    }
+
+    pub fn get(&self, to: Loc) -> Option<&Destination<M>> {
+        self.all.get(self.position(to)?)
+    }
+
+    #[inline]
+    pub fn get_mut(&mut self, to: Loc) -> Option<&mut Destination<M>> {
+        self.position(to).and_then(|at| self.all.get_mut(at))
+    }
+
+    /// Whether messages to a location are outputs.
+    pub fn is_external(&self, to: Loc) -> bool {
+        self.get(to).is_some_and(|destination| destination.external)
+    }
+}

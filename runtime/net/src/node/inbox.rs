@@ -1,0 +1,373 @@
+//! The inbox of a node: messages that have arrived but are not handled.
+//!
+//! Messages that arrive together are delivered together, and the node takes all waiting messages at
+//! once. So a busy node needs one lock and one wake-up for many messages.
+//!
+//! The inbox limits the number of messages and their *size*: the bytes of their encoding plus the
+//! elements of their lists, which may have no bytes. A decoded message takes many times the memory
+//! of its encoding. So a connection waits for room before it decodes, and a message counts until
+//! the node has handled it.
+//!
+//! Nodes of the same program hand their messages over directly, without decoding. Each such node
+//! has separate limits, so that it cannot crowd out other senders, and connections cannot crowd it
+//! out.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use evc_runtime::Loc;
+use tokio::sync::Notify;
+use tokio::task::yield_now;
+
+use crate::report::metrics::Gauge;
+use crate::signing::unverified::Unverified;
+use crate::signing::values::ValueSignature;
+use crate::transport::handshake::MessageId;
+use crate::transport::queue::{Loss, QUEUE_BYTES_MAX};
+
+/// How many messages may wait for one node before it stops reading. It takes them all at once, and
+/// the same number may arrive while it handles them.
+pub const INBOX_MAX: usize = 1024;
+
+/// How many messages of one node may wait for another node of its program. Two nodes that send more
+/// to each other in one event lose some, so this is far more than a link's queue holds.
+pub(crate) const LOCAL_MESSAGES_MAX: usize = 32 * INBOX_MAX;
+
+/// The total size of a node's messages at which the node stops reading.
+pub(crate) const SIZE_MAX: usize = 1 << 20;
+
+/// A message with its sender and number; `None` for initial messages.
+pub(crate) struct Delivery<M> {
+    pub from: Option<(Loc, MessageId)>,
+    pub msg: M,
+    /// The signatures that the node has to verify; `None` if all are verified.
+    pub unverified: Option<Unverified>,
+}
+
+struct Shared<M> {
+    waiting: Mutex<Waiting<M>>,
+    /// Notifies the node of messages, or of the end of the inbox.
+    changed: Notify,
+    /// Notifies senders of free space, or that the node has stopped.
+    room: Notify,
+    /// The lock that serves waiting senders in order.
+    next_sender: tokio::sync::Mutex<()>,
+}
+
+struct Waiting<M> {
+    deliveries: VecDeque<Delivery<M>>,
+    /// The size of the deliveries.
+    size: usize,
+    /// The size of all messages that are decoded but not handled.
+    reserved: usize,
+    /// How many of the deliveries are from nodes of this program.
+    local_messages: usize,
+    /// How often the node has taken the deliveries.
+    refills: u64,
+    /// Whether one of the two ends is closed.
+    closed: bool,
+}
+
+impl<M> Waiting<M> {
+    fn is_full(&self) -> bool {
+        self.deliveries.len() - self.local_messages >= INBOX_MAX || self.reserved >= SIZE_MAX
+    }
+}
+
+impl<M> Shared<M> {
+    fn lock(&self) -> MutexGuard<'_, Waiting<M>> {
+        // No code under the lock can panic and leave an inconsistent state.
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn close(&self) {
+        self.lock().closed = true;
+        self.changed.notify_one();
+        self.room.notify_waiters();
+    }
+}
+
+/// Creates an inbox and the sender for it.
+pub(crate) fn inbox<M>() -> (InboxSender<M>, Inbox<M>) {
+    let deliveries = VecDeque::new();
+    let waiting =
+        Waiting { deliveries, size: 0, reserved: 0, local_messages: 0, refills: 0, closed: false };
+    let shared = Arc::new(Shared {
+        waiting: Mutex::new(waiting),
+        changed: Notify::new(),
+        room: Notify::new(),
+        next_sender: tokio::sync::Mutex::default(),
+    });
+    (InboxSender(Arc::clone(&shared)), Inbox { shared, taken: VecDeque::new(), taken_size: 0 })
+}
+
+/// A reservation of space in an inbox, for decoded messages that will be delivered.
+#[must_use = "the room is free again only after the delivery"]
+pub(crate) struct Reservation {
+    size: usize,
+}
+
+/// The sending end of an inbox. When it is dropped, the inbox ends.
+pub(crate) struct InboxSender<M>(Arc<Shared<M>>);
+
+impl<M> InboxSender<M> {
+    /// Waits until the inbox is not full, or the node has stopped. Senders are served in order.
+    pub async fn room(&self) {
+        let _turn = self.0.next_sender.lock().await;
+        loop {
+            // Before the check, so that no notification is missed.
+            let room = self.0.room.notified();
+            {
+                let waiting = self.0.lock();
+                if waiting.closed || !waiting.is_full() {
+                    return;
+                }
+            }
+            room.await;
+        }
+    }
+
+    /// Counts messages of this size that were just decoded.
+    pub fn reserve(&self, size: usize) -> Reservation {
+        self.0.lock().reserved += size;
+        Reservation { size }
+    }
+
+    /// Delivers the messages of a reservation; `false` if the node has stopped.
+    pub fn deliver(&self, batch: &mut Vec<Delivery<M>>, Reservation { size }: Reservation) -> bool {
+        let mut waiting = self.0.lock();
+        if waiting.closed {
+            return false;
+        }
+        let first = waiting.deliveries.is_empty();
+        waiting.deliveries.extend(batch.drain(..));
+        waiting.size += size;
+        drop(waiting);
+        if first {
+            self.0.changed.notify_one();
+        }
+        true
+    }
+
+    /// Waits until the node has stopped.
+    pub async fn closed(&self) {
+        loop {
+            let room = self.0.room.notified();
+            if self.0.lock().closed {
+                return;
+            }
+            room.await;
+        }
+    }
+}
+
+impl<M> InboxSender<M> {
+    /// The sender for nodes of the same program, if this is the inbox of a client.
+    pub fn local(&self) -> LocalSender<M> {
+        LocalSender(Arc::clone(&self.0))
+    }
+
+    /// The sender for one node of the same program, if this is the inbox of a node.
+    pub fn node_sender(&self) -> NodeSender<M> {
+        NodeSender { shared: Arc::clone(&self.0), refills: 0, messages: 0, bytes: 0 }
+    }
+}
+
+impl<M: Send + 'static> InboxSender<M> {
+    /// Reports how many messages wait.
+    pub fn waiting(&self) -> Gauge {
+        let shared = Arc::downgrade(&self.0);
+        Box::new(move || shared.upgrade().map_or(0, |shared| shared.lock().deliveries.len()))
+    }
+}
+
+impl<M> Drop for InboxSender<M> {
+    fn drop(&mut self) {
+        self.0.close();
+    }
+}
+
+/// An unbounded sender, for callers that must neither wait nor lose messages.
+pub(crate) struct LocalSender<M>(Arc<Shared<M>>);
+
+impl<M> LocalSender<M> {
+    /// Delivers a message; `false` if the inbox is closed.
+    pub fn push(&self, delivery: Delivery<M>) -> bool {
+        let mut waiting = self.0.lock();
+        if waiting.closed {
+            return false;
+        }
+        let first = waiting.deliveries.is_empty();
+        waiting.deliveries.push_back(delivery);
+        drop(waiting);
+        if first {
+            self.0.changed.notify_one();
+        }
+        true
+    }
+}
+
+impl<M> Clone for LocalSender<M> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+/// The sender with which a node hands messages over to another node of its program.
+pub(crate) struct NodeSender<M> {
+    shared: Arc<Shared<M>>,
+    /// How often the receiver had taken its deliveries at the last message.
+    refills: u64,
+    /// How many messages were handed over since the receiver last took its deliveries, and the
+    /// length of their encodings.
+    messages: usize,
+    bytes: usize,
+}
+
+/// Why a [`NodeSender`] cannot deliver a message.
+pub(crate) enum PushError<M> {
+    /// The waiting messages of the sender are too many or too long.
+    Full(M),
+    /// The receiver has stopped.
+    Closed,
+}
+
+impl<M> NodeSender<M> {
+    /// Delivers a message whose encoding is `bytes` long.
+    #[inline]
+    pub fn push(
+        &mut self,
+        from: (Loc, MessageId),
+        msg: M,
+        bytes: usize,
+    ) -> Result<(), PushError<M>> {
+        let mut waiting = self.shared.lock();
+        if waiting.closed {
+            return Err(PushError::Closed);
+        }
+        if self.refills != waiting.refills {
+            self.refills = waiting.refills;
+            self.messages = 0;
+            self.bytes = 0;
+        } else if self.messages >= LOCAL_MESSAGES_MAX || self.bytes + bytes > QUEUE_BYTES_MAX {
+            return Err(PushError::Full(msg));
+        }
+        self.messages += 1;
+        self.bytes += bytes;
+        waiting.local_messages += 1;
+        let is_first = waiting.deliveries.is_empty();
+        waiting.deliveries.push_back(Delivery { from: Some(from), msg, unverified: None });
+        drop(waiting);
+        if is_first {
+            self.shared.changed.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Delivers a message. While there is no room, yields to other tasks, but at most `turns`
+    /// times, because the receiver may be waiting for the sender.
+    pub async fn send(
+        &mut self,
+        from: (Loc, MessageId),
+        msg: M,
+        bytes: usize,
+        turns: u32,
+    ) -> Result<(), Loss> {
+        let mut waiting = msg;
+        for _ in 0..turns {
+            yield_now().await;
+            match self.push(from, waiting, bytes) {
+                Ok(()) => return Ok(()),
+                Err(PushError::Full(msg)) => waiting = msg,
+                Err(PushError::Closed) => return Err(Loss::Stopped),
+            }
+        }
+        Err(Loss::QueueFull)
+    }
+}
+
+impl<M> Clone for NodeSender<M> {
+    fn clone(&self) -> Self {
+        Self { shared: Arc::clone(&self.shared), refills: 0, messages: 0, bytes: 0 }
+    }
+}
+
+/// The receiving end of an inbox.
+pub(crate) struct Inbox<M> {
+    shared: Arc<Shared<M>>,
+    /// The messages that the node has taken but not handled.
+    taken: VecDeque<Delivery<M>>,
+    /// The total size of the messages that the node took last.
+    taken_size: usize,
+}
+
+impl<M> Inbox<M> {
+    /// The next message, if there is one. Skips messages that follow a refused message on their
+    /// connection.
+    #[inline]
+    pub fn take(&mut self) -> Option<Delivery<M>> {
+        loop {
+            if self.taken.is_empty() {
+                self.refill();
+            }
+            let delivery = self.taken.pop_front()?;
+            if !delivery.unverified.as_ref().is_some_and(Unverified::is_refused) {
+                return Some(delivery);
+            }
+        }
+    }
+
+    /// Frees the room of the messages that the node has handled, and takes those that wait.
+    #[inline(never)]
+    fn refill(&mut self) {
+        let mut waiting = self.shared.lock();
+        let was_full = waiting.is_full();
+        waiting.reserved -= self.taken_size;
+        waiting.local_messages = 0;
+        waiting.refills += 1;
+        self.taken_size = std::mem::take(&mut waiting.size);
+        std::mem::swap(&mut waiting.deliveries, &mut self.taken);
+        if self.taken.is_empty() {
+            // A refused batch has a size, but no messages.
+            waiting.reserved -= std::mem::take(&mut self.taken_size);
+        }
+        drop(waiting);
+        if was_full {
+            self.shared.room.notify_waiters();
+        }
+    }
+
+    /// The signatures that the node has to verify for messages that it has taken.
+    pub fn unverified_signatures(&self) -> impl Iterator<Item = &ValueSignature> {
+        let unverified = self.taken.iter().filter_map(|delivery| delivery.unverified.as_ref());
+        unverified.flat_map(Unverified::signatures)
+    }
+
+    /// Waits for the next message; `None` if the inbox has ended. Cancelling the future loses
+    /// nothing.
+    pub async fn next(&mut self) -> Option<Delivery<M>> {
+        loop {
+            // Before the check, so that no message is missed in between.
+            let closed = self.shared.lock().closed;
+            let delivery = self.take();
+            if delivery.is_some() || closed {
+                return delivery;
+            }
+            self.shared.changed.notified().await;
+        }
+    }
+
+    /// Closes the inbox; waiting messages can still be taken.
+    pub fn close(&mut self) {
+        self.shared.close();
+    }
+}
+
+impl<M> Drop for Inbox<M> {
+    fn drop(&mut self) {
+        self.close();
+    }
+}

@@ -1,0 +1,264 @@
+//! The counters of a node.
+//!
+//! Every error is counted by cause. The counters also decide whether the error is logged, so that
+//! neither a hostile nor an unreachable peer can fill a disk.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use evc_runtime::{Header, Loc};
+use tokio::time::Instant;
+
+use crate::report::readiness::Readiness;
+
+/// The least time between two log lines about the same cause (and the same other location). It
+/// doubles while the cause persists, up to [`LINE_INTERVAL_MAX`].
+pub const LINE_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The greatest time between two lines about a persistent cause.
+pub const LINE_INTERVAL_MAX: Duration = Duration::from_secs(600);
+
+/// The locations for which a cause is counted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// The node alone.
+    Node,
+    /// The node and another location of the configuration.
+    Other,
+    /// The node and a location that is not in the configuration.
+    Unknown,
+    /// A client within the program of the nodes, alone.
+    Client,
+}
+
+/// The causes of all errors that [`Counters`] count.
+pub(crate) const CAUSES: [(&str, Scope); 34] = [
+    ("fault", Scope::Node),
+    ("lost: backlog full", Scope::Client),
+    ("lost: no such location", Scope::Unknown),
+    ("lost: not connected", Scope::Unknown),
+    ("lost: only-inputs", Scope::Client),
+    ("lost: queue full", Scope::Other),
+    ("lost: signature", Scope::Other),
+    ("lost: stopped", Scope::Other),
+    ("lost: too long", Scope::Other),
+    ("lost: version", Scope::Other),
+    ("rejected: TLS", Scope::Node),
+    ("rejected: cannot accept", Scope::Node),
+    ("rejected: certificate", Scope::Node),
+    ("rejected: cut", Scope::Node),
+    ("rejected: cut in handshake", Scope::Node),
+    ("rejected: fingerprint", Scope::Node),
+    ("rejected: garbage", Scope::Node),
+    ("rejected: message", Scope::Node),
+    ("rejected: no handshake in time", Scope::Node),
+    ("rejected: only-inputs", Scope::Node),
+    ("rejected: oversized frame", Scope::Node),
+    ("rejected: protocol version", Scope::Node),
+    ("rejected: refused", Scope::Node),
+    ("rejected: restarted", Scope::Node),
+    ("rejected: signature", Scope::Node),
+    ("rejected: too many connections", Scope::Node),
+    ("rejected: truncated frame", Scope::Node),
+    ("rejected: unknown peer", Scope::Node),
+    ("rejected: version", Scope::Node),
+    ("rejected: wrong location", Scope::Node),
+    ("unreached: cut", Scope::Other),
+    ("unreached: handshake", Scope::Other),
+    ("unreached: no connection", Scope::Other),
+    ("unsigned", Scope::Other),
+];
+
+/// The counters of one node.
+#[derive(Debug, Default)]
+pub struct Counters {
+    events: AtomicU64,
+    sends: AtomicU64,
+    connections: AtomicUsize,
+    /// Messages received and sent by header, if metrics are enabled.
+    headers: Option<Mutex<BTreeMap<Header, (u64, u64)>>>,
+    /// The counts of errors by cause, and by the location concerned, if any.
+    causes: Mutex<Causes>,
+    readiness: Readiness,
+    figures: Mutex<Vec<Figure>>,
+}
+
+/// The current value of a gauge of the application.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Figure {
+    /// The name of the metric after `evc_`.
+    pub name: &'static str,
+    /// Its description.
+    pub help: &'static str,
+    /// The other location that it concerns, if any.
+    pub peer: Option<Loc>,
+    /// The value.
+    pub value: u64,
+}
+
+type Causes = BTreeMap<(&'static str, Option<Loc>), Entry>;
+
+#[derive(Debug, Default)]
+struct Entry {
+    count: u64,
+    /// When the last line about it was logged.
+    logged: Option<Instant>,
+    /// The time until the next line.
+    interval: Duration,
+    /// How often it has happened since, without a line.
+    suppressed: u64,
+}
+
+impl Counters {
+    /// Counters that start at 0 for all known headers, causes and locations, because monitoring
+    /// does not see an increase in a counter that appears later. Messages are counted by header,
+    /// which takes some time per message.
+    pub(crate) fn from_zero<'h>(
+        headers: impl IntoIterator<Item = &'h Header>,
+        others: impl Iterator<Item = Loc> + Clone,
+    ) -> Self {
+        let headers = headers.into_iter().map(|header| (header.clone(), (0, 0))).collect();
+        let causes = CAUSES.into_iter().flat_map(|(cause, scope)| {
+            let itself = (scope == Scope::Node).then_some(None);
+            let others = others.clone().filter(move |_| scope == Scope::Other).map(Some);
+            itself.into_iter().chain(others).map(move |of| ((cause, of), Entry::default()))
+        });
+        let causes = Mutex::new(causes.collect());
+        Self { headers: Some(Mutex::new(headers)), causes, ..Self::default() }
+    }
+
+    /// The reasons for which the node is not ready.
+    pub fn readiness(&self) -> &Readiness {
+        &self.readiness
+    }
+
+    /// Replaces the gauges of the application in the node's metrics.
+    pub fn publish(&self, figures: Vec<Figure>) {
+        *locked(&self.figures) = figures;
+    }
+
+    pub(crate) fn figures(&self) -> Vec<Figure> {
+        locked(&self.figures).clone()
+    }
+
+    /// Counters that start at 0 for a client within the program of the nodes.
+    pub(crate) fn of_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
+        let counters = Self::from_zero([], others);
+        let own = CAUSES.into_iter().filter(|(_, scope)| *scope == Scope::Client);
+        locked(&counters.causes).extend(own.map(|(cause, _)| ((cause, None), Entry::default())));
+        counters
+    }
+
+    /// How many events the node has had.
+    pub fn events(&self) -> u64 {
+        self.events.load(Ordering::Relaxed)
+    }
+
+    /// How many messages the node has written to a connection or sent to itself. This includes
+    /// those that were lost in a cut connection.
+    pub fn sends(&self) -> u64 {
+        self.sends.load(Ordering::Relaxed)
+    }
+
+    /// The number of open connections from peers.
+    pub fn connections(&self) -> u64 {
+        self.connections.load(Ordering::Relaxed) as u64
+    }
+
+    /// How many messages of each header the node has received and sent, ordered by header; empty
+    /// unless [`Options::metrics`](crate::Options::metrics) is set.
+    pub fn headers_counted(&self) -> Vec<(Header, (u64, u64))> {
+        let headers = self.headers.as_ref().map(locked);
+        headers.iter().flat_map(|headers| headers.iter().map(|(h, n)| (h.clone(), *n))).collect()
+    }
+
+    /// How often the cause has occurred.
+    pub fn count(&self, cause: &str) -> u64 {
+        self.causes_counted().iter().find(|(other, _)| *other == cause).map_or(0, |(_, n)| *n)
+    }
+
+    /// All causes that have occurred with their counts, ordered by cause.
+    pub fn causes_counted(&self) -> Vec<(&'static str, u64)> {
+        let mut counted: Vec<(&'static str, u64)> = Vec::new();
+        let causes = locked(&self.causes);
+        for ((cause, _), entry) in causes.iter().filter(|(_, entry)| entry.count > 0) {
+            match counted.last_mut().filter(|(last, _)| last == cause) {
+                Some((_, count)) => *count += entry.count,
+                None => counted.push((cause, entry.count)),
+            }
+        }
+        counted
+    }
+
+    /// All known causes with the location that each concerns, if any, and their counts, ordered by
+    /// cause and location.
+    pub(crate) fn causes_located(&self) -> Vec<(&'static str, Option<Loc>, u64)> {
+        let causes = locked(&self.causes);
+        causes.iter().map(|((cause, of), entry)| (*cause, *of, entry.count)).collect()
+    }
+
+    /// Counts a message that the node receives.
+    #[inline]
+    pub(crate) fn event<'h>(&self, header: impl FnOnce() -> &'h Header) {
+        self.events.fetch_add(1, Ordering::Relaxed);
+        self.count_header(header, 1, 0);
+    }
+
+    /// Counts a message that the process sends, even if it is then lost.
+    #[inline]
+    pub(crate) fn sending<'h>(&self, header: impl FnOnce() -> &'h Header) {
+        self.count_header(header, 0, 1);
+    }
+
+    #[inline]
+    fn count_header<'h>(&self, header: impl FnOnce() -> &'h Header, events: u64, sends: u64) {
+        if let Some(headers) = &self.headers {
+            add_to_header(&mut locked(headers), header(), events, sends);
+        }
+    }
+
+    pub(crate) fn connected(&self, connections: usize) {
+        self.connections.store(connections, Ordering::Relaxed);
+    }
+
+    #[inline]
+    pub(crate) fn sent(&self, messages: usize) {
+        self.sends.fetch_add(messages as u64, Ordering::Relaxed);
+    }
+
+    /// Counts the cause, which may concern the location `of`. Returns the number of omitted log
+    /// lines if the log should have a line now.
+    pub(crate) fn add(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
+        let now = Instant::now();
+        let mut causes = locked(&self.causes);
+        let entry = causes.entry((cause, of)).or_default();
+        entry.count += 1;
+        let quiet = entry.logged.map(|last| now.duration_since(last));
+        if quiet.is_some_and(|quiet| quiet < entry.interval) {
+            entry.suppressed += 1;
+            return None;
+        }
+        let goes_on = quiet.is_some_and(|quiet| quiet < 2 * entry.interval);
+        entry.interval =
+            if goes_on { LINE_INTERVAL_MAX.min(2 * entry.interval) } else { LINE_INTERVAL };
+        entry.logged = Some(now);
+        Some(std::mem::take(&mut entry.suppressed))
+    }
+}
+
+fn add_to_header(all: &mut BTreeMap<Header, (u64, u64)>, header: &Header, events: u64, sends: u64) {
+    match all.get_mut(header) {
+        Some(counts) => *counts = (counts.0 + events, counts.1 + sends),
+        None => drop(all.insert(header.clone(), (events, sends))),
+    }
+}
+
+/// The locked data. Counts are valid even after a panic.
+fn locked<T>(counts: &Mutex<T>) -> MutexGuard<'_, T> {
+    counts.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,578 @@
+//! Listeners receive the messages of other locations for one node.
+//!
+//! Only complete messages of the specification from locations of the directory reach the node.
+//! Anything else is counted and reported with the peer's address, and its connection is closed; the
+//! node and other connections continue.
+//!
+//! If the inbox is full, the listener stops reading, which blocks the peer's writes (backpressure).
+//! The number of connections is limited. Silent peers are disconnected when the time for the
+//! [handshake] is over, or sooner if a new connection needs the slot.
+
+mod guests;
+mod order;
+mod reassembly;
+
+use std::collections::VecDeque;
+use std::io;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use evc_runtime::wire::Reader;
+use evc_runtime::{Loc, Schema};
+use tokio::io::{AsyncWriteExt, BufReader};
+use tokio::sync::{Semaphore, mpsc};
+use tokio::task::{AbortHandle, JoinError, JoinSet};
+use tokio::time::sleep;
+use tracing::{error, info, warn};
+
+use self::guests::FirstAttempt;
+use self::order::ConnectionOrder;
+use self::reassembly::{Budget, Reassembly};
+use crate::clients::inputs::InputRule;
+use crate::cluster::stop::Stopping;
+use crate::directory::guest_links::GuestLinks;
+use crate::directory::{Address, Directory};
+use crate::journal::starts::StartId;
+use crate::node::inbox::{Delivery, InboxSender, SIZE_MAX};
+use crate::report::metrics::Gauge;
+use crate::report::observe::{Rejection, Reporter};
+use crate::signing::unverified::ConnectionState;
+use crate::signing::values::{ValueSignature, is_few};
+use crate::signing::{SignatureError, Verifier};
+use crate::transport::connection::{Connection, Stream};
+use crate::transport::frame::{self, FrameError};
+use crate::transport::handshake::{
+    self, AcceptPolicy, HandshakeError, Hello, Negotiated, Proof, TAKEN,
+};
+use crate::transport::link::BACK_OFF;
+use crate::transport::security::Security;
+use crate::transport::socket::{Acceptor, Peer};
+use crate::versions::renumbering::{Renumbered, Renumbering};
+use crate::versions::{Purpose, Versions};
+
+pub use self::guests::GUEST_CONNECTIONS_MAX;
+
+/// The greatest number of connections to one node, or two for each location of the configuration if
+/// that is more. Each location has an equal share; if a location exceeds its share, its oldest
+/// connections are closed.
+pub const CONNECTIONS_MAX: usize = 256;
+
+/// How long the listener pauses when the system cannot accept connections, for example for lack of
+/// descriptors.
+pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+
+/// The size at which a batch is full: further messages of the connection go into the next batch.
+const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
+
+/// The source of the connections of a listener.
+pub(crate) enum ConnectionSource {
+    /// Peers connect to a socket, which follows an address.
+    Socket(Acceptor, Address),
+    /// The location is a guest, which connects to the nodes.
+    Subscriptions(FirstAttempt),
+}
+
+/// The listener of one location.
+pub(crate) struct Listener<S: Schema> {
+    pub connection_source: ConnectionSource,
+    /// The links to the guests that have connected.
+    pub guest_links: Arc<GuestLinks>,
+    /// Connections from nodes of the same program.
+    pub local: mpsc::UnboundedReceiver<Connection>,
+    pub policy: AcceptPolicy,
+    pub directory: Directory,
+    /// The application that takes bulk connections, if there is one.
+    pub bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
+    pub versions: Arc<Versions>,
+    pub security: Security,
+    pub verifier: Arc<Verifier>,
+    pub schema: Arc<S>,
+    pub input_rule: Arc<InputRule>,
+    pub inbox: InboxSender<S::Msg>,
+    pub reporter: Reporter,
+    pub stopping: Stopping,
+    /// Whether the node verifies messages with few signatures itself.
+    pub defers_verification: bool,
+}
+
+impl<S: Schema> Listener<S> {
+    /// Reports how many messages wait for the node.
+    pub fn waiting(&self) -> Gauge {
+        self.inbox.waiting()
+    }
+
+    /// Accepts connections until the run stops or the inbox is closed.
+    pub async fn run(self) {
+        let Self {
+            connection_source,
+            guest_links,
+            mut local,
+            policy,
+            directory,
+            bulk,
+            versions,
+            security,
+            verifier,
+            schema,
+            input_rule,
+            inbox,
+            reporter,
+            mut stopping,
+            defers_verification,
+        } = self;
+        let connections_max = CONNECTIONS_MAX.max(2 * policy.known.len());
+        let connection_order = ConnectionOrder::new(connections_max / policy.known.len().max(1));
+        let budget = Budget::new();
+        let shared = Arc::new(Shared {
+            policy,
+            directory,
+            bulk,
+            versions,
+            security,
+            verifier,
+            schema,
+            input_rule,
+            inbox,
+            reporter,
+            connection_order,
+            budget,
+            guest_links,
+            guest_permits: Semaphore::new(GUEST_CONNECTIONS_MAX),
+            defers_verification,
+        });
+        let (mut socket, address) = match connection_source {
+            ConnectionSource::Socket(socket, address) => (socket, address),
+            ConnectionSource::Subscriptions(first_attempt) => {
+                return tokio::select! {
+                    () = stopping.wait() => {}
+                    () = shared.inbox.closed() => {}
+                    () = shared.receive_all_outputs(first_attempt) => {}
+                };
+            }
+        };
+        let mut connections = JoinSet::new();
+        let mut handshakes = VecDeque::<Handshake>::new();
+        let here = socket.here();
+        let (sender, mut moves) = mpsc::channel(1);
+        // It ends with this function.
+        let mut moving = JoinSet::new();
+        moving.spawn(follow_address(shared.reporter.at, address, here.clone(), sender));
+        loop {
+            shared.reporter.counters.connected(connections.len());
+            tokio::select! {
+                () = stopping.wait() => break,
+                () = shared.inbox.closed() => break,
+                Some(ended) = connections.join_next() => report_panic(ended),
+                Some(connection) = local.recv() => {
+                    connections.spawn(Arc::clone(&shared).serve_local(connection, here.clone()));
+                }
+                Some(moved) = moves.recv() => socket = moved,
+                accepted = socket.accept() => match accepted {
+                    Ok((stream, peer)) => {
+                        handshakes.retain(|handshake| handshake.pending.strong_count() > 0);
+                        let token = Arc::new(());
+                        let pending = Arc::downgrade(&token);
+                        let serve = Arc::clone(&shared).serve(stream, peer.clone(), token);
+                        let task = connections.spawn(serve);
+                        handshakes.push_back(Handshake { pending, peer, task });
+                        let free = shared.guest_permits.available_permits();
+                        if connections.len() > connections_max + GUEST_CONNECTIONS_MAX - free {
+                            let oldest = handshakes.pop_front().expect("there is the new one");
+                            oldest.task.abort();
+                            let rejection = Rejection::TooManyConnections(connections_max);
+                            shared.reporter.rejected(&oldest.peer, None, &rejection);
+                        }
+                    }
+                    Err(error) => {
+                        shared.reporter.accept_failed(&error);
+                        sleep(ACCEPT_PAUSE).await;
+                    }
+                },
+            }
+        }
+        // The tasks keep the data folder locked.
+        connections.shutdown().await;
+    }
+}
+
+/// A connection whose peer has not been accepted yet.
+struct Handshake {
+    /// A token that the task of the connection drops after the handshake.
+    pending: Weak<()>,
+    peer: Peer,
+    task: AbortHandle,
+}
+
+/// Listens at each new address of a location, and sends the sockets. Retries if the new address is
+/// not assigned to the machine yet.
+async fn follow_address(
+    at: Loc,
+    mut address: Address,
+    mut here: Peer,
+    moves: mpsc::Sender<Acceptor>,
+) {
+    let mut failing = None;
+    loop {
+        tokio::select! {
+            () = address.changed() => {}
+            () = sleep(BACK_OFF.1), if failing.is_some() => {}
+        }
+        address.forget_changes();
+        let now = address.now();
+        match bind_elsewhere(&now, &here).await {
+            Ok(None) => failing = None,
+            Ok(Some(socket)) => {
+                info!("{at}: listening at {now}");
+                here = socket.here();
+                if moves.send(socket).await.is_err() {
+                    return;
+                }
+                failing = None;
+            }
+            Err(error) => {
+                if failing.as_ref() != Some(&now) {
+                    warn!("{at}: cannot listen at {now} yet: {error}");
+                }
+                failing = Some(now);
+            }
+        }
+    }
+}
+
+/// Binds an address, unless the socket at `here` already listens there.
+async fn bind_elsewhere(address: &str, here: &Peer) -> io::Result<Option<Acceptor>> {
+    if here.is_at(address).await? {
+        return Ok(None);
+    }
+    Acceptor::bind(address).await.map(Some)
+}
+
+pub(crate) fn report_panic(ended: Result<(), JoinError>) {
+    if let Err(error) = ended
+        && error.is_panic()
+    {
+        error!("a connection's task ended because of a bug in this program: {error}");
+    }
+}
+
+/// The shared data of the connections of one listener.
+struct Shared<S: Schema> {
+    policy: AcceptPolicy,
+    directory: Directory,
+    bulk: Option<mpsc::Sender<(Loc, Box<dyn Stream>)>>,
+    versions: Arc<Versions>,
+    security: Security,
+    verifier: Arc<Verifier>,
+    schema: Arc<S>,
+    input_rule: Arc<InputRule>,
+    inbox: InboxSender<S::Msg>,
+    reporter: Reporter,
+    connection_order: ConnectionOrder,
+    budget: Budget,
+    guest_links: Arc<GuestLinks>,
+    /// One permit for each further connection of a guest.
+    guest_permits: Semaphore,
+    defers_verification: bool,
+}
+
+/// Waits until the node has refused a message. Never completes if the node does not verify
+/// messages.
+async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
+    match origin {
+        Some(origin) => origin.refusal().await,
+        None => std::future::pending().await,
+    }
+}
+
+/// The result of a handshake.
+type Accepted = Result<(BufReader<Connection>, Hello, Negotiated), HandshakeError>;
+
+/// The kind of a peer, which decides what it may send.
+#[derive(Clone, Copy)]
+enum Role {
+    Node,
+    Client,
+    Guest,
+}
+
+/// The sender of frames.
+#[derive(Clone, Copy)]
+struct Source<'s> {
+    from: Loc,
+    role: Role,
+    negotiated: &'s Negotiated,
+    /// The translation of its messages, unless they are those of this version.
+    numbers: Option<&'s Renumbering>,
+    /// Whether its messages may mention locations that the directory does not have.
+    admits_names: bool,
+}
+
+impl Source<'_> {
+    fn reader<'m>(&self, message: &'m [u8]) -> Reader<'m> {
+        if self.admits_names { Reader::admitting(message) } else { Reader::new(message) }
+    }
+}
+
+/// The message in a frame.
+struct Decoded<M> {
+    msg: M,
+    /// The signatures of values in it that have to be verified.
+    signatures: Vec<ValueSignature>,
+    /// Its size, as the inbox counts it.
+    size: usize,
+}
+
+impl<S: Schema> Shared<S> {
+    /// Serves a connection from another program.
+    async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
+        let accepted = match self.security.accept(stream).await {
+            Ok((connection, proof)) => self.accept(connection, &proof).await,
+            Err(error) => Err(error),
+        };
+        drop(pending);
+        self.receive(accepted, &peer, false).await;
+    }
+
+    /// Serves a connection from a node of this program.
+    async fn serve_local(self: Arc<Self>, connection: Connection, here: Peer) {
+        let accepted = self.accept(connection, &Proof::NotAsked).await;
+        self.receive(accepted, &here, true).await;
+    }
+
+    async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
+        let mut stream = BufReader::new(connection);
+        let Self { policy, directory, versions, .. } = self;
+        let responded = handshake::respond(&mut stream, policy, directory, versions, proof);
+        let (hello, negotiated) = responded.await?;
+        self.verifier
+            .keys
+            .scopes
+            .set_peer(hello.from, negotiated.is_legacy.then_some(negotiated.table.fingerprint));
+        Ok((stream, hello, negotiated))
+    }
+
+    /// Receives the messages of a connection, and reports why it is closed.
+    async fn receive(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
+        match accepted {
+            Err(error) => self.reporter.rejected(peer, None, &Rejection::Handshake(error)),
+            Ok((stream, hello, negotiated)) if negotiated.purpose == Purpose::Bulk => {
+                if let Some(bulk) = &self.bulk {
+                    // If the application has ended, closing the connection tells the peer.
+                    drop(bulk.send((hello.from, Box::new(stream))).await);
+                }
+            }
+            Ok((stream, hello, negotiated)) => {
+                let served = if self.directory.is_guest(hello.from) {
+                    self.serve_guest(stream, hello, &negotiated, is_local).await
+                } else {
+                    self.take_frames(stream, hello, &negotiated, is_local).await
+                };
+                if let Err(rejection) = served {
+                    self.reporter.rejected(peer, Some(hello.from), &rejection);
+                }
+            }
+        }
+    }
+
+    /// Challenges a node with a data folder, and returns its start. Records the start, unless the
+    /// connection is an inquiry. With an open directory, an inquiry records a new peer, and then
+    /// confirms that: founders rely on it.
+    async fn challenge(
+        &self,
+        stream: &mut BufReader<Connection>,
+        from: Loc,
+        run: u64,
+        purpose: Purpose,
+    ) -> Result<StartId, HandshakeError> {
+        let guard = &self.policy.restart_guard;
+        let witnessed = guard.witnessed(from, run);
+        let start = handshake::challenge(stream, witnessed).await?;
+        let start = start.ok_or(HandshakeError::StaleFolder(from))?;
+        let is_open_inquiry = purpose == Purpose::Inquiry && self.directory.is_open();
+        if purpose != Purpose::Inquiry || is_open_inquiry && !guard.has_recorded(from).await {
+            guard.adopt(from, run, start, witnessed).await?;
+        }
+        if is_open_inquiry {
+            handshake::confirm(stream).await;
+        }
+        Ok(start)
+    }
+
+    /// Receives the frames after a hello, until the peer ends the connection or opens a newer one.
+    async fn take_frames(
+        &self,
+        mut stream: BufReader<Connection>,
+        Hello { from, first: mut message_id, .. }: Hello,
+        negotiated: &Negotiated,
+        is_local: bool,
+    ) -> Result<(), Rejection> {
+        let mut connection_guard = self.connection_order.wait(from, message_id.run).await;
+        let mut start = None;
+        if negotiated.is_challenged {
+            let challenged =
+                self.challenge(&mut stream, from, message_id.run, negotiated.purpose).await;
+            start = Some(challenged.map_err(Rejection::Handshake)?);
+        }
+        if negotiated.purpose == Purpose::Inquiry {
+            return Ok(());
+        }
+        let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
+        let reassembly = Reassembly { budget: &self.budget, from, is_local };
+        let role = match () {
+            () if self.directory.is_node(from) => Role::Node,
+            () if self.directory.is_guest(from) => Role::Guest,
+            () => Role::Client,
+        };
+        let mut payload = Vec::new();
+        let mut batch = Vec::new();
+        let mut signatures = Vec::new();
+        let table = &self.versions.table;
+        let numbers = Renumbering::between(&negotiated.table, table, &table.codecs);
+        let origin = self.defers_verification.then(Arc::<ConnectionState>::default);
+        loop {
+            let read = tokio::select! {
+                biased;
+                read = reassembly.read(&mut stream, &mut payload) => read,
+                () = connection_guard.expired() => return Ok(()),
+                error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
+            };
+            let Some(share) = read.map_err(Rejection::Frame)? else { break };
+            connection_guard.mark_used();
+            self.inbox.room().await;
+            // Messages that arrived together are delivered together, before waiting for more.
+            let mut size = 0;
+            let admits_names = self.directory.is_open() || self.directory.has_guests();
+            let source = Source { from, role, negotiated, numbers: numbers.as_ref(), admits_names };
+            let decoded = loop {
+                let number = message_id;
+                let gap = start.and_then(|_| frame::gap(&payload));
+                // The first number can be arbitrary.
+                message_id.number = message_id.number.wrapping_add(gap.unwrap_or(1));
+                if duplicates > 0 || gap.is_some() {
+                    duplicates = duplicates.saturating_sub(gap.unwrap_or(1));
+                } else {
+                    match self.decode(&source, &payload) {
+                        Ok(Some(Decoded { msg, signatures: carried, size: more })) => {
+                            size += more;
+                            signatures.extend(
+                                carried
+                                    .into_iter()
+                                    .map(|value_signature| (batch.len(), value_signature)),
+                            );
+                            batch.push(Delivery {
+                                from: Some((from, number)),
+                                msg,
+                                unverified: None,
+                            });
+                        }
+                        Ok(None) => {}
+                        Err(rejection) => break Err(rejection),
+                    }
+                }
+                if size >= BATCH_SIZE_MAX || !frame::take_buffered(&mut stream, &mut payload) {
+                    break Ok(());
+                }
+            };
+            let reservation = self.inbox.reserve(size);
+            frame::empty(&mut payload);
+            drop(share);
+            let verified = self.verify(&mut signatures, &mut batch, origin.as_ref()).await;
+            let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
+            self.versions.admit(from, negotiated.version_info).map_err(refused)?;
+            if self.directory.is_retired(from) {
+                batch.clear();
+                self.inbox.deliver(&mut batch, reservation);
+                return Err(Rejection::Handshake(HandshakeError::Retired(from)));
+            }
+            if !self.policy.restart_guard.advance(from, start, message_id)
+                || !self.inbox.deliver(&mut batch, reservation)
+            {
+                // The peer has started again, or the node has stopped. Closing without the last
+                // byte informs the peer.
+                return Ok(());
+            }
+            verified.and(decoded)?;
+        }
+        if let Some(origin) = origin {
+            origin.handled().await.map_err(Rejection::Signature)?;
+        }
+        let ended = async {
+            stream.write_u8(TAKEN).await?;
+            stream.shutdown().await
+        };
+        ended.await.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
+    }
+
+    /// Verifies the signed values of a batch, or leaves that to the node. The messages before the
+    /// first invalid one remain in the batch.
+    async fn verify(
+        &self,
+        signatures: &mut Vec<(usize, ValueSignature)>,
+        batch: &mut Vec<Delivery<S::Msg>>,
+        origin: Option<&Arc<ConnectionState>>,
+    ) -> Result<(), Rejection> {
+        let mut verified = Ok(());
+        if !signatures.is_empty() && (origin.is_none() || !is_few(signatures.len())) {
+            verified = self.verifier.verify(std::mem::take(signatures)).await;
+        }
+        if let Err((index, _)) = verified {
+            batch.truncate(index);
+        }
+        if let Some(origin) = origin {
+            let mut signatures = signatures.drain(..).peekable();
+            for (index, delivery) in batch.iter_mut().enumerate() {
+                let taken = std::iter::from_fn(|| signatures.next_if(|(of, _)| *of == index));
+                delivery.unverified = Some(
+                    origin.unverified(taken.map(|(_, value_signature)| value_signature).collect()),
+                );
+            }
+        }
+        verified.map_err(|(_, error)| Rejection::Signature(error))
+    }
+
+    /// The message in a frame; `None` if only the peer's version has it.
+    fn decode(
+        &self,
+        source: &Source<'_>,
+        payload: &[u8],
+    ) -> Result<Option<Decoded<S::Msg>>, Rejection> {
+        let Source { from, role, negotiated, numbers, .. } = *source;
+        let opened = self.verifier.open(negotiated.table.fingerprint, from, payload);
+        let (mut message, signed) = opened.map_err(Rejection::Signature)?;
+        let mut renumbered = Vec::new();
+        if let Some(numbers) = numbers {
+            let written = numbers.write(source.reader(message), &mut renumbered);
+            if let Renumbered::Unknown(header) | Renumbered::Inexpressible(header) =
+                written.map_err(Rejection::Message)?
+            {
+                self.reporter.skipped(from, header);
+                return Ok(None);
+            }
+            message = &renumbered;
+        }
+        let mut reader = source.reader(message);
+        let elements_max = reader.elements_left();
+        let msg = self.schema.decode(&mut reader).map_err(Rejection::Message)?;
+        let size = payload.len() + elements_max - reader.elements_left();
+        let has_signed = reader.has_signed();
+        reader.finish().map_err(Rejection::Message)?;
+        if self.schema.is_action(&msg) || self.schema.header(&msg).is_restarted() {
+            return Err(Rejection::Action(self.schema.header(&msg).clone()));
+        }
+        match role {
+            Role::Node => {}
+            Role::Client => {
+                let admitted = self.input_rule.admit(self.reporter.at, from, &*self.schema, &msg);
+                admitted.map_err(Rejection::Input)?;
+            }
+            Role::Guest => self.input_rule.check(&*self.schema, &msg).map_err(Rejection::Guest)?,
+        }
+        let signatures = if has_signed {
+            self.verifier.signatures(&*self.schema, &msg).map_err(Rejection::Signature)?
+        } else {
+            Vec::new()
+        };
+        let msg = if signed { self.schema.mark(msg, true) } else { msg };
+        Ok(Some(Decoded { msg, signatures, size }))
+    }
+}

@@ -1,0 +1,169 @@
+//! The queue of messages that wait for a link to write them, and the reasons why messages are lost.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use tokio::sync::Notify;
+
+use crate::clients::inputs::InputError;
+use crate::signing::SignatureError;
+use crate::transport::frame::{self, FrameError};
+
+/// How many messages may wait for one destination, besides those being written.
+pub const QUEUE_MAX: usize = 1024;
+
+/// The total size of the unwritten messages for one destination, in bytes. A single message may be
+/// longer. A link may need twice as much memory, because messages that are written together are
+/// kept until all are written.
+pub const QUEUE_BYTES_MAX: usize = 64 << 20;
+
+/// Why a message is lost.
+#[derive(Debug, thiserror::Error)]
+pub enum Loss {
+    /// The queue for that location is full.
+    #[error(
+        "the queue to that location is full ({QUEUE_MAX} messages or {} MiB)",
+        QUEUE_BYTES_MAX >> 20
+    )]
+    QueueFull,
+    /// The message is longer than the greatest frame.
+    #[error("{0}")]
+    TooLong(FrameError),
+    /// The configuration has no such location.
+    #[error("the configuration has no such location")]
+    NoPlace,
+    /// A signed value in it has no valid signature.
+    #[error("{0}")]
+    Signature(SignatureError),
+    /// The version at that location has no message with this header.
+    #[error("the receiver's version has no message `{0}`")]
+    Version(evc_runtime::Header),
+    /// The version at that location lacks a constructor or a field that the message with this
+    /// header uses.
+    #[error("the receiver's version lacks a constructor or field of this `{0}`")]
+    Value(evc_runtime::Header),
+    /// There is no connection to a guest, or for a call to its node.
+    #[error("there is no connection to that location")]
+    Absent,
+    /// The sender is an external location, which must not send it.
+    #[error("{0}; the configuration has `only-inputs = true`")]
+    Input(InputError),
+    /// The node stopped before it could be sent.
+    #[error("the node stops")]
+    Stopped,
+}
+
+impl Loss {
+    /// The cause under which the [`Counters`](crate::Counters) counts it.
+    pub fn cause(&self) -> &'static str {
+        match self {
+            Self::QueueFull => "lost: queue full",
+            Self::TooLong(_) => "lost: too long",
+            Self::NoPlace => "lost: no such location",
+            Self::Signature(_) => "lost: signature",
+            Self::Version(_) | Self::Value(_) => "lost: version",
+            Self::Absent => "lost: not connected",
+            Self::Input(_) => "lost: only-inputs",
+            Self::Stopped => "lost: stopped",
+        }
+    }
+}
+
+/// The queue of a link, shared by its two ends.
+#[derive(Debug, Default)]
+pub(crate) struct Queue {
+    waiting: Mutex<Waiting>,
+    /// Notifies the writer of messages, or of the end of the link.
+    changed: Notify,
+}
+
+#[derive(Debug, Default)]
+struct Waiting {
+    /// Encoded frames, one after the other.
+    frames: Vec<u8>,
+    messages: usize,
+    /// The number of lost messages behind the frames, for which a gap will stand.
+    lost: u64,
+    /// How many bytes have been taken from here but not written.
+    in_writing: usize,
+    /// Whether one of the two ends is closed.
+    closed: bool,
+}
+
+impl Queue {
+    fn lock(&self) -> MutexGuard<'_, Waiting> {
+        // No code under the lock can panic and leave an inconsistent state.
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn close(&self) {
+        self.lock().closed = true;
+        self.changed.notify_one();
+    }
+
+    /// Waits until there is something to write; `false` if the link has ended.
+    pub async fn wait(&self) -> bool {
+        loop {
+            {
+                let waiting = self.lock();
+                if waiting.messages > 0 || waiting.closed {
+                    return waiting.messages > 0;
+                }
+            }
+            self.changed.notified().await;
+        }
+    }
+
+    /// Adds a frame, unless the queue is full.
+    pub fn push(&self, frame: &[u8]) -> Result<(), Loss> {
+        let mut waiting = self.lock();
+        if waiting.closed {
+            return Err(Loss::Stopped);
+        }
+        let bytes = waiting.in_writing + waiting.frames.len();
+        let too_long = bytes > 0 && bytes + frame.len() > QUEUE_BYTES_MAX;
+        if too_long || waiting.messages >= QUEUE_MAX {
+            return Err(Loss::QueueFull);
+        }
+        if waiting.lost > 0 {
+            let lost = std::mem::take(&mut waiting.lost);
+            frame::append_gap(&mut waiting.frames, lost);
+        }
+        waiting.frames.extend_from_slice(frame);
+        waiting.messages += 1;
+        let first = waiting.messages == 1;
+        drop(waiting);
+        if first {
+            self.changed.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Skips the numbers of some messages; a gap will stand for them.
+    pub fn skip(&self, count: u64) {
+        self.lock().lost += count;
+    }
+
+    /// How many messages wait.
+    pub fn messages(&self) -> usize {
+        self.lock().messages
+    }
+
+    /// Takes all waiting messages, to write them together. The memory of `batch`, which is empty,
+    /// is reused for later ones.
+    pub fn take(&self, batch: &mut Vec<u8>) {
+        let mut waiting = self.lock();
+        std::mem::swap(&mut waiting.frames, batch);
+        waiting.in_writing = batch.len();
+        waiting.messages = 0;
+    }
+
+    /// Records the new length of the messages that were taken but are not written yet.
+    pub fn resized(&self, bytes: usize) {
+        self.lock().in_writing = bytes;
+    }
+
+    /// Makes room for as many bytes as have been written.
+    pub fn written(&self, bytes: usize) {
+        self.lock().in_writing -= bytes;
+    }
+}

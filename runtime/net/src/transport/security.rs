@@ -1,0 +1,102 @@
+//! How the connections of a location are secured: not at all, or with mutual TLS.
+//!
+//! With a table `[tls]` in the configuration, both ends show a certificate of the cluster's
+//! authority, and each end may act only as the location that its certificate names. A program
+//! without the cargo feature `tls` refuses such a configuration.
+
+use evc_runtime::Loc;
+
+use crate::config::{Config, ConfigError};
+use crate::report::metrics::Expiries;
+use crate::report::readiness::Readiness;
+use crate::transport::connection::Connection;
+use crate::transport::handshake::{HandshakeError, Proof};
+#[cfg(feature = "tls")]
+use crate::transport::tls::{Identity, Time};
+
+/// How one location's connections are secured.
+#[derive(Clone)]
+pub(crate) enum Security {
+    /// Not at all.
+    Open,
+    /// With the certificate of the location.
+    #[cfg(feature = "tls")]
+    Tls(std::sync::Arc<Identity>),
+}
+
+impl Security {
+    /// The security that the configuration requires for the location `at`.
+    ///
+    /// # Errors
+    /// If a certificate or key cannot be used, or this program has no TLS.
+    pub fn of(config: &Config, at: Loc) -> Result<Self, ConfigError> {
+        let Some(files) = &config.tls else { return Ok(Self::Open) };
+        let at = config.guest_pattern(at).map_or(at, Loc::new);
+        #[cfg(feature = "tls")]
+        return Ok(Self::Tls(std::sync::Arc::new(Identity::load(files, at)?)));
+        #[cfg(not(feature = "tls"))]
+        {
+            let _ = (files, at);
+            Err(ConfigError::WithoutTls { file: config.file.clone() })
+        }
+    }
+
+    /// Reads the certificates again, for new connections.
+    ///
+    /// # Errors
+    /// If they cannot be used. The old ones then stay in use.
+    pub fn reload(&self) -> Result<(), ConfigError> {
+        match self {
+            Self::Open => Ok(()),
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.reload(Time::now()),
+        }
+    }
+
+    /// Reports certificates that expire soon or have expired.
+    pub fn report(&self, readiness: &Readiness) {
+        match self {
+            Self::Open => {
+                let _ = readiness;
+            }
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.report(readiness, Time::now()),
+        }
+    }
+
+    /// The source of the metric of its certificates.
+    pub fn expiries(&self) -> Expiries {
+        match self.clone() {
+            Self::Open => Box::new(Vec::new),
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => Box::new(move || identity.expiries().to_vec()),
+        }
+    }
+
+    /// Secures an outgoing connection to `to`.
+    ///
+    /// # Errors
+    /// If the two ends do not agree on TLS, or the peer cannot prove that it is `to`.
+    pub async fn dial(&self, stream: Connection, to: Loc) -> Result<Connection, HandshakeError> {
+        match self {
+            Self::Open => {
+                let _ = to;
+                Ok(stream)
+            }
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.dial(stream, to).await,
+        }
+    }
+
+    /// Secures an incoming connection, and finds out which locations the peer may act as.
+    ///
+    /// # Errors
+    /// If the two ends do not agree on TLS.
+    pub async fn accept(&self, stream: Connection) -> Result<(Connection, Proof), HandshakeError> {
+        match self {
+            Self::Open => Ok((stream, Proof::NotAsked)),
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.accept(stream).await,
+        }
+    }
+}
