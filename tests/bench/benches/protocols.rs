@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use evc_bench::{fastest_in_turn, table};
 
-#[path = "simulator/by_hand.rs"]
+#[path = "protocols/by_hand.rs"]
 mod by_hand;
 #[path = "protocols/flat.rs"]
 mod flat;
