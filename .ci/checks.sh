@@ -23,10 +23,6 @@ summary() {
   [ "$failed" -eq 0 ]
 }
 
-# The options for all packages but the programs that run libraries of others. Those would add
-# features, so that cargo would compile all dependencies of build scripts again.
-ours=(--workspace --exclude raft-log --exclude omnipaxos-log)
-
 # Makes `cargo test` use the profile `searches` of Cargo.toml. Tests that run cargo in other
 # projects pass the variables on, so the second one defines that profile there. The flag lets the
 # simulation of evc-log seed tokio's choices, and so share this build.

@@ -20,7 +20,7 @@ fn packages(options: &[&str]) -> BTreeSet<(String, String)> {
 #[test]
 #[ignore = "slow"]
 fn other_packages_add_no_feature() {
-    let all = packages(&["--workspace", "--exclude=raft-log", "--exclude=omnipaxos-log"]);
+    let all = packages(&["--workspace"]);
     let quick = packages(&[]);
     assert!(quick.iter().any(|(package, _)| package.starts_with("tokio ")));
     let others = |(package, _): &(String, String)| -> Vec<_> {

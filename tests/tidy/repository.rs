@@ -44,11 +44,16 @@ pub struct Dependency {
     pub is_ours: bool,
 }
 
-/// The packages of the workspace, in cargo's order.
+/// The packages of evc, and those that run libraries of others.
 pub fn packages() -> Vec<Package> {
+    ["Cargo.toml", "tests/peers/Cargo.toml"].into_iter().flat_map(members).collect()
+}
+
+/// The packages of a workspace, in cargo's order.
+fn members(manifest: &str) -> Vec<Package> {
     let output = Command::new(env!("CARGO"))
         .args(["metadata", "--no-deps", "--format-version=1", "--offline", "--manifest-path"])
-        .arg(root().join("Cargo.toml"))
+        .arg(root().join(manifest))
         .output()
         .expect("cargo runs, as it runs this test");
     let errors = String::from_utf8_lossy(&output.stderr);

@@ -18,11 +18,11 @@ mod bare;
 mod batching;
 #[path = "network/client.rs"]
 mod client;
-#[path = "peers/cluster.rs"]
+#[path = "protocols/cluster.rs"]
 mod cluster;
 #[path = "network/frames.rs"]
 mod frames;
-#[path = "peers/our_raft.rs"]
+#[path = "protocols/our_raft.rs"]
 #[allow(dead_code, reason = "it also batches commands")]
 mod our_raft;
 #[path = "protocols/paxos.rs"]

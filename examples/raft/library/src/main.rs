@@ -2,7 +2,7 @@
 //! prints what they do, one JSON object in each line.
 //!
 //! ```text
-//! cargo run -p raft-log -- SEED STEPS
+//! cargo run --manifest-path examples/raft/library/Cargo.toml -- SEED STEPS
 //! ```
 
 use std::error::Error;

@@ -2,7 +2,7 @@
 //! The program prints what they do, one JSON object in each line.
 //!
 //! ```text
-//! cargo run -p omnipaxos-log -- SEED STEPS
+//! cargo run --manifest-path examples/sequence-paxos/library/Cargo.toml -- SEED STEPS
 //! ```
 
 use std::collections::{BTreeMap, VecDeque};

@@ -7,7 +7,7 @@
 //! measurement: `batched`. All decide the same commands in the same order, which is asserted before
 //! anything is printed.
 //!
-//! `cargo bench -p evc-bench --features peers --bench peers`
+//! `cargo run --release --manifest-path tests/peers/Cargo.toml`
 
 use std::time::Duration;
 
@@ -16,35 +16,31 @@ use evc_bench::{fastest_in_turn, table};
 use crate::cluster::Cluster;
 use crate::our_raft::{Batched, OurRaft};
 
-#[path = "protocols/batching.rs"]
+#[path = "../../bench/benches/protocols/batching.rs"]
 mod batching;
-#[path = "peers/cluster.rs"]
+#[path = "../../bench/benches/protocols/cluster.rs"]
 mod cluster;
-#[path = "peers/omni.rs"]
 mod omni;
-#[path = "peers/open_raft.rs"]
 mod open_raft;
-#[path = "peers/our_raft.rs"]
+#[path = "../../bench/benches/protocols/our_raft.rs"]
 mod our_raft;
-#[path = "peers/ours.rs"]
 mod ours;
-#[path = "protocols/paxos.rs"]
+#[path = "../../bench/benches/protocols/paxos.rs"]
 #[allow(dead_code, reason = "it has yardsticks for other measurements")]
 mod paxos;
-#[path = "protocols/queue.rs"]
+#[path = "../../bench/benches/protocols/queue.rs"]
 #[allow(dead_code, reason = "it counts for other measurements")]
 mod queue;
-#[path = "peers/raft_rs.rs"]
 mod raft_rs;
 #[rustfmt::skip]
 #[path = "../../../runtime/log/src/raft.rs"]
 mod raft_server;
-#[path = "protocols/spec.rs"]
+#[path = "../../bench/benches/protocols/spec.rs"]
 mod spec;
-#[path = "protocols/systems.rs"]
+#[path = "../../bench/benches/protocols/systems.rs"]
 #[allow(dead_code, reason = "it has systems for other measurements")]
 mod systems;
-#[path = "protocols/two_thirds.rs"]
+#[path = "../../bench/benches/protocols/two_thirds.rs"]
 #[allow(dead_code, reason = "it has yardsticks for other measurements")]
 mod two_thirds;
 
