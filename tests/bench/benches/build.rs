@@ -1,4 +1,4 @@
-//! How long evc takes: to check a specification, to write it as Rust, and to compile that.
+//! How long evc takes: to check a specification, and to write it as Rust.
 
 use std::fs;
 use std::hint::black_box;
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use evc_bench::{in_turn, table, time};
+use evc_bench::{in_turn, table};
 use evc_driver::{Analysis, Disk};
 
 /// A program is started this often in each round.
@@ -24,7 +24,6 @@ fn main() {
         let path = path.to_str().expect("the path of the repository is UTF-8");
         println!("{}", table([&size(path), "median", "ratio"], &compiler(path, &evc)));
     }
-    println!("{}", table(["`evc build` of the ring", "once", "ratio"], &package(&ring, &evc)));
 }
 
 /// The specification with the most lines.
@@ -86,33 +85,6 @@ fn compiler(path: &str, evc: &Path) -> Vec<[String; 3]> {
         row("`evc build --emit rust`, as a program", emit_program, check_program),
         row("parse, resolve and infer, in memory", check, check_program),
         row("all phases and printing Rust, in memory", emit, check_program),
-    ]
-}
-
-/// The package of a specification: compiled with all that it depends on, after a change, and when
-/// there is nothing to do.
-fn package(ring: &Path, evc: &Path) -> Vec<[String; 3]> {
-    let folder = std::env::temp_dir().join(format!("evc-bench-{}", std::process::id()));
-    fs::create_dir_all(&folder).expect("there is a folder for temporary files");
-    let spec = folder.join("leader-ring.evml");
-    let out = folder.join("package");
-    fs::copy(ring, &spec).expect("the specification can be copied");
-    let mut build = || {
-        let mut build = Command::new(evc);
-        build.arg("build").arg(&spec).arg("--out").arg(&out).current_dir(&folder);
-        let run = build.stdout(Stdio::null()).stderr(Stdio::null()).status();
-        assert!(run.expect("evc can be run").success(), "the package must compile");
-    };
-    let first = time(&mut build);
-    let text = fs::read_to_string(&spec).expect("it was just written");
-    fs::write(&spec, text.replace("epoch > 0", "epoch > 1")).expect("it can be written");
-    let changed = time(&mut build);
-    let again = time(&mut build);
-    fs::remove_dir_all(&folder).expect("the folder can be removed");
-    vec![
-        row("the first time, with its dependencies", first, first),
-        row("after a change of the specification", changed, first),
-        row("after no change", again, first),
     ]
 }
 

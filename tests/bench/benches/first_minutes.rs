@@ -1,12 +1,16 @@
 //! How long the README's commands take in a fresh clone, once the dependencies are downloaded.
 //!
-//! An argument, such as `test`, chooses one command.
+//! An argument, such as `test`, chooses one command. `build` times `evc build`, beside the evc that
+//! the variable `EVC_BEFORE` names.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use evc_bench::{children_time, table, time};
+use evc_bench::{children_time, program, table, time};
+
+#[path = "first_minutes/builds.rs"]
+mod builds;
 
 /// The first words of the commands.
 const COMMANDS: [&str; 3] = ["cargo run", "cargo test", "cargo install"];
@@ -19,14 +23,28 @@ fn main() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let readme = fs::read_to_string(root.join("README.md")).expect("the README is there");
     let chosen = std::env::args().nth(1).filter(|argument| argument != "--bench");
+    if chosen.as_deref() == Some("build") {
+        return print_builds(&root);
+    }
     let is_chosen = |start: &&str| chosen.as_ref().is_none_or(|word| start.ends_with(word));
     let rows = COMMANDS.into_iter().filter(is_chosen).map(|start| {
         let line = readme.lines().find(|line| line.starts_with(start));
         row(start, line.expect("the README has this command"), &root)
     });
     let rows: Vec<_> = rows.collect();
-    assert!(!rows.is_empty(), "the argument is the last word of one of {COMMANDS:?}");
+    assert!(!rows.is_empty(), "the argument is `build`, or the last word of one of {COMMANDS:?}");
     println!("{}", table(["the README's", "time", "processor time"], &rows));
+}
+
+fn print_builds(root: &Path) {
+    let earlier = std::env::var_os("EVC_BEFORE").map(|evc| builds::times(evc.as_ref(), root));
+    let mut earlier = earlier.into_iter().flatten();
+    let rows = builds::times(&program(), root).map(|(what, time)| {
+        let ratio = earlier.next().map(|(_, earlier)| time.div_duration_f64(earlier));
+        let ratio = ratio.map_or_else(String::new, |ratio| format!("{ratio:.3}"));
+        [what.to_owned(), format!("{:.1} s", time.as_secs_f64()), ratio]
+    });
+    println!("{}", table(["`evc build`", "processor time", "of `EVC_BEFORE`"], &rows));
 }
 
 /// Runs a command of cargo with an empty folder for all that it builds and installs.
