@@ -4,7 +4,7 @@
 
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{
-    Effects, Fault, Fixed, Loc, Map, Process, Site, Value, list, num, saved, shown,
+    Effects, Fault, Fixed, Loc, Map, Process, Site, Value, num, saved, shown,
 };
 
 /// A place in the specification, for faults.
@@ -74,12 +74,22 @@ evc_runtime::schema! {
 
 /// A process of `in_place` at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Node { loc: Loc, params: Fixed<Params>, server: Store, undo: Vec<Undo> }
-/// A part of the state before a change. Between events, a node has none.
+pub struct Node { loc: Loc, params: Fixed<Params>, server: Store, undo: Undo }
+/// The first old value of each place that an event has changed; empty between events.
 #[allow(clippy::all, reason = "the names and types are those of the specification")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Undo {
-    BeforeLog(usize),
+struct Undo { old_start_of_log: usize }
+
+#[allow(clippy::all, reason = "the names and types are those of the specification")]
+impl Undo {
+    fn new() -> Self { Self { old_start_of_log: 0 } }
+    fn save_start_of_log(&mut self) {
+        self.old_start_of_log += 1;
+    }
+
+    fn clear(&mut self) {
+        self.old_start_of_log = 0;
+    }
 }
 
 impl Node {
@@ -95,13 +105,11 @@ impl Node {
         done
     }
 
+    /// Restores each whole before its parts, whose old values are older.
+    #[allow(clippy::all, reason = "the names and types are those of the specification")]
     #[cold]
     fn undo(&mut self) {
-        while let Some(change) = self.undo.pop() {
-            match change {
-                Undo::BeforeLog(length) => list::restore(&mut self.server.log, length),
-            }
-        }
+        self.server.log.drain(..self.undo.old_start_of_log);
     }
 }
 
@@ -203,21 +211,21 @@ pub fn at(params: &Fixed<Params>, loc: Loc) -> Result<Option<Node>, Fault> {
         loc,
         params: params.clone(),
         server: Store { last: 0, log: Vec::new(), index: Map::new() },
-        undo: Vec::new(),
+        undo: Undo::new(),
     };
     Ok(Some(node))
 }
 
 /// The function `undo`. (`in_place.evml:20`)
-fn undo2(n: i64, s: &mut Store, undo: &mut Vec<Undo>) {
-    undo.push(Undo::BeforeLog(s.log.len()));
+fn undo2(n: i64, s: &mut Store, undo: &mut Undo) {
     s.log.insert(0, n);
+    undo.save_start_of_log();
 }
 
 /// The function `payload`. (`in_place.evml:21`)
 #[allow(clippy::type_complexity, reason = "the types are those of the specification")]
 fn payload2(
-    params: &Fixed<Params>, n: i64, s: &mut Store, undo: &mut Vec<Undo>, fx: &mut Effects<Msg>,
+    params: &Fixed<Params>, n: i64, s: &mut Store, undo: &mut Undo, fx: &mut Effects<Msg>,
 ) -> Result<(), Fault> {
     undo2(n, s, undo);
     fx.send(params.client, Msg::Told(num::add(s.log.len() as i64, n, site(23, 28))?));
@@ -236,7 +244,7 @@ fn joined2(peer: Store, s: &mut Store) {
 }
 
 /// The function `params`. (`in_place.evml:32`)
-fn params2(n: i64, s: &mut Store, undo: &mut Vec<Undo>) {
+fn params2(n: i64, s: &mut Store, undo: &mut Undo) {
     s.index.insert(0, n);
     if n != 0 {
         s.index.insert(1, n);

@@ -7,7 +7,7 @@
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{
     Bag, Datum, Effects, Fault, FaultKind, Fixed, Function, Loc, Map, Process, Site, Sum,
-    Tok, Value, depth, fault, list, map, num, saved, shown, upgrade, wire,
+    Tok, Value, depth, fault, map, num, saved, shown, upgrade, wire,
 };
 
 /// A place in the specification, for faults.
@@ -550,27 +550,130 @@ pub struct Node<Cmd: Datum = Value, Value2: Datum = Value> {
     params: Fixed<Params<Cmd, Value2>>,
     server: Server<Cmd, Value2>,
     reads: Read,
-    undo: Vec<Undo<Cmd, Value2>>,
+    undo: Undo<Cmd, Value2>,
 }
 
-/// A part of the state before a change. Between events, a node has none.
+/// The first old value of each place that an event has changed; empty between events.
 #[allow(clippy::all, reason = "the names and types are those of the specification")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Undo<Cmd: Datum = Value, Value2: Datum = Value> {
-    Role(Role),
-    Unstored(i64),
-    InEntries(i64, Option<Entry<Cmd>>),
-    Rosters(Vec<(i64, Members)>),
-    BeforeRosters(usize),
-    Machine(Machine<Value2>),
-    Members(Members),
-    InNumbers(Loc, Option<i64>),
-    Value(Value2),
-    InPending(i64, Option<Cmd>),
-    Stored(Sum<Machine<Value2>, ()>),
+struct Undo<Cmd: Datum = Value, Value2: Datum = Value> {
+    old_role: Option<Role>,
+    old_unstored: Option<i64>,
+    old_in_entries: OldEntries<i64, Entry<Cmd>>,
+    old_rosters: Option<Vec<(i64, Members)>>,
+    old_start_of_rosters: usize,
+    old_machine: Option<Machine<Value2>>,
+    old_members: Option<Members>,
+    old_in_numbers: OldEntries<Loc, i64>,
+    old_value: Option<Value2>,
+    old_in_pending: OldEntries<i64, Cmd>,
+    old_stored: Option<Sum<Machine<Value2>, ()>>,
 }
 
 impl<Cmd: Datum, Value2: Datum> std::marker::Unpin for Undo<Cmd, Value2> {}
+
+#[allow(clippy::all, reason = "the names and types are those of the specification")]
+impl<Cmd: Datum, Value2: Datum> Undo<Cmd, Value2> {
+    fn new() -> Self {
+        Self {
+            old_role: None,
+            old_unstored: None,
+            old_in_entries: OldEntries::new(),
+            old_rosters: None,
+            old_start_of_rosters: 0,
+            old_machine: None,
+            old_members: None,
+            old_in_numbers: OldEntries::new(),
+            old_value: None,
+            old_in_pending: OldEntries::new(),
+            old_stored: None,
+        }
+    }
+
+    fn save_role(&mut self, old: Role) {
+        if self.old_role.is_none() {
+            self.old_role = Some(old);
+        }
+    }
+
+    fn save_unstored(&mut self, old: i64) {
+        if self.old_role.is_none() && self.old_unstored.is_none() {
+            self.old_unstored = Some(old);
+        }
+    }
+
+    fn save_in_entries(&mut self, key: i64, old: Option<Entry<Cmd>>) {
+        self.old_in_entries.save(key, old, false);
+    }
+
+    fn save_removed_in_entries(&mut self, key: i64, old: Option<Entry<Cmd>>) {
+        self.old_in_entries.save(key, old, true);
+    }
+
+    fn save_rosters(&mut self, old: Vec<(i64, Members)>) {
+        if self.old_rosters.is_none() {
+            self.old_rosters = Some(old);
+        }
+    }
+
+    fn save_start_of_rosters(&mut self) {
+        if self.old_rosters.is_none() {
+            self.old_start_of_rosters += 1;
+        }
+    }
+
+    fn save_machine(&mut self, old: Machine<Value2>) {
+        if self.old_machine.is_none() {
+            self.old_machine = Some(old);
+        }
+    }
+
+    fn save_members(&mut self, old: Members) {
+        if self.old_machine.is_none() && self.old_members.is_none() {
+            self.old_members = Some(old);
+        }
+    }
+
+    fn save_in_numbers(&mut self, key: Loc, old: Option<i64>) {
+        if self.old_machine.is_none() {
+            self.old_in_numbers.save(key, old, false);
+        }
+    }
+
+    fn save_value(&mut self, old: Value2) {
+        if self.old_machine.is_none() && self.old_value.is_none() {
+            self.old_value = Some(old);
+        }
+    }
+
+    fn save_in_pending(&mut self, key: i64, old: Option<Cmd>) {
+        self.old_in_pending.save(key, old, false);
+    }
+
+    fn save_removed_in_pending(&mut self, key: i64, old: Option<Cmd>) {
+        self.old_in_pending.save(key, old, true);
+    }
+
+    fn save_stored(&mut self, old: Sum<Machine<Value2>, ()>) {
+        if self.old_stored.is_none() {
+            self.old_stored = Some(old);
+        }
+    }
+
+    fn clear(&mut self) {
+        self.old_role = None;
+        self.old_unstored = None;
+        self.old_in_entries.clear();
+        self.old_rosters = None;
+        self.old_start_of_rosters = 0;
+        self.old_machine = None;
+        self.old_members = None;
+        self.old_in_numbers.clear();
+        self.old_value = None;
+        self.old_in_pending.clear();
+        self.old_stored = None;
+    }
+}
 
 impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     /// Handles an event, and takes its changes back if it faults.
@@ -595,28 +698,42 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
         done
     }
 
+    /// Restores each whole before its parts, whose old values are older.
+    #[allow(clippy::all, reason = "the names and types are those of the specification")]
     #[cold]
     fn undo(&mut self) {
-        while let Some(change) = self.undo.pop() {
-            match change {
-                Undo::Role(old) => self.server.role = old,
-                Undo::Unstored(old) => {
-                    if let Role::Leader(payload) = &mut self.server.role {
-                        payload.unstored = old;
-                    }
-                }
-                Undo::InEntries(key, old) => map::restore(&mut self.server.log.entries, &key, old),
-                Undo::Rosters(old) => self.server.log.rosters = old,
-                Undo::BeforeRosters(length) => list::restore(&mut self.server.log.rosters, length),
-                Undo::Machine(old) => self.server.machine = old,
-                Undo::Members(old) => self.server.machine.members = old,
-                Undo::InNumbers(key, old) => {
-                    map::restore(&mut self.server.machine.numbers, &key, old)
-                }
-                Undo::Value(old) => self.server.machine.value = old,
-                Undo::InPending(key, old) => map::restore(&mut self.server.pending, &key, old),
-                Undo::Stored(old) => self.server.stored = old,
+        if let Some(old) = self.undo.old_role.take() {
+            self.server.role = old;
+        }
+        if let Some(old) = self.undo.old_unstored.take() {
+            if let Role::Leader(payload) = &mut self.server.role {
+                payload.unstored = old;
             }
+        }
+        for (key, old) in self.undo.old_in_entries.take() {
+            map::restore(&mut self.server.log.entries, &key, old);
+        }
+        if let Some(old) = self.undo.old_rosters.take() {
+            self.server.log.rosters = old;
+        }
+        self.server.log.rosters.drain(..self.undo.old_start_of_rosters);
+        if let Some(old) = self.undo.old_machine.take() {
+            self.server.machine = old;
+        }
+        if let Some(old) = self.undo.old_members.take() {
+            self.server.machine.members = old;
+        }
+        for (key, old) in self.undo.old_in_numbers.take() {
+            map::restore(&mut self.server.machine.numbers, &key, old);
+        }
+        if let Some(old) = self.undo.old_value.take() {
+            self.server.machine.value = old;
+        }
+        for (key, old) in self.undo.old_in_pending.take() {
+            map::restore(&mut self.server.pending, &key, old);
+        }
+        if let Some(old) = self.undo.old_stored.take() {
+            self.server.stored = old;
         }
     }
 }
@@ -648,7 +765,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
     ) -> Result<(), Fault> {
         if number == num::add(last_proposed(self.loc, &self.server)?, 1, site(723, 20))? {
             let replaced = self.server.pending.insert(number, cmd.clone());
-            self.undo.push(Undo::InPending(number, replaced));
+            self.undo.save_in_pending(number, replaced);
             submit(&self.params, self.loc, number, cmd, &mut self.server, &mut self.undo, fx)?;
         } else if self.server.pending.contains_key(&number) {
             self.server.pending.insert(number, cmd);
@@ -757,7 +874,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             on_request_vote(&self.params, self.loc, body, &mut self.server, fx)?;
         }
@@ -774,7 +891,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             on_vote(&self.params, self.loc, voter, &mut self.server, &mut self.undo, fx)?;
         }
@@ -825,7 +942,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             follow(&self.params, self.loc, body.leader, &mut self.server, &mut self.undo, fx)?;
             on_append(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
@@ -848,7 +965,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             follow(&self.params, self.loc, body.leader, &mut self.server, &mut self.undo, fx)?;
             on_install(&self.params, self.loc, false, body, &mut self.server, &mut self.undo, fx)?;
@@ -868,7 +985,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             on_install(&self.params, self.loc, true, body, &mut self.server, &mut self.undo, fx)?;
         }
@@ -887,7 +1004,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
                 let replaced = std::mem::replace(
                     &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
                 );
-                self.undo.push(Undo::Role(replaced));
+                self.undo.save_role(replaced);
             }
             on_appended(&self.params, self.loc, body, &mut self.server, &mut self.undo, fx)?;
         }
@@ -966,7 +1083,7 @@ impl<Cmd: Datum, Value2: Datum> Node<Cmd, Value2> {
             let replaced = std::mem::replace(
                 &mut self.server.role, Role::Leaderless(Map::<Loc, ()>::new()),
             );
-            self.undo.push(Undo::Role(replaced));
+            self.undo.save_role(replaced);
             for peer in xs {
                 if peer != self.loc {
                     fx.send(
@@ -1311,7 +1428,7 @@ pub fn at<Cmd: Datum, Value2: Datum>(
             }
         },
         reads: Read { number: 0, is_open: false, terms: Map::new(), basis: Sum::Inr(()) },
-        undo: Vec::new(),
+        undo: Undo::new(),
     };
     node.offer(&mut Effects::new())?;
     Ok(Some(node))
@@ -1395,17 +1512,17 @@ fn rosters_besides<Cmd: Datum>(first: i64, last: i64, log: &Log<Cmd>) -> Vec<(i6
 )]
 fn without<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, first: i64, last: i64, log: &mut Log<Cmd>,
-    undo: &mut Vec<Undo<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>,
 ) -> Result<(), Fault> {
     let rosters = rosters_besides(first, last, log);
     let replaced = std::mem::replace(&mut log.rosters, rosters);
-    undo.push(Undo::Rosters(replaced));
+    undo.save_rosters(replaced);
     for index in num::add(first, 1, site(213, 29))?..num::add(last, 1, site(213, 37))? {
         log.bytes = num::subtract(
             log.bytes, size_of(params, entry_at(index, log)?)?, site(250, 24),
         )?;
         let replaced = log.entries.remove(&index);
-        undo.push(Undo::InEntries(index, replaced));
+        undo.save_removed_in_entries(index, replaced);
     }
     Ok(())
 }
@@ -1413,7 +1530,7 @@ fn without<Cmd: Datum, Value2: Datum>(
 /// Puts an entry at an index, in place of all entries from there on. (`raft-server.evml:255`)
 fn put<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, index: i64, entry: Entry<Cmd>, log: &mut Log<Cmd>,
-    undo: &mut Vec<Undo<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>,
 ) -> Result<(), Fault> {
     if index <= last_index(log)? {
         without(params, num::subtract(index, 1, site(256, 61))?, last_index(log)?, log, undo)?;
@@ -1421,11 +1538,11 @@ fn put<Cmd: Datum, Value2: Datum>(
     log.bytes = num::add(log.bytes, size_of(params, &entry)?, site(258, 68))?;
     if let Sum::Inr(members) = &entry.content {
         let tuple = (index, members.clone());
-        undo.push(Undo::BeforeRosters(log.rosters.len()));
         log.rosters.insert(0, tuple);
+        undo.save_start_of_rosters();
     }
     let replaced = log.entries.insert(index, entry);
-    undo.push(Undo::InEntries(index, replaced));
+    undo.save_in_entries(index, replaced);
     Ok(())
 }
 
@@ -1486,12 +1603,10 @@ fn last_stored<Cmd: Datum, Value2: Datum>(s: &Server<Cmd, Value2>) -> Result<i64
 
 /// The function `store_log`. (`raft-server.evml:290`)
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
-fn store_log<Cmd: Datum, Value2: Datum>(
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-) {
+fn store_log<Cmd: Datum, Value2: Datum>(s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>) {
     if let Role::Leader(payload) = &mut s.role {
         let replaced = std::mem::replace(&mut payload.unstored, 0);
-        undo.push(Undo::Unstored(replaced));
+        undo.save_unstored(replaced);
     }
 }
 
@@ -1499,12 +1614,11 @@ fn store_log<Cmd: Datum, Value2: Datum>(
 /// entries. Other servers may have the entries that a leader loses, but it has not committed them,
 /// and it never leads that term again. (`raft-server.evml:298`)
 fn restart<Cmd: Datum, Value2: Datum>(
-    params: &Fixed<Params<Cmd, Value2>>, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>,
+    params: &Fixed<Params<Cmd, Value2>>, s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>,
 ) -> Result<(), Fault> {
     if let Sum::Inl(machine) = &s.stored {
         let replaced = std::mem::replace(&mut s.machine, machine.clone());
-        undo.push(Undo::Machine(replaced));
+        undo.save_machine(replaced);
     }
     without(params, last_stored(s)?, last_index(&s.log)?, &mut s.log, undo)?;
     s.role = Role::Leaderless(Map::<Loc, ()>::new());
@@ -1525,29 +1639,29 @@ fn restart<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn apply_entry<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, index: i64, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let entry = entry_at(index, &s.log)?;
     match &entry.content {
         Sum::Inl(proposal) => {
             if params.defers && !matches!(s.stored, Sum::Inl(_)) {
                 let replaced = std::mem::replace(&mut s.stored, Sum::Inl(s.machine.clone()));
-                undo.push(Undo::Stored(replaced));
+                undo.save_stored(replaced);
             }
             s.machine.index = index;
             s.machine.term = entry.term;
             let replaced = s.machine.numbers.insert(proposal.origin, proposal.number);
-            undo.push(Undo::InNumbers(proposal.origin, replaced));
+            undo.save_in_numbers(proposal.origin, replaced);
             s.machine.count = num::add(s.machine.count, 1, site(321, 35))?;
             let value = params
                 .apply
                 .call_at(proposal.cmd.clone(), site(321, 63))?
                 .call_at(s.machine.value.clone(), site(321, 63))?;
             let replaced = std::mem::replace(&mut s.machine.value, value);
-            undo.push(Undo::Value(replaced));
+            undo.save_value(replaced);
             if proposal.origin == slf {
                 let replaced = s.pending.remove(&proposal.number);
-                undo.push(Undo::InPending(proposal.number, replaced));
+                undo.save_removed_in_pending(proposal.number, replaced);
             }
             if proposal.origin == slf {
                 s.repeats = 0;
@@ -1567,12 +1681,12 @@ fn apply_entry<Cmd: Datum, Value2: Datum>(
             s.machine.term = entry.term;
             let rosters = rosters_besides(0, index, &s.log);
             let replaced = std::mem::replace(&mut s.log.rosters, rosters);
-            undo.push(Undo::Rosters(replaced));
+            undo.save_rosters(replaced);
             fx.broadcast(&params.clients, Msg::Membership(index, members.clone()));
             let replaced = std::mem::replace(&mut s.machine.members, members);
-            undo.push(Undo::Members(replaced));
+            undo.save_members(replaced);
             let replaced = std::mem::replace(&mut s.stored, Sum::Inr(()));
-            undo.push(Undo::Stored(replaced));
+            undo.save_stored(replaced);
         }
     }
     Ok(())
@@ -1587,7 +1701,7 @@ fn apply_entry<Cmd: Datum, Value2: Datum>(
 )]
 fn commit<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, upto: i64, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     for index in num::add(s.machine.index, 1, site(213, 29))?..num::add(upto, 1, site(213, 37))? {
         apply_entry(params, slf, index, s, undo, fx)?;
@@ -1748,7 +1862,7 @@ fn answers(known: Peer) -> bool { !known.is_quiet }
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn advance<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, office: Office, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let voters = voters_of(s).clone();
     let index = {
@@ -1768,7 +1882,7 @@ fn advance<Cmd: Datum, Value2: Datum>(
         upto
     };
     let replaced = std::mem::replace(&mut s.role, Role::Leader(office.clone()));
-    undo.push(Undo::Role(replaced));
+    undo.save_role(replaced);
     if index > last_stored(s)? {
         store_log(s, undo);
     }
@@ -1785,7 +1899,7 @@ fn advance<Cmd: Datum, Value2: Datum>(
                 joined
             };
             let replaced = std::mem::replace(&mut s.role, Role::Leaderless(Map::<Loc, ()>::new()));
-            undo.push(Undo::Role(replaced));
+            undo.save_role(replaced);
             if let Some((heir, _)) = nodes.split_first() {
                 let heir = *heir;
                 fx.send(heir, Msg::TakeOver(s.term));
@@ -1801,7 +1915,7 @@ fn advance<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, reason = "as the specification puts it")]
 fn write<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, content: Sum<Proposal<Cmd>, Members>,
-    office: Office, s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
+    office: Office, s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>,
     fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     put(
@@ -1820,7 +1934,7 @@ fn write<Cmd: Datum, Value2: Datum>(
         ..office
     };
     let replaced = std::mem::replace(&mut s.role, Role::Leader(after_write.clone()));
-    undo.push(Undo::Role(replaced));
+    undo.save_role(replaced);
     for (peer, known) in &office.peers {
         feed(params, slf, *peer, *known, s, fx)?;
     }
@@ -1836,8 +1950,7 @@ fn write<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, reason = "as the specification puts it")]
 fn write_roster<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, members: Members, office: Office,
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-    fx: &mut Effects<Msg<Cmd, Value2>>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let unknown = Peer {
         matched: last_index(&s.log)?,
@@ -1875,8 +1988,7 @@ fn may_write<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn accept<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, proposal: Proposal<Cmd>,
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-    fx: &mut Effects<Msg<Cmd, Value2>>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if let Role::Leader(office) = &s.role {
         if proposal.number
@@ -1901,8 +2013,7 @@ fn accept<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn change_members<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, wanted: Members, office: Office,
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-    fx: &mut Effects<Msg<Cmd, Value2>>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let members = members_of(s);
     let is_settled = s.machine.term == s.term && s.machine.members == *members;
@@ -1938,7 +2049,7 @@ fn hand_over<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn on_change<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, change: Change, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let members = members_of(s).clone();
     if let Role::Leader(office) = &s.role {
@@ -1991,7 +2102,7 @@ fn on_change<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn promote<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, peer: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if let Role::Leader(office) = &s.role {
         let office = office.clone();
@@ -2052,7 +2163,7 @@ fn refused<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn on_appended<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, appended: Appended, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if let Role::Leader(office) = &s.role {
         if let Some(known) = office.peers.get(&appended.peer).copied() {
@@ -2084,8 +2195,7 @@ fn on_appended<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn submit<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, number: i64, cmd: Cmd,
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-    fx: &mut Effects<Msg<Cmd, Value2>>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let proposal = Proposal { origin: slf, number, cmd };
     if matches!(s.role, Role::Follower(_)) {
@@ -2111,7 +2221,7 @@ fn submit<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::unnecessary_to_owned, reason = "as the specification puts it")]
 fn resubmit<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let tuples = map::entries(&s.pending);
     for (number, cmd) in tuples {
@@ -2146,14 +2256,14 @@ fn wait_again<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn follow<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, leader: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if matches!(s.role, Role::Follower(_)) {
         wait_again(params, s);
     } else {
         s.has_voted = true;
         let replaced = std::mem::replace(&mut s.role, Role::Follower(leader));
-        undo.push(Undo::Role(replaced));
+        undo.save_role(replaced);
         wait_again(params, s);
         resubmit(params, slf, s, undo, fx)?;
     }
@@ -2164,7 +2274,7 @@ fn follow<Cmd: Datum, Value2: Datum>(
 /// (`raft-server.evml:566`)
 fn merge<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, tuple: (i64, Entry<Cmd>), log: &mut Log<Cmd>,
-    undo: &mut Vec<Undo<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>,
 ) -> Result<(), Fault> {
     let (index, entry) = tuple;
     if !(index <= log.discarded || term_at(index, log) == entry.term) {
@@ -2180,13 +2290,13 @@ fn merge<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::unnecessary_to_owned, reason = "as the specification puts it")]
 fn on_append<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, m: Append<Cmd>, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let upto = num::add(m.prev_index, m.entries.len() as i64, site(574, 17))?;
     if m.prev_index <= s.machine.index || term_at(m.prev_index, &s.log) == m.prev_term {
         if upto > m.prev_index {
             let replaced = std::mem::replace(&mut s.stored, Sum::Inr(()));
-            undo.push(Undo::Stored(replaced));
+            undo.save_stored(replaced);
         }
         for x in m.entries {
             merge(params, x, &mut s.log, undo)?;
@@ -2217,8 +2327,7 @@ fn on_append<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn on_install<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, is_fetched: bool, m: Snapshot<Value2>,
-    s: &mut Server<Cmd, Value2>, undo: &mut Vec<Undo<Cmd, Value2>>,
-    fx: &mut Effects<Msg<Cmd, Value2>>,
+    s: &mut Server<Cmd, Value2>, undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let mut pending: Map<i64, Cmd> = Map::new();
     for (number, cmd) in &s.pending {
@@ -2264,7 +2373,7 @@ fn on_install<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn on_vote<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if let Role::Candidate(votes) = &s.role {
         let votes = map::put(voter, (), votes.clone());
@@ -2300,7 +2409,7 @@ fn on_vote<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, reason = "as the specification puts it")]
 fn campaign<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     let last = last_index(&s.log)?;
     let term = num::add(s.term, 1, site(620, 14))?;
@@ -2309,7 +2418,7 @@ fn campaign<Cmd: Datum, Value2: Datum>(
     s.term = num::add(s.term, 1, site(624, 20))?;
     s.has_voted = true;
     let replaced = std::mem::replace(&mut s.role, Role::Candidate(Map::<Loc, ()>::new()));
-    undo.push(Undo::Role(replaced));
+    undo.save_role(replaced);
     for peer in xs {
         if peer != slf {
             fx.send(
@@ -2348,7 +2457,7 @@ fn may_stand<Cmd: Datum, Value2: Datum>(
 #[allow(clippy::all, unused_comparisons, reason = "as the specification puts it")]
 fn on_pre_vote<Cmd: Datum, Value2: Datum>(
     params: &Fixed<Params<Cmd, Value2>>, slf: Loc, voter: Loc, s: &mut Server<Cmd, Value2>,
-    undo: &mut Vec<Undo<Cmd, Value2>>, fx: &mut Effects<Msg<Cmd, Value2>>,
+    undo: &mut Undo<Cmd, Value2>, fx: &mut Effects<Msg<Cmd, Value2>>,
 ) -> Result<(), Fault> {
     if let Role::Leaderless(votes) = &s.role {
         let more = map::put(voter, (), votes.clone());
@@ -2497,5 +2606,48 @@ fn on_witness<Cmd: Datum, Value2: Datum>(
         }
         read.terms.insert(m.peer, m.term);
         conclude(params, s, read, fx);
+    }
+}
+
+/// The first old value of each key of a map that an event has changed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct OldEntries<K, V> {
+    /// The entries as long as their keys ascend, which is usual and needs no search.
+    ascending: Vec<(K, Option<V>)>,
+    /// All entries, once a key has come out of order.
+    tree: Option<std::collections::BTreeMap<K, Option<V>>>,
+}
+
+impl<K: std::cmp::Ord, V> OldEntries<K, V> {
+    fn new() -> Self { Self { ascending: Vec::new(), tree: None } }
+    /// Notes a change. A key that was absent and is absent again needs no entry.
+    fn save(&mut self, key: K, old: Option<V>, is_removed: bool) {
+        match (&self.tree, self.ascending.as_slice()) {
+            _ if is_removed && old.is_none() => {}
+            (None, []) => self.ascending.push((key, old)),
+            (None, [.., (last, _)]) if *last < key => self.ascending.push((key, old)),
+            (None, [.., (last, _)]) if *last == key && !is_removed => {}
+            _ => self.save_in_tree(key, old, is_removed),
+        }
+    }
+
+    fn save_in_tree(&mut self, key: K, old: Option<V>, is_removed: bool) {
+        let tree = self.tree.get_or_insert_with(|| self.ascending.drain(..).collect());
+        if is_removed && tree.get(&key).is_some_and(Option::is_none) {
+            tree.remove(&key);
+        } else {
+            tree.entry(key).or_insert(old);
+        }
+    }
+
+    fn take(&mut self) -> Vec<(K, Option<V>)> {
+        self.ascending.drain(..).chain(self.tree.take().unwrap_or_default()).collect()
+    }
+
+    fn clear(&mut self) {
+        match self.tree {
+            Some(_) => self.tree = None,
+            None => self.ascending.clear(),
+        }
     }
 }

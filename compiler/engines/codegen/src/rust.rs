@@ -21,6 +21,7 @@ mod machine_context;
 mod messages;
 mod names;
 mod node;
+mod old_entries;
 mod options;
 mod order;
 mod params;
@@ -269,6 +270,8 @@ impl<'a> Context<'a> {
         shared::factor(&mut module);
         idioms::apply(&mut module);
         generic::generalise(&mut module, &types);
+        // These items have their own type parameters, which `generalise` must not see.
+        module.items.extend(print::items(self.old_entries()).items);
         let file = self.system.file.as_str();
         let site = imports::calls(&module.to_token_stream(), "site").then(|| {
             quote! {

@@ -107,8 +107,8 @@ impl MachineContext<'_> {
         let memberships = self.memberships().into_iter().map(|(_, name)| quote!(#name: bool,));
         let halted = self.stops().then(|| quote!(halted: bool,));
         let begun = self.reads_first().then(|| quote!(begun: bool,));
-        let entry = &self.context.names.undo;
-        let undo = self.undo_field().map(|name| quote!(#name: Vec<#entry>,));
+        let log = &self.context.names.undo;
+        let undo = self.undo_field().map(|name| quote!(#name: #log,));
         let types = self.context.type_params().map(|(_, name)| name);
         let marker =
             self.marker().map(|_| quote!(_types: std::marker::PhantomData<(#(#types,)*)>,));
@@ -216,7 +216,8 @@ impl MachineContext<'_> {
             let var = self.names.vars.get(id.index());
             quote!(#name: #var.contains(&loc),)
         });
-        let undo = self.undo_field().map(|name| quote!(#name: Vec::new(),));
+        let log = &self.context.names.undo;
+        let undo = self.undo_field().map(|name| quote!(#name: #log::new(),));
         let marker = self.marker();
         let made = quote! {
             #ty {

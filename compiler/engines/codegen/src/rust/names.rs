@@ -100,8 +100,10 @@ pub struct Names {
     pub procedures: BTreeMap<ProcedureId, Ident>,
     /// The machines.
     pub machines: Vec<MachineNames>,
-    /// The type of the entries of the undo log.
+    /// The type of the undo log.
     pub undo: Ident,
+    /// The type of its part for a map.
+    pub old_entries: Ident,
 }
 
 /// The Rust names of a record type.
@@ -235,7 +237,19 @@ impl Names {
             records.entry(ty.clone()).or_insert_with(|| RecordNames::new(system, ty, &mut types));
         }
         let undo = types.camel("Undo");
-        Self { params, variants, methods, data, records, functions, procedures, machines, undo }
+        let old_entries = types.camel("OldEntries");
+        Self {
+            params,
+            variants,
+            methods,
+            data,
+            records,
+            functions,
+            procedures,
+            machines,
+            undo,
+            old_entries,
+        }
     }
 
     /// The names of a record type.

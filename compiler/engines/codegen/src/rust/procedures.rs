@@ -12,7 +12,7 @@ use quote::quote;
 use super::actions::Parts;
 use super::exprs::Level;
 use super::lvalue::Lvalue;
-use super::saves::{Change, Variant};
+use super::saves::Change;
 use super::scope::Scope;
 use super::{Context, shapes};
 
@@ -36,7 +36,7 @@ impl Context<'_> {
                 args.push(quote!(#name: #borrows #ty));
             }
         }
-        let undo = needs.logs.then(|| quote!(undo: &mut Vec<#undo>));
+        let undo = needs.logs.then(|| quote!(undo: &mut #undo));
         let fx = needs.sends.then(|| quote!(fx: &mut Effects<Msg>));
         args.extend([target, undo, fx].into_iter().flatten());
         let attributes = self.attributes(function, args.len());
@@ -88,7 +88,7 @@ impl Scope<'_> {
         }
     }
 
-    /// A write, with its entry in the undo log.
+    /// A write, which passes what it overwrites to the undo log.
     fn logged(
         &self,
         write: &InPlace,
@@ -97,11 +97,9 @@ impl Scope<'_> {
         operands: &[Expr],
     ) -> TokenStream {
         let change = Change::of(self.context.system, write, self.procedure);
-        let Variant { name, is_boxed } =
-            self.context.saves.logged.get(&change).expect("it is known");
-        let entry = &self.context.names.undo;
+        let slot = self.context.saves.logged.get(&change);
+        let save = slot.and_then(|slot| slot.methods.get(&edit)).expect("an action runs the write");
         let undo = self.undo();
-        let log = |old| quote!(#undo.push(#entry::#name(#old)););
         match (edit, operands) {
             (Edit::Assign, [value]) => {
                 let place = place.borrowed();
@@ -111,21 +109,21 @@ impl Scope<'_> {
                     let value = self.value(value);
                     quote!(std::mem::replace(#place, #value))
                 };
-                let saved =
-                    log(if *is_boxed { quote!(Box::new(replaced)) } else { quote!(replaced) });
-                quote!(let replaced = #replaced; #saved)
+                quote!(let replaced = #replaced; #undo.#save(replaced);)
             }
             (Edit::Insert | Edit::Remove, [key, ..]) => {
                 let edit = self.before(&[key], || self.edit(place, edit, operands));
                 let key = self.value(key);
-                let saved = log(quote!(#key, replaced));
-                quote!(let replaced = #edit; #saved)
+                quote!(let replaced = #edit; #undo.#save(#key, replaced);)
+            }
+            (Edit::Prepend, _) => {
+                let edit = self.edit(place, edit, operands);
+                quote!(#edit; #undo.#save();)
             }
             _ => {
                 let list = &place.code;
-                let saved = log(quote!(#list.len()));
                 let edit = self.edit(place, edit, operands);
-                quote!(#saved #edit;)
+                quote!(#undo.#save(#list.len()); #edit;)
             }
         }
     }

@@ -9,13 +9,9 @@ use evc_ir::{
 use proc_macro2::Ident;
 
 use super::names::Set;
-use super::types;
 
-/// The size above which an old value gets a box, because each entry has the size of the largest.
-const INLINE_BYTES_MAX: usize = 160;
-
-/// A kind of change of the state.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+/// A kind of change of the state. Each sorts before those that it [covers](Self::covers).
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Change {
     pub home: Place,
     pub payload: Option<Payload>,
@@ -25,10 +21,11 @@ pub struct Change {
     pub edit: Edit,
 }
 
-/// The entry of the undo log for such a change.
-pub struct Variant {
-    pub name: Ident,
-    pub is_boxed: bool,
+/// The names in the undo log for such a change.
+pub struct Slot {
+    pub field: Ident,
+    /// The method that fills the field, for each edit that occurs.
+    pub methods: BTreeMap<Edit, Ident>,
 }
 
 /// The saves of all actions.
@@ -36,16 +33,18 @@ pub struct Variant {
 pub struct Saves {
     /// The places that are copied when an event begins.
     pub on_entry: BTreeSet<Place>,
-    pub logged: BTreeMap<Change, Variant>,
+    pub logged: BTreeMap<Change, Slot>,
 }
 
 impl Saves {
     pub fn of(system: &System) -> Self {
         let mut saves = Self::default();
-        let mut names = Set::new(&["Self"]);
+        let mut fields = Set::default();
+        let mut methods = Set::default();
         for action in &system[system.root].actions {
             visit::each_stmt_run(system, &action.body, &mut |stmt, owner| {
-                let StmtKind::InPlace(write @ InPlace::Write { save, .. }) = &stmt.kind else {
+                let StmtKind::InPlace(write @ InPlace::Write { save, edit, .. }) = &stmt.kind
+                else {
                     return;
                 };
                 let change = Change::of(system, write, owner);
@@ -53,10 +52,15 @@ impl Saves {
                     Save::Needless => {}
                     Save::OnEntry => saves.on_entry.extend([change.home]),
                     Save::Logged => {
-                        saves.logged.entry(change).or_insert_with_key(|change| Variant {
-                            name: names.camel(&change.name(system)),
-                            is_boxed: types::layout(&change.ty).0 > INLINE_BYTES_MAX,
+                        let name = change.name(system);
+                        let slot = saves.logged.entry(change).or_insert_with(|| Slot {
+                            field: fields.snake(&format!("old_{name}")),
+                            methods: BTreeMap::new(),
                         });
+                        let verb = if *edit == Edit::Remove { "save_removed" } else { "save" };
+                        slot.methods
+                            .entry(*edit)
+                            .or_insert_with(|| methods.snake(&format!("{verb}_{name}")));
                     }
                 }
             });
@@ -77,6 +81,20 @@ impl Change {
         }
     }
 
+    /// Whether this change replaces all that another one changes. An assignment covers itself.
+    pub fn covers(&self, other: &Self) -> bool {
+        let contains = match (&self.payload, &other.payload) {
+            (None, _) => other.home.within(&self.home).is_some(),
+            (Some(_), None) => false,
+            (Some(whole), Some(part)) => {
+                self.home == other.home
+                    && whole.constructor == part.constructor
+                    && (whole.field.is_none() || whole.field == part.field)
+            }
+        };
+        self.edit == Edit::Assign && contains
+    }
+
     fn name(&self, system: &System) -> String {
         let place = read(system, &self.home);
         let field = |ty: &Ty, at: u32| ty.fields()?.get(at as usize).cloned();
@@ -91,8 +109,8 @@ impl Change {
         match self.edit {
             Edit::Assign => word.to_string(),
             Edit::Insert | Edit::Remove => format!("in_{word}"),
-            Edit::Prepend => format!("before_{word}"),
-            Edit::Append => format!("behind_{word}"),
+            Edit::Prepend => format!("start_of_{word}"),
+            Edit::Append => format!("length_of_{word}"),
         }
     }
 }
