@@ -32,9 +32,8 @@ struct Program {
 /// texts that they are from, and `REFUSED`, the names of those that do not become Rust. Random
 /// ones are also in the module `no_passes`, as that variant of `evc build` has them.
 pub fn text() -> String {
-    println!("cargo::rerun-if-env-changed={VARIABLE}");
-    let asked = std::env::var(VARIABLE).ok();
-    let mut programs = random(asked.as_deref().map_or(SEEDS, seeds));
+    let asked = asked_seeds();
+    let mut programs = random(asked.clone().unwrap_or(SEEDS));
     let varied = if asked.is_some() { programs.len() } else { VARIED };
     if asked.is_none() {
         programs.extend(written());
@@ -82,10 +81,13 @@ pub const KEYS: &[&str] = &{:?};
     )
 }
 
-fn seeds(asked: &str) -> Range<u64> {
+/// The seeds that the environment asks for, if any.
+pub fn asked_seeds() -> Option<Range<u64>> {
+    println!("cargo::rerun-if-env-changed={VARIABLE}");
+    let asked = std::env::var(VARIABLE).ok()?;
     let range = asked.split_once("..").map(|(start, end)| (start.parse(), end.parse()));
     match range {
-        Some((Ok(start), Ok(end))) => start..end,
+        Some((Ok(start), Ok(end))) => Some(start..end),
         _ => panic!("{VARIABLE} must be like 100..300, not {asked}"),
     }
 }
@@ -142,7 +144,8 @@ fn can_run(texts: &[(String, String)]) -> bool {
     evc_driver::runnable(&analyse(texts)).is_ok()
 }
 
-fn compile(texts: &[(String, String)]) -> Result<String, Vec<Diagnostic>> {
+/// The module of a specification, whose own text is the first.
+pub fn compile(texts: &[(String, String)]) -> Result<String, Vec<Diagnostic>> {
     let analysis = analyse(texts);
     let system = evc_driver::lower(&analysis)?;
     evc_codegen::generate(&system, &analysis.sources)

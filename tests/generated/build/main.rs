@@ -1,5 +1,6 @@
 //! Compiles specifications to Rust, for the suites that compare engines on them.
 
+mod batches;
 mod configured;
 mod corpus;
 mod drawn;
@@ -15,6 +16,7 @@ fn main() {
     let write = |name: &str, text: String| {
         std::fs::write(out.join(name), text).expect("output can be written");
     };
+    write("batches.rs", batches::text());
     write("configured.rs", configured::text(&out));
     write("corpus.rs", corpus::text());
     write("drawn.rs", drawn::text());

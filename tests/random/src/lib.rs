@@ -4,6 +4,7 @@
 
 #![allow(clippy::indexing_slicing, reason = "only tests use it, and a wrong index shall end them")]
 
+mod batches;
 mod bodies;
 mod claims;
 mod formulas;
@@ -19,6 +20,7 @@ mod types;
 mod values;
 pub mod variants;
 
+pub use batches::{Holder, batches};
 pub use formulas::formulas;
 pub use lemmas::{lemmas, refinement};
 pub use proofs::{Proof, proof};

@@ -2,6 +2,7 @@
 //! specifications of the tests and of the manual, and random ones.
 
 mod examples;
+mod memory;
 mod random;
 mod specs;
 mod twins;
