@@ -28,11 +28,6 @@ use crate::value::Value;
 /// the tag of a type never changes.
 pub type TypeTag = [u8; 16];
 
-/// Whether a signature for one type is invalid for another one. An unknown type differs from none.
-pub fn are_different(one: Option<TypeTag>, other: Option<TypeTag>) -> bool {
-    one.zip(other).is_some_and(|(one, other)| one != other)
-}
-
 /// A visitor of signed values and their types. It returns whether it also wants the signed values
 /// in the content. The type is `None` if no message declares it, as inside a value of a type
 /// parameter.
@@ -45,7 +40,7 @@ pub struct SignedTypes {
     bodies: BTreeMap<Header, Ty>,
     /// The types of the contents of signed values.
     contents: Vec<(Ty, TypeTag)>,
-    /// The messages with a signed type whose values may be [ambiguous](Self::is_ambiguous).
+    /// The messages with a signed type whose values may be ambiguous: have [rivals](Self::rivals).
     ambiguous: BTreeSet<Header>,
 }
 
@@ -100,8 +95,8 @@ impl SignedTypes {
     }
 
     /// Calls `visit` with each signed value in a message, the digest of its content, and the tag
-    /// that `signer` has to sign with that digest. Only an ambiguous value of `signer` needs a tag:
-    /// in all other cases the digest tells the type.
+    /// that `signer` has to sign with that digest. Only a value of `signer` that has
+    /// [rivals](Self::rivals) needs a tag: in all other cases the digest tells the type.
     pub fn each_to_sign<S: Schema>(
         &self,
         schema: &S,
@@ -115,17 +110,18 @@ impl SignedTypes {
         }
         self.each(header, &schema.body(msg), &mut |value, tag| {
             let is_own = *value.signer() == signer;
-            let needed = tag.filter(|tag| is_own && self.is_ambiguous(value.content(), *tag));
+            let is_ambiguous = |tag: &TypeTag| self.rivals(value.content(), *tag).next().is_some();
+            let needed = tag.filter(|tag| is_own && is_ambiguous(tag));
             visit(&value.with(()), value.digest_or(Digest::of), needed);
             true
         });
     }
 
-    /// Whether a content of the type `own` is ambiguous: another signed type may have a value with
-    /// the same digest. For example, `{account := 1; amount := 2}` has the digest of `(1, 2)`.
-    fn is_ambiguous(&self, content: &Value, own: TypeTag) -> bool {
-        let mut others = self.contents.iter().filter(|(_, tag)| *tag != own);
-        others.any(|(ty, _)| forms::fits(&self.declared, content, ty))
+    /// The other signed types that may have a value with the digest of `content`, whose type is
+    /// `own`. For example, `{account := 1; amount := 2}` has the digest of `(1, 2)`.
+    pub fn rivals(&self, content: &Value, own: TypeTag) -> impl Iterator<Item = TypeTag> {
+        let others = self.contents.iter().filter(move |(_, tag)| *tag != own);
+        others.filter(|(ty, _)| forms::fits(&self.declared, content, ty)).map(|(_, tag)| *tag)
     }
 
     fn walk(&self, value: &Value, ty: Option<&Ty>, visit: &mut VisitTyped<'_>) {

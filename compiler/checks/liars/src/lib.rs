@@ -166,7 +166,7 @@ impl<'a> Liars<'a> {
         Lying {
             liars,
             bodies: repertoire.bodies.clone(),
-            values,
+            values: values.or(self.universe.has_untyped_signatures.then_some(Gap::Type)),
             uses_other_places,
             is_sample: self.are_sampled(),
         }

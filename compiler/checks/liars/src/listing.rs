@@ -12,7 +12,7 @@ pub enum Gap {
     Answers,
     /// A message has more bodies than the limit allows.
     Bodies,
-    /// A body has a part of whose type there is no known value.
+    /// A body has a part of whose type there is no known value, or a signed part of no known type.
     Type,
     /// The search for the messages that a liar's node sends when it is honest has not ended.
     HonestRuns,
@@ -29,7 +29,7 @@ impl fmt::Display for Gap {
             Self::Bodies => "liars could send more messages than they have tried: raise `--bodies`",
             Self::Type => {
                 "liars know no value for a part of some message body: put a value of that type \
-                 into `[[messages]]`"
+                 into `[[messages]]`, and keep `Signed` out of type parameters"
             }
             Self::HonestRuns => {
                 "when the liars' nodes are honest, they may send values that liars have not \

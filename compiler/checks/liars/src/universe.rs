@@ -51,6 +51,9 @@ pub(crate) struct Universe<'a> {
     occurred: Vec<BTreeSet<Value>>,
     /// Whether liars send a sample of the bodies.
     pub(crate) is_sampled: bool,
+    /// Whether a signed value has occurred inside a value of a type parameter. A real liar could
+    /// present it as any signed type of its form, and no lie here does that.
+    pub(crate) has_untyped_signatures: bool,
     /// The messages that liars send, by index: inputs, internal messages, and others that their
     /// nodes send to other nodes.
     sent: BTreeSet<usize>,
@@ -90,6 +93,7 @@ impl<'a> Universe<'a> {
             domains: vec![Domain::default(); system.messages.len()],
             occurred: vec![BTreeSet::new(); system.messages.len()],
             is_sampled: false,
+            has_untyped_signatures: false,
             sent: (0..system.messages.len()).filter(is_sent).collect(),
             common: Common::new(system, &deployment.liars),
             given: BTreeSet::new(),
@@ -153,7 +157,10 @@ impl<'a> Universe<'a> {
     /// Adds a message that occurs.
     pub(crate) fn add(&mut self, header: &Header, body: &Value) {
         let Some(index) = self.index(header) else { return };
-        self.occurred[index].insert(body.clone());
+        if self.occurred[index].insert(body.clone()) && self.schema.has_signed_values() {
+            let signatures = self.signatures.learned(header, body);
+            self.has_untyped_signatures |= signatures.iter().any(|it| it.ty.is_none());
+        }
         self.domains[index].add(body, &self.system.messages[index].ty, &mut self.common);
     }
 

@@ -11,7 +11,6 @@ use evc_deployment::Deployment;
 use evc_hir::Direction;
 use evc_liars::{HonestSignatures, Signature};
 use evc_runtime::schema::SchemaError;
-use evc_runtime::signed_types::are_different;
 use evc_runtime::sim::{Step, World};
 use evc_runtime::text::{self, TextError};
 use evc_runtime::trace::Record;
@@ -118,7 +117,8 @@ impl<'a> Liars<'a> {
             if same.is_empty() {
                 return Err(LieError::Forged(value));
             }
-            if same.iter().all(|known| are_different(known.ty, ty)) {
+            // A value of no known type has no tag, so nodes accept it as any type.
+            if ty.is_some() && same.iter().all(|known| known.ty.is_some() && known.ty != ty) {
                 return Err(LieError::OtherType(value));
             }
         }

@@ -4,8 +4,8 @@
 //! a node does not check the type that a configuration gives it. In doubt, the tests here say yes,
 //! which only costs a tag.
 
-use crate::upgrade::Ty;
 use crate::upgrade::ty::Types;
+use crate::upgrade::{Codec, Ty};
 use crate::value::Value;
 
 /// The built-in types without arguments.
@@ -59,10 +59,13 @@ pub(super) fn fits(declared: &Types, value: &Value, ty: &Ty) -> bool {
         Value::Tok(_) => "Tok",
         Value::Loc(_) => "Loc",
         Value::Digest(_) => "Digest",
-        Value::Msg(_) => "Msg",
+        Value::Msg(_) if name == "Msg" => return true,
         _ => return is_parameter(declared, ty),
     };
-    name == built_in || is_parameter(declared, ty)
+    // A Rust type can be asked about a value without parts, because no other value has its form.
+    let is_encodable = |codec: &Codec| codec.encode(value, &mut Vec::new()).is_some();
+    name == built_in
+        || is_parameter(declared, ty) && declared.codecs.get(name).is_none_or(is_encodable)
 }
 
 /// The types of the values directly inside `value`, if it is a compound value whose outermost form

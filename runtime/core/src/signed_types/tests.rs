@@ -1,6 +1,6 @@
 use super::*;
 use crate::text::eval;
-use crate::upgrade::Declaration;
+use crate::upgrade::{Codec, Declaration};
 
 /// The signed types of messages with these bodies. Each body is also its header.
 fn signed_types(bodies: &[&str]) -> SignedTypes {
@@ -17,8 +17,18 @@ fn only_a_value_that_another_type_can_have_needs_a_tag() {
     let types = signed_types(&[request, checkpoint, "Int Signed", "(Tok * Int) Signed", "Msg"]);
     assert_eq!(types.ambiguous, [request, checkpoint, "Msg"].map(|it| Header::new([it])).into());
     let own = tag(&Ty::parse("{time : Int; wish : Op}").unwrap());
-    assert!(types.is_ambiguous(&eval("(1, `a`)", &|_| None).unwrap(), own));
-    assert!(!types.is_ambiguous(&eval("(1, 2)", &|_| None).unwrap(), own));
+    assert_eq!(types.rivals(&eval("(1, `a`)", &|_| None).unwrap(), own).count(), 1);
+    assert_eq!(types.rivals(&eval("(1, 2)", &|_| None).unwrap(), own).count(), 0);
+}
+
+#[test]
+fn a_rust_type_is_a_rival_only_for_its_own_values() {
+    let mut types = signed_types(&["Op Signed", "Int Signed"]);
+    let own = tag(&Ty::parse("Int").unwrap());
+    for (codec, rivals) in [(Codec::of::<i64>("Op"), 1), (Codec::of::<String>("Op"), 0)] {
+        types.declared.codecs.insert("Op".to_owned(), codec);
+        assert_eq!(types.rivals(&Value::Int(7), own).count(), rivals);
+    }
 }
 
 #[test]

@@ -34,7 +34,7 @@ use std::thread::available_parallelism;
 
 use evc_runtime::digest::Digest;
 use evc_runtime::signed::{HASH_BYTES, Proof, SIGNATURE_BYTES};
-use evc_runtime::signed_types::{SignedTypes, TypeTag, are_different};
+use evc_runtime::signed_types::{SignedTypes, TypeTag};
 use evc_runtime::{Loc, Schema, Signed};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -267,12 +267,17 @@ impl Verifier {
         result
     }
 
-    /// Checks that no value in a message was signed as a value of another type.
+    /// Checks that no value in a message was signed as a value of a rival type. Any other tag is
+    /// ignored: it may be that of the same type in an earlier version, or an older evc may have
+    /// accepted and stored it.
     fn check_types<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), SignatureError> {
         let mut result = Ok(());
         self.keys.types.each(schema.header(msg), &schema.body(msg), &mut |value, declared| {
             let covered = value.proof().as_ref().and_then(tag_of);
-            if are_different(covered, declared) {
+            if let Some((covered, declared)) = covered.zip(declared)
+                && covered != declared
+                && self.keys.types.rivals(value.content(), declared).any(|rival| rival == covered)
+            {
                 result = Err(SignatureError::Forged(*value.signer()));
             }
             true

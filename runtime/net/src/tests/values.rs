@@ -453,3 +453,45 @@ async fn initial_messages_are_signed_by_clients_only() {
     let header = Header::new(["pass"]);
     assert!(Messages::new().message(&header, &Value::Int(5)).is_err());
 }
+
+evc_runtime::schema! {
+    /// The same messages in a version that gives two types to the signed numbers.
+    struct Twins of Msg;
+    0 say ["say"] "Int" => Say(n),
+    1 pass ["pass"] "Cmd Signed" => Pass(value),
+    2 tell ["tell"] "Unit" => Tell,
+    3 heard ["heard"] "Int Signed" => Heard(value),
+    4 named ["named"] "Tok Signed" => Named(value),
+    5 count ["count"] "Int" => Count(n),
+}
+
+#[test]
+fn only_the_tag_of_a_rival_type_is_refused() {
+    fn accepts(config: &Config, schema: &impl Schema<Msg = Msg>, msg: Msg) -> bool {
+        let verifier = Verifier::new(Loc::new("b"), PublicKeys::of(config, schema).unwrap());
+        verifier.signatures(schema, &msg).and_then(|all| verifier.verify_here(&all)).is_ok()
+    }
+    let keys = Keys::new("rivals", &["a"]);
+    let config = keys.known(&config(""), &["a"]);
+    let a = Loc::new("a");
+    let twins = Twins::new();
+    let signer = Signer::of(&config, a, twins.fingerprint()).unwrap().unwrap();
+    let [alone, passed, heard, untagged] = [7; 4].map(|n| Signed::new(a, n));
+    signer.sign_own_values(EVERY_VERSION, &twins, &Msg::Pass(alone.clone()));
+    let together = [Msg::Pass(passed.clone()), Msg::Heard(heard.clone())];
+    let verifier = Verifier::new(a, PublicKeys::of(&config, &twins).unwrap());
+    verifier.sign_together(&signer, &twins, together.iter());
+    for (value, is_command) in [(alone, true), (passed, true), (heard, false)] {
+        assert_eq!(accepts(&config, &twins, Msg::Pass(value.clone())), is_command);
+        assert_eq!(accepts(&config, &twins, Msg::Heard(value.clone())), !is_command);
+        assert!(accepts(&config, &Messages::new(), Msg::Pass(value.clone())));
+        // A liar removes the tag.
+        let mut proof = value.proof().unwrap();
+        Arc::make_mut(proof.place.as_mut().unwrap()).beside.remove(0);
+        value.prove(proof);
+        assert!(!accepts(&config, &twins, Msg::Heard(value)));
+    }
+    // Without a rival, the signature is as short as ever.
+    signer.sign_own_values(EVERY_VERSION, &Messages::new(), &Msg::Pass(untagged.clone()));
+    assert_eq!(untagged.proof().unwrap().place, None);
+}
