@@ -18,6 +18,7 @@ let first : Store = {count := 0; shelf := bare 1; post := Held (bare 2); marks :
 const OF_SHELF: &[&str] = &[
     "{h with items := n . h.items}",
     "{h with items := h.items ++ [n]}",
+    "{h with items := (n . h.items) ++ [n]}",
     "{h with items := [n; n] ++ h.items}",
     "{h with lists := map-put 0 (map-get [] 0 h.lists ++ [n]) h.lists}",
     "{h with lists := map-put (n - n / 3 * 3) ns h.lists}",
@@ -36,6 +37,9 @@ const OF_STORE: &[&str] = &[
     "if n = 4 then first else s",
     "if n = 5 then {s with post := Queued ns} else s",
     "{s with post := Held s.shelf}",
+    "if n = 6 then {s with post := Held (bare n)}
+     else case s.post of Held h => {s with post := Held {h with items := [n]}} of _ => s",
+    "if n = 7 then {s with shelf := bare n} else {s with shelf := {s.shelf with items := [n]}}",
     "case s.post of Held h => {s with shelf := h} of _ => s",
     "case s.post of Queued q => {s with post := Queued (n . q)} of _ => s",
 ];
