@@ -79,15 +79,10 @@ main ((\\slf. \\x. \\seen. {sum'send slf 1}) o (add'base, Seen))
     assert!(found.iter().all(|found| found.help.is_some()));
 }
 
-/// The lines that contain some text in the module of a hand-written automaton.
-fn lines_with(words: &str, machine: &str) -> String {
-    let text = format!(
-        "system small from \"small.evml\"\ninput ask ``ask`` : Int\noutput out ``out`` : Int\n\n\
-         machine small where true\n{machine}"
-    );
-    let system = evc_ir_reader::parse(&text).expect("it is well formed");
-    let mut sources = SourceMap::new();
-    sources.add("small.evml", text);
+/// The lines that contain some words, in the module of a specification with `ask` and `out`.
+fn lines_with(words: &str, text: &str) -> String {
+    let (sources, system) =
+        system("small.evml", &format!("input ask : Int output out : Int\n{text}"));
     let rust = generated(&system, &sources);
     let found = rust.lines().map(str::trim).filter(|line| line.contains(words));
     found.map(|line| format!("{line}\n")).collect()
@@ -96,39 +91,29 @@ fn lines_with(words: &str, machine: &str) -> String {
 /// Unused code would be a warning in the user's project.
 #[test]
 fn signatures_are_separated_only_where_something_looks_at_messages() {
-    let signing = |on: &str| format!("  {on}\n    sign out 1 to self\n");
-    assert_eq!(lines_with("fn opened", &signing("on other")), "");
-    assert_eq!(lines_with("fn opened", &signing("on ask _")).lines().count(), 1);
+    assert_eq!(lines_with("fn opened", r"main Output (\slf. {out'sign slf 1})"), "");
+    let asked = r"main (\slf. \_. {out'sign slf 1}) o ask'base";
+    assert_eq!(lines_with("fn opened", asked).lines().count(), 1);
 }
 
 /// When components of a state are swapped, all reads get their old values.
 #[test]
 fn a_state_that_a_branch_takes_apart_is_not_torn() {
-    let machine =
-        "  variable pair : (left : Int List, right : Int List, turns : Int) = ([1], [2], 0)
-
-  on ask n
-    if n > 0
-      let (left, right, turns) = pair
-      pair := (right, left, turns)
-";
+    let text = r"let swap (left, right, turns) = (right, left, turns) ;;
+        class Pair = Memory (\_. ([1], [2], 0), \_. \n. \pair. if n > 0 then swap pair else pair, ask'base) ;;
+        main (\_. \_. \_. {}) o (ask'base, Pair)";
     expect![[r#"
         (self.pair.left, self.pair.right) = (self.pair.right.clone(), self.pair.left.clone());
     "#]]
-    .assert_eq(&lines_with("self.pair.", machine));
+    .assert_eq(&lines_with("self.pair.", text));
 }
 
 /// A condition that is evaluated only because it may fault does not become a conditional.
 #[test]
 fn a_branch_with_nothing_but_a_question_is_a_branch() {
-    let machine = "  on ask n
-    if n > 0
-      send out n to self
-    else
-      if 1 / n > 0
-";
+    let text = r"main (\slf. \n. if n > 0 then {out'send slf n} else if 1 / n > 0 then {} else {}) o ask'base";
     expect![[r#"
-        let _ = num::divide(1, n, site(10, 10))? > 0;
+        let _ = num::divide(1, body, site(2, 56))? > 0;
     "#]]
-    .assert_eq(&lines_with("let _ =", machine));
+    .assert_eq(&lines_with("let _ =", text));
 }

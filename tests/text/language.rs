@@ -16,25 +16,7 @@ use std::path::{Path, PathBuf};
 use evc_base::codes::{self, Code};
 use evc_base::{Diagnostic, FileId, Label, SourceMap};
 use evc_driver::{Analysis, Memory};
-use evc_fixtures::corpus::{Case, PROGRAM, cases};
-
-/// The text of a file of cases.
-fn print(preamble: &str, cases: &[Case]) -> String {
-    let mut out = preamble.to_owned();
-    for case in cases {
-        let _ = writeln!(out, "==== {}", case.name);
-        for (path, text) in &case.texts {
-            if path != PROGRAM {
-                let _ = writeln!(out, "---- file {path}");
-            }
-            out.push_str(text);
-        }
-        let _ = writeln!(out, "----\n{}\n", case.expected);
-    }
-    out.truncate(out.trim_end().len());
-    out.push('\n');
-    out
-}
+use evc_fixtures::corpus::{self, Case, PROGRAM, cases};
 
 fn analyse(case: &Case) -> Analysis {
     let mut texts = Memory::default();
@@ -75,41 +57,13 @@ fn render(sources: &SourceMap, main: FileId, findings: &[Diagnostic]) -> String 
 
 /// The files of a folder of the corpus, in order.
 fn files(folder: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("language").join(folder);
-    let entries = std::fs::read_dir(&folder).expect("the corpus is there");
-    let mut files: Vec<_> = entries.map(|entry| entry.expect("an entry").path()).collect();
-    files.sort();
-    files
+    corpus::files(Path::new("language").join(folder))
 }
 
 /// Runs every case of a folder through `answer`, and returns how many there are.
 #[track_caller]
 fn check(folder: &str, answer: impl Fn(&Case) -> String) -> usize {
-    let bless = std::env::var_os("UPDATE_EXPECT").is_some();
-    let mut count = 0;
-    let mut failed = String::new();
-    for path in files(folder) {
-        let text = evc_tests::read(&path);
-        let (preamble, mut cases) = cases(&text);
-        count += cases.len();
-        for case in &mut cases {
-            let found = answer(case);
-            if found != case.expected {
-                let file = path.display();
-                let name = &case.name;
-                let _ = writeln!(failed, "{file}: {name}\nexpected:\n{}\n", case.expected);
-                let _ = writeln!(failed, "found:\n{found}\n");
-                case.expected = found;
-            }
-        }
-        if bless {
-            std::fs::write(&path, print(&preamble, &cases)).expect("the corpus can be written");
-        } else {
-            assert_eq!(print(&preamble, &cases_of(&text)), text, "{}: layout", path.display());
-        }
-    }
-    assert!(bless || failed.is_empty(), "\n{failed}");
-    count
+    corpus::check(Path::new("language").join(folder), answer)
 }
 
 fn cases_of(text: &str) -> Vec<Case> {
@@ -170,7 +124,7 @@ fn the_engines_agree_on_random_programs_that_share_classes() {
         // The output of a test is shown only if it fails.
         println!("==== seed {seed}\n{text}----");
         let texts = vec![(PROGRAM.to_owned(), text)];
-        let case = Case { name: format!("seed {seed}"), texts, expected: String::new() };
+        let case = Case { name: format!("seed {seed}"), texts, ..Case::default() };
         sending += usize::from(engines::outcomes(&analyse(&case)).contains('@'));
     }
     assert!(sending > 100, "only {sending} programs send something");

@@ -16,10 +16,8 @@ pub fn text() -> String {
         let name = path.file_stem().and_then(|name| name.to_str()).expect("names are text");
         let (sources, system) = systems::system(name);
         let rust = evc_codegen::generate(&system, &sources).expect("nothing in it is refused");
-        let module = match systems::analysis(name) {
-            Some(text) => rust.in_place(|usual| evc_driver::in_place(&text, usual)).module(),
-            None => rust.module(),
-        };
+        let analysis = systems::analysis(name);
+        let module = rust.in_place(|usual| evc_driver::in_place(&analysis, usual)).module();
         modules.push(format!("pub mod {name} {{\n{module}}}\n"));
     }
     modules.concat()

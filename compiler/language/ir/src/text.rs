@@ -1,13 +1,11 @@
-//! The text form of the IR. `evc dump --phase ir` prints it. Tests compare it, and write message
-//! automata in it by hand, which the package `evc-ir-reader` parses.
+//! The text form of the IR. `evc dump --phase ir` prints it. Tests compare it; nothing parses it.
 //!
 //! # Grammar
 //!
 //! `x*` means any number of `x`, `x,*` the same separated by commas, and `x?` at most one. A
-//! statement or declaration ends at the end of its line, but brackets may continue on lines that
-//! are indented deeper than the first. The parts of a declaration and the *block* of a statement
-//! are indented deeper than the line above them. Comments are written between `(*` and `*)`, and
-//! nest.
+//! statement or declaration ends at the end of its line. The parts of a declaration and the *block*
+//! of a statement are indented deeper than the line above them. Comments are written between `(*`
+//! and `*)`.
 //!
 //! ```text
 //! system      = "system" name "from" string ("runs" name)? declaration*
@@ -68,9 +66,9 @@
 //! `only a, b affects x` says that no other action of the machine changes `x`, and `only a sends m`
 //! that no other action sends `m`. These conditions are computed when a system is printed.
 
-pub mod context;
+mod context;
 mod expr;
-pub mod names;
+mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -89,7 +87,7 @@ use names::{name, ty};
 const STACK: usize = 1 << 28;
 
 /// Runs something on a stack that suffices for the deepest system.
-pub fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
+fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     evc_base::stack::within(STACK, STACK, |_| act())
 }
 
@@ -257,7 +255,7 @@ fn frames_text(system: &System, machine: &Machine, out: &mut String) {
 }
 
 /// The name of a trigger in a frame condition.
-pub fn trigger(system: &System, trigger: Trigger) -> String {
+fn trigger(system: &System, trigger: Trigger) -> String {
     match trigger {
         Trigger::Receive(message) => names::unless("other", &system[message].name),
         Trigger::Other => "other".to_owned(),
@@ -459,9 +457,4 @@ fn taken<'a, 'e>(
     };
     all.for_each(|expr| visit::each(expr, &mut see));
     taken
-}
-
-/// Prints an expression over a machine's variables and some locals, for messages.
-pub fn expression(system: &System, machine: &Machine, locals: &[Local], expr: &Expr) -> String {
-    Printer::new(system, Some(machine), locals, &[(expr, true)]).expr(expr)
 }

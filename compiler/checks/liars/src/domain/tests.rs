@@ -1,9 +1,9 @@
 //! What liars make of the values that occur.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_interp::{Reaction, unknown};
-use evc_ir::Ty;
+use evc_ir::{MachineId, System, Ty, TypeDef, TypeKind};
 use evc_runtime::{Loc, Value};
 
 use super::small::Supply;
@@ -17,6 +17,25 @@ fn opened(listing: &Listing<Value>) -> (Vec<Value>, bool) {
     (values.to_vec(), gap.is_none())
 }
 
+/// A system that only declares types.
+fn system_with(types: Vec<TypeDef>) -> System {
+    System {
+        name: "t".into(),
+        file: "t.evml".into(),
+        types,
+        records: BTreeMap::new(),
+        params: Vec::new(),
+        messages: Vec::new(),
+        functions: Vec::new(),
+        procedures: Vec::new(),
+        machines: Vec::new(),
+        root: MachineId(0),
+        carries: Vec::new(),
+        firsts: Vec::new(),
+        version: 0,
+    }
+}
+
 fn read(text: &str) -> Value {
     let names = |name: &str| match name {
         "r1" | "r2" | "r4" => Some(Value::Loc(Loc::new(name))),
@@ -28,8 +47,7 @@ fn read(text: &str) -> Value {
 
 /// The values that liars make of some that occur, as text.
 fn made(ty: &Ty, occurring: &[&str], most: usize) -> (String, bool) {
-    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
-    let system = system.unwrap_or_else(|errors| panic!("{errors:#?}"));
+    let system = system_with(Vec::new());
     let liars = [Loc::new("r4")];
     let mut common = Common::new(&system, &liars);
     let mut domain = Domain::default();
@@ -88,9 +106,8 @@ fn a_list_is_complete_only_if_the_limit_allows_all_values() {
 }
 
 /// How many values of a type liars make that occurs nowhere.
-fn count_of(ty: &Ty, types: &str) -> usize {
-    let text = format!("system t from \"t.evml\"\n{types}machine main where false\n");
-    let system = evc_ir_reader::parse(&text).expect("it is a system");
+fn count_of(ty: &Ty, types: Vec<TypeDef>) -> usize {
+    let system = system_with(types);
     let mut common = Common::new(&system, &[]);
     Domain::of_type(ty, &mut common, &Supply::default(), &[]).values(&common, 1000).count()
 }
@@ -98,9 +115,10 @@ fn count_of(ty: &Ty, types: &str) -> usize {
 #[test]
 fn only_types_that_contain_themselves_are_cut() {
     let deep = (0..20).fold(Ty::Bool, |ty, _| Ty::Sum(Ty::Unit.into(), ty.into()));
-    assert_eq!(count_of(&deep, ""), 22);
-    let peano = "data Peano = Zero of Unit | Succ of Peano\n";
-    assert_eq!(count_of(&Ty::Named("Peano".into()), peano), 7);
+    assert_eq!(count_of(&deep, Vec::new()), 22);
+    let peano = Ty::Named("Peano".into());
+    let kind = TypeKind::Data(vec![("Zero".into(), Ty::Unit), ("Succ".into(), peano.clone())]);
+    assert_eq!(count_of(&peano, vec![TypeDef { name: "Peano".into(), kind }]), 7);
 }
 
 /// Liars sign everything themselves, and pass on what others have signed.
@@ -115,8 +133,7 @@ fn nobody_signs_for_others() {
 /// A digest that occurs stands for a value, and liars can make other values of its type.
 #[test]
 fn liars_use_digests_of_what_they_can_make() {
-    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
-    let system = system.expect("it is a system");
+    let system = system_with(Vec::new());
     let liars = [];
     let digest = |text: &str| Value::Digest(read(text).digest().expect("it has no functions"));
     let ty = Ty::Tuple([Ty::Digest, Ty::List(Ty::Int.into())].into());
@@ -201,8 +218,7 @@ impl Listener for Reactor {
 
 #[test]
 fn liars_find_all_that_a_process_heeds() {
-    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
-    let system = system.expect("it is a system");
+    let system = system_with(Vec::new());
     let liars = [Loc::new("r2"), Loc::new("r4")];
     let signed = Ty::Signed(pair().into());
     let ty = Ty::Tuple([Ty::Int, Ty::Map(signed.into(), Ty::Unit.into())].into());

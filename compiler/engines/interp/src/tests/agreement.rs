@@ -189,10 +189,6 @@ fn compare(
             return None;
         }
     };
-    let text = evc_ir::text::print(&system);
-    let read = evc_ir_reader::parse(&text).unwrap_or_else(|errors| panic!("{errors:#?}\n{text}"));
-    let kept = evc_ir_reader::kept;
-    assert!(kept(read) == kept(system.clone()), "the text form does not hold all of:\n{text}");
     let params = evc_random::parameters(&system, &mut rng);
     let reference = Reference::new(&hir, &sources, &params).unwrap();
     let program = Program::new(&system, params.clone(), &sources).unwrap();

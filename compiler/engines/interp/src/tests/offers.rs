@@ -1,27 +1,14 @@
-//! Hand-written automata that offer actions.
+//! Machines that offer actions.
 
 use std::collections::BTreeMap;
 
-use evc_base::SourceMap;
+use evc_lower::Passes;
 use evc_runtime::dynamic::Message;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Fault, Function, Loc, Process, Value};
 
-use super::kit::{int, loc};
+use super::kit::{FILE, analysed, at_n, int, loc, program, with_library};
 use crate::{Machine, Memoized, Program};
-
-/// A program from IR text.
-fn program(text: &str, params: Vec<Value>) -> Program {
-    let system = evc_ir_reader::parse(text).unwrap_or_else(|errors| panic!("{errors:#?}"));
-    assert_eq!(evc_ir::verify::verify(&system), Ok(()));
-    let mut sources = SourceMap::new();
-    sources.add("test.ir", text);
-    Program::new(&system, params, &sources).unwrap()
-}
-
-fn at_n(text: &str) -> Machine {
-    program(text, vec![]).at(Loc::new("n")).unwrap().unwrap()
-}
 
 /// The actions that a machine offers, each once.
 fn offers(machine: &Machine) -> Result<Vec<Message>, Fault> {
@@ -46,9 +33,7 @@ struct World {
 }
 
 impl World {
-    fn new(program: &Program, names: &[&str]) -> Self {
-        let machines = names.iter().map(|name| Loc::new(name));
-        let machines = machines.map(|loc| (loc, program.at(loc).unwrap().unwrap())).collect();
+    fn new(machines: BTreeMap<Loc, Machine>) -> Self {
         Self { machines, flying: vec![], said: vec![], happened: vec![] }
     }
 
@@ -91,43 +76,22 @@ impl World {
 
 /// Every member of a ring proposes itself once, at any time. Members pass on only greater members
 /// than themselves, so only the greatest receives its own proposal.
-const RING: &str = r#"
-system ring from "ring.ir"
-
+const RING: &str = r"
 parameter next : Loc -> Loc
 parameter rank : Loc -> Int
 parameter client : Loc
+internal candidate : Int
+output leader : Loc
+action stand : Unit
 
-internal candidate ``ring candidate`` : Int
-output leader ``leader`` : Loc
-action stand ``stand`` : Unit
-
-machine member where true
-  variable mine : Int = rank self
-  variable stood : Bool = false
-  variable leads : Bool = false
-
-  on stand _
-    stood := true
-    send candidate mine to next self
-
-  offering
-    if !stood
-      send stand () to self
-
-  on candidate its
-    if its > mine
-      send candidate its to next self
-    if its = mine
-      leads := true
-      send leader self to client
-
-  nothing affects mine
-  only stand affects stood
-  only candidate affects leads
-  only stand, candidate sends candidate
-  only candidate sends leader
-"#;
+class Stood = Memory (\_. false, \_. \_. \_. true, stand'base) ;;
+enable stand from (\_. \stood. if stood then {} else {()}) o Stood ;;
+let pass slf its =
+  if its > rank slf then {candidate'send (next slf) its}
+  else if its = rank slf then {leader'send client slf}
+  else {} ;;
+main ((\slf. \_. {candidate'send (next slf) (rank slf)}) o stand'base) || (pass o candidate'base)
+";
 
 const MEMBERS: [&str; 5] = ["a", "b", "c", "d", "e"];
 
@@ -145,23 +109,18 @@ fn a_ring_elects_its_greatest_member_whatever_happens_first() {
     let next = table(["b", "c", "d", "e", "a"].map(loc));
     let rank = table([3, 14, 15, 9, 2].map(int));
     let program = program(RING, vec![next, rank, loc("client")]);
+    let members = MEMBERS.map(Loc::new).map(|loc| (loc, program.at(loc).unwrap().unwrap()));
     let mut runs = Vec::new();
     for seed in 0..60 {
-        let mut world = World::new(&program, &MEMBERS);
+        let mut world = World::new(members.clone().into());
         world.run(seed);
         assert_eq!(world.said, [(Loc::new("client"), loc("c"))], "{:#?}", world.happened);
         for (at, machine) in &world.machines {
-            let leads = Value::Bool(*at == Loc::new("c"));
-            let state =
-                [("mine", None), ("stood", Some(Value::Bool(true))), ("leads", Some(leads))];
-            for ((name, value), (own, wanted)) in machine.state().into_iter().zip(state) {
-                assert_eq!(name, own);
-                assert!(wanted.is_none_or(|wanted| wanted == value), "{at} {name}");
-            }
+            assert_eq!(machine.state()[0].1, Value::Bool(true), "{at} has stood");
         }
         runs.push(world.happened);
     }
-    let mut again = World::new(&program, &MEMBERS);
+    let mut again = World::new(members.clone().into());
     again.run(7);
     assert_eq!(again.happened, runs[7], "a seed decides everything");
     runs.sort();
@@ -170,43 +129,28 @@ fn a_ring_elects_its_greatest_member_whatever_happens_first() {
 }
 
 /// Draws two different lots from a bag.
-const LOTS: &str = r#"
-system lots from "lots.ir"
+const LOTS: &str = r"
+action draw : Int * Bool
 
-action draw ``draw`` : Int * Bool
-
-machine urn where true
-  variable lots : Int Bag = {3; 1; 3; 2}
-  variable drawn : (Int * Bool) List = []
-
-  on draw (lot, twice)
-    lots := each other in lots => if other = lot then {} else {other}
-    drawn := drawn ++ [(lot, twice)]
-    if !(null drawn)
-      stop
-
-  offering
-    for lot in lots
-      for twice in {true; false}
-        if !twice or lot > 1
-          send draw (lot, twice) to self after lot
-
-  only draw affects drawn
-"#;
+class Lots = Memory (\_. [3; 1; 3; 2], \_. \(lot, _). \(lots : Int List). [it | it in lots, it <> lot], draw'base) ;;
+let choices _ (lots : Int List) = {(lot, twice) | lot in lots, twice in [true; false], !twice or lot > 1} ;;
+enable draw after (5) from choices o Lots ;;
+main ((\_. \_. {}) o draw'base) until Skip (draw'base)
+";
 
 #[test]
 fn a_machine_offers_what_its_state_allows() {
     let texts = |machine: &Machine| -> Vec<String> {
         offers(machine).unwrap().iter().map(|msg| msg.body.to_string()).collect()
     };
-    let mut machine = at_n(LOTS);
+    let mut machine = with_library(LOTS, vec![]);
     let all = ["(3, true)", "(3, false)", "(1, false)", "(2, true)", "(2, false)"];
     assert_eq!(texts(&machine), all);
     let mut fx = Effects::new();
     machine.offer(&mut fx).unwrap();
     assert!(fx.sends().iter().all(|send| send.to == Loc::new("n")));
     let paces: Vec<u64> = fx.drain().map(|send| send.delay_ms).collect();
-    assert_eq!(paces, [3, 3, 1, 3, 3, 2, 2], "a bag may hold a value several times");
+    assert_eq!(paces, [5; 7], "a bag may hold a value several times");
     let first = offers(&machine).unwrap().remove(0);
     let third = offers(&machine).unwrap().remove(2);
     machine.step(first, &mut fx).unwrap();
@@ -214,15 +158,14 @@ fn a_machine_offers_what_its_state_allows() {
     machine.step(third, &mut fx).unwrap();
     assert!(machine.halted());
     assert_eq!(texts(&machine), [""; 0], "a machine that halted does nothing");
-    assert_eq!(machine.state()[1].1.to_string(), "[(3, true); (1, false)]");
 }
 
 #[test]
 fn chance_draws_every_order_of_lots() {
-    let program = program(LOTS, vec![]);
+    let urn = with_library(LOTS, vec![]);
     let mut ends = Vec::new();
     for seed in 0..200 {
-        let mut world = World::new(&program, &["n"]);
+        let mut world = World::new([(Loc::new("n"), urn.clone())].into());
         world.run(seed);
         assert_eq!(world.happened.len(), 2);
         ends.push(world.happened);
@@ -237,23 +180,16 @@ fn chance_draws_every_order_of_lots() {
 #[test]
 fn offers_read_the_state_between_events_and_may_fault() {
     let mut machine = at_n(
-        r#"
-system s from "s"
-input poke ``poke`` : Int
-action divide ``divide`` : Int
-action begin ``begin`` : Unit
-machine main where true
-  variable n : Int = 1
-  on poke k
-    n := k
-  on divide k
-    n := 1 / (k - 1)
-  offering
-    if 6 / n > 1
-      send divide n to self after n
-    if first
-      send begin () to self
-"#,
+        r"input poke : Int
+        action divide : Int
+        action begin : Unit
+        class Next = poke'base || ((\_. \k. {1 / (k - 1)}) o divide'base) ;;
+        class Count = Memory (\_. 1, \_. \k. \_. k, Next) ;;
+        class Fresh = Memory (\_. true, \_. \_. \_. false, Next) ;;
+        enable divide from (\_. \n. if 6 / n > 1 then {n} else {}) o Count ;;
+        enable begin from (\_. \fresh. if fresh then {()} else {}) o Fresh ;;
+        main (\_. \_. {}) o poke'base",
+        vec![],
     );
     let texts = |machine: &Machine| match offers(machine) {
         Ok(all) => all.iter().map(|msg| msg.body.to_string()).collect::<Vec<_>>().join(" "),
@@ -263,10 +199,10 @@ machine main where true
     assert_eq!(texts(&machine), "1 ()");
     let before = machine.clone();
     let fault = machine.step(offers(&machine).unwrap().remove(0), &mut fx).unwrap_err();
-    assert_eq!(fault.to_string(), "test.ir:11:10: division by zero");
+    assert_eq!(fault.to_string(), "test.evml:4:46: division by zero");
     assert_eq!((texts(&machine), machine.clone()), ("1 ()".to_owned(), before));
     for (k, offered) in
-        [(2, "2"), (7, ""), (0, "test.ir:13:8: division by zero"), (-1, ""), (3, "3")]
+        [(2, "2"), (7, ""), (0, "test.evml:7:40: division by zero"), (-1, ""), (3, "3")]
     {
         let msg = Message { index: Some(0), body: int(k), authentic: false };
         machine.step(msg, &mut fx).unwrap();
@@ -276,23 +212,23 @@ machine main where true
 
 #[test]
 fn what_no_effect_needs_is_no_part_of_a_remembered_step() {
-    let machine = at_n(
-        r#"
-        system t from "t.evml"
-        input ask ``ask`` : Int
-        output told ``told`` : Int
-        action act ``act`` : Int
-        machine t where true
-          variable sum : Int = 0
-          variable open : Bool = true
-          on ask n
-            let unneeded = if open then 1 else 2
-            sum := sum + n
-            send told (sum + n) to self
-          offering
-            send act sum to self
-        "#,
+    let (sources, hir) = analysed(
+        r"input ask : Int
+        input close : Unit
+        output told : Int
+        action act : Int
+        class Sum = Memory (\_. 0, \_. \n. \sum. sum + n, ask'base) ;;
+        class Open = Memory (\_. true, \_. \_. \_. false, close'base) ;;
+        let answer slf n sum open =
+          let unneeded = if open then 1 else 2 in {told'send slf (sum + n)} ;;
+        enable act from Sum ;;
+        main answer o (ask'base, Sum, Open)",
     );
+    let passes = Passes { simplify: evc_ir::simplify::Passes::NONE, ..Passes::ALL };
+    let system = evc_lower::lower_with(&hir, FILE, &passes).unwrap();
+    assert!(evc_ir::text::print(&system).contains("    let unneeded"));
+    let program = Program::new(&system, vec![], &sources).unwrap();
+    let machine = program.at(Loc::new("n")).unwrap().unwrap();
     let step = |process: &mut dyn FnMut(&mut Effects<Message>) -> Result<(), Fault>| {
         let mut fx = Effects::new();
         process(&mut fx).unwrap();

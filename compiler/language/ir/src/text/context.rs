@@ -1,9 +1,8 @@
 //! Determines which types follow from the context, and which the text has to state.
 //!
-//! The type checker of the text form is bidirectional: an expression is either *checked* against a
+//! The typing of the text form is bidirectional: an expression is either *checked* against a
 //! type that the context gives, or its own form makes its type *known*. The type of `[]` is not
-//! known; if the context gives none, it is written `([] : Int List)`. The printer and the parser
-//! share these rules, so the printer writes a type exactly where the parser needs it.
+//! known; if the context gives none, it is written `([] : Int List)`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
