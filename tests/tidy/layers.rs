@@ -61,6 +61,8 @@ const ONLY: &[(&str, &[&str])] = &[
     // The builds of users stay short.
     ("compiler/build", &["evc-base", "evc-driver", "evc-codegen"]),
     ("compiler/macros", &["evc-base", "evc-driver", "evc-codegen"]),
+    // The unit tests of a phase do not wait for the later phases to compile.
+    ("tests/corpus", &[]),
     // Examples show the public crates.
     ("examples", &["evc-runtime", "evc-net", "evc-log", "evc-build", "evc-macros"]),
 ];

@@ -2,40 +2,22 @@
 
 mod actions;
 mod cases;
-mod class_forms;
-mod class_mistakes;
-mod classes;
-mod collections;
-mod comparisons;
 mod configs;
-mod data;
-mod equality;
-mod headers;
+mod corpus;
 mod hostile;
 mod imports;
 mod includes;
 mod laws;
 mod linear;
-mod logic;
 mod messages;
-mod mismatches;
 mod names;
-mod numbers;
-mod overloading;
-mod patterns;
-mod properties;
-mod recursion;
 mod refinements;
 mod semantics;
-mod special;
-mod types;
-mod variables;
 mod warnings;
 
 use std::fmt::Write as _;
 
 use evc_base::{Diagnostic, FileId, Label, SourceMap};
-use expect_test::Expect;
 
 use crate::{analyse, dump};
 
@@ -98,27 +80,27 @@ fn analysed(text: &str) -> (crate::hir::Hir, Vec<Diagnostic>) {
     analyse(&program)
 }
 
-/// Analyses a specification that has nothing wrong and compares its types.
+/// Analyses a specification that has nothing wrong and returns its types.
 #[track_caller]
-fn check_types(text: &str, expect: Expect) {
+fn types(text: &str) -> String {
     let (hir, found) = analysed(text);
     assert_eq!(render(text, &found), "", "{text}");
-    expect.assert_eq(&dump::types(&hir, FILE));
+    dump::types(&hir, FILE)
 }
 
-/// Analyses a specification and compares what is said about it.
+/// Analyses a specification and returns what is said about it.
 #[track_caller]
-fn check_errors(text: &str, expect: Expect) {
+fn errors(text: &str) -> String {
     let (_, found) = analysed(text);
     check_wording(&found);
-    expect.assert_eq(&render(text, &found));
+    render(text, &found)
 }
 
-/// Analyses what the parser leaves of a text with errors of syntax, and compares what the
+/// Analyses what the parser leaves of a text with errors of syntax, and returns what the
 /// analysis adds to them.
 #[track_caller]
-fn check_errors_after_syntax(text: &str, expect: Expect) {
+fn errors_after_syntax(text: &str) -> String {
     let (program, found) = evc_syntax::parse(FILE, text);
     assert!(!found.is_empty(), "{text}");
-    expect.assert_eq(&render(text, &analyse(&program).1));
+    render(text, &analyse(&program).1)
 }

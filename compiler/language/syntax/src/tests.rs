@@ -1,10 +1,8 @@
 //! Compares trees and diagnostics of texts.
 
-mod accepted;
 mod contextual;
+mod corpus;
 mod entries;
-mod layers;
-mod productions;
 mod recovery;
 mod rejected;
 mod tokens;
@@ -13,7 +11,6 @@ mod traps;
 use std::fmt::Write as _;
 
 use evc_base::{Diagnostic, FileId, SourceMap};
-use expect_test::Expect;
 
 use crate::printer::tests::laws;
 use crate::{dump, parse, parse_expr, parse_type};
@@ -45,80 +42,52 @@ fn render(text: &str, diagnostics: &[Diagnostic]) -> String {
     out
 }
 
-/// Parses a specification without errors and compares its tree.
+/// Parses a specification without errors and returns its tree.
 #[track_caller]
-fn check_parse(text: &str, expect: Expect) {
+fn tree(text: &str) -> String {
     let (program, diagnostics) = parse(FILE, text);
     assert_eq!(render(text, &diagnostics), "", "{text}");
-    expect.assert_eq(&dump::dump_ast(&program));
     laws::check(text);
+    dump::dump_ast(&program)
 }
 
-/// Parses specifications without errors, and compares each with the tree below it.
+/// Parses a specification and returns its diagnostics.
 #[track_caller]
-fn check_all(texts: &[&str], expect: Expect) {
-    let mut out = String::new();
-    for text in texts {
-        let (program, diagnostics) = parse(FILE, text);
-        assert_eq!(render(text, &diagnostics), "", "{text}");
-        writeln!(out, "{}", text.trim_end()).unwrap();
-        dump::dump_ast(&program).lines().for_each(|line| writeln!(out, "    {line}").unwrap());
-        laws::check(text);
-    }
-    expect.assert_eq(&out);
-}
-
-/// Parses specifications with errors, and compares each with its diagnostics.
-#[track_caller]
-fn check_all_errors(texts: &[&str], expect: Expect) {
-    let mut out = String::new();
-    for text in texts {
-        let (_, diagnostics) = parse(FILE, text);
-        let found = render(text, &diagnostics);
-        assert!(!found.is_empty(), "{text} has an error");
-        writeln!(out, "{}", text.trim_end()).unwrap();
-        found.lines().for_each(|line| writeln!(out, "    {line}").unwrap());
-    }
-    expect.assert_eq(&out);
-}
-
-/// Parses a specification and compares its diagnostics.
-#[track_caller]
-fn check_error(text: &str, expect: Expect) {
+fn errors(text: &str) -> String {
     let (_, diagnostics) = parse(FILE, text);
-    expect.assert_eq(&render(text, &diagnostics));
+    render(text, &diagnostics)
 }
 
-/// Parses a specification with errors and compares its diagnostics and its tree.
+/// Parses a specification with errors and returns its diagnostics and its tree.
 #[track_caller]
-fn check_recovery(text: &str, expect: Expect) {
+fn recovered(text: &str) -> String {
     let (program, diagnostics) = parse(FILE, text);
     let found = render(text, &diagnostics);
     let tree = dump::dump_ast(&program);
-    expect.assert_eq(&format!("{found}--\n{tree}"));
+    format!("{found}--\n{tree}")
 }
 
-/// Parses one expression and compares its tree.
+/// Parses one expression and returns its tree.
 #[track_caller]
-fn check_expr(text: &str, expect: Expect) {
+fn expr_tree(text: &str) -> String {
     let (expr, diagnostics) = parse_expr(FILE, text, 0);
     assert_eq!(render(text, &diagnostics), "", "{text}");
-    expect.assert_eq(&dump::dump_expr(&expr));
     laws::check(&format!("let it = {text} ;;"));
+    dump::dump_expr(&expr)
 }
 
-/// Parses one expression and compares its diagnostics.
+/// Parses one expression and returns its diagnostics.
 #[track_caller]
-fn check_expr_error(text: &str, expect: Expect) {
+fn expr_errors(text: &str) -> String {
     let (_, diagnostics) = parse_expr(FILE, text, 0);
-    expect.assert_eq(&render(text, &diagnostics));
+    render(text, &diagnostics)
 }
 
-/// Parses one type and compares its tree.
+/// Parses one type and returns its tree.
 #[track_caller]
-fn check_type(text: &str, expect: Expect) {
+fn type_tree(text: &str) -> String {
     let (ty, diagnostics) = parse_type(FILE, text, 0);
     assert_eq!(render(text, &diagnostics), "", "{text}");
-    expect.assert_eq(&dump::dump_type(&ty));
     laws::check(&format!("type it = {text}"));
+    dump::dump_type(&ty)
 }

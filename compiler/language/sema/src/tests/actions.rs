@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::{FILE, analysed, check_errors, check_types, render};
+use super::{FILE, analysed, errors, render};
 use crate::hir::ExprKind;
 
 /// A process that votes once.
@@ -10,50 +10,6 @@ const VOTING: &str = "specification voting
 action vote : Int
 class Done = Memory (\\slf. false, \\slf. \\v. \\done. true, vote'base) ;;
 ";
-
-#[test]
-fn an_action_is_a_message_with_one_component() {
-    check_types(
-        "specification s
-         action vote : Int
-         fair action tick, ``x y`` : Unit
-         let base = vote'base ;;
-         enable vote from Prior(vote'base) ;;",
-        expect![[r#"
-            action vote, ``s vote`` : Int
-            fair action tick, ``x y`` : Unit
-            base : Int Class
-            enable vote : Int Class
-        "#]],
-    );
-    check_errors(
-        "action vote : Int
-         let a = vote'send ;; let b = vote'verify ;; let c = vote''broadcast ;; let d = vote ;;
-         let e = MSG(``vote``, 1) ;;",
-        expect![[r#"
-            error[EV0118]: `vote'send` does not exist: an action cannot be sent
-              2:18 `vote'send` cannot be sent
-              1:8 `vote` `vote` is an action
-              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
-            error[EV0118]: `vote'verify` does not exist: an action cannot be sent
-              2:39 `vote'verify` cannot be sent
-              1:8 `vote` `vote` is an action
-              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
-            error[EV0118]: `vote''broadcast` does not exist: an action cannot be sent
-              2:62 `vote''broadcast` cannot be sent
-              1:8 `vote` `vote` is an action
-              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
-            error[EV0101]: `vote` is a message, not a value
-              2:89 `vote` the name of a message
-              1:8 `vote` declared here
-              help: the class of its bodies is `vote'base`
-            error[EV0118]: `MSG(``vote``)` does not exist: an action cannot be sent
-              3:18 `MSG(``vote``, 1)` cannot be sent
-              1:8 `vote` `vote` is an action
-              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
-        "#]],
-    );
-}
 
 #[test]
 fn enabling() {
@@ -78,16 +34,7 @@ fn enabling() {
 
 #[test]
 fn only_declared_actions_are_enabled() {
-    check_errors(
-        &format!(
-            "{VOTING}input ask : Int
-             enable ask from Done ;;
-             enable vot from Done ;;
-             enable other from Done ;;
-             enable vote from Done ;;
-             enable vote after true from (\\slf. \\done. {{1}}) o Done ;;"
-        ),
-        expect![[r#"
+    expect![[r#"
             error[EV0117]: `ask` is a message, not an action
               5:21 `ask` happens when it is received
               4:7 `ask` declared here
@@ -109,21 +56,15 @@ fn only_declared_actions_are_enabled() {
               = expected `Int`
               =    found `Bool`
               help: to turn a `Bool` into a number, write `if b then 1 else 0`
-        "#]],
-    );
-}
-
-#[test]
-fn headers_of_actions_are_distinct() {
-    check_errors(
-        "input a : Int action b, ``a`` : Int",
-        expect![[r#"
-        error[EV0106]: two messages have the header ``a``
-          1:22 `b` the second
-          1:7 `a` the first
-          help: name a different header after a comma, as in ``output m, ``other`` : T``
-    "#]],
-    );
+        "#]]
+    .assert_eq(&errors(&format!(
+        "{VOTING}input ask : Int
+             enable ask from Done ;;
+             enable vot from Done ;;
+             enable other from Done ;;
+             enable vote from Done ;;
+             enable vote after true from (\\slf. \\done. {{1}}) o Done ;;"
+    )));
 }
 
 #[test]
@@ -176,62 +117,31 @@ fn what_enables_an_action_does_not_look_at_the_event() {
         let (_, found) = analysed(&text);
         assert_eq!(found.len(), 1, "{class}: {}", render(&text, &found));
     }
-    check_errors(
-        &context("vote'base"),
-        expect![[r#"
+    expect![[r#"
         error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:27 `vote'base` `vote'base` observes the event itself
           help: keep the value in a `Memory (…)`, or write `Prior(vote'base)`
-    "#]],
-    );
-    check_errors(
-        &context("After"),
-        expect![[r#"
+    "#]]
+    .assert_eq(&errors(&context("vote'base")));
+    expect![[r#"
             error[EV0311]: the class that enables `vote` may depend only on earlier events
               12:27 `After` is not known before the event
               8:24 `State (\slf. false, set, vote'base)` a `State` has its value after the event
               help: write `Memory (…)` with the same arguments: its value before the event
-        "#]],
-    );
-    check_errors(
-        &context("Twice (State (\\slf. true, set, ask'base))"),
-        expect![[r#"
+        "#]]
+    .assert_eq(&errors(&context("After")));
+    expect![[r#"
         error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:33 `(State (\slf. true, set, ask'base))` a `State` has its value after the event
           help: write `Memory (…)` with the same arguments: its value before the event
-    "#]],
-    );
-    check_errors(
-        &context("Done until ask'base"),
-        expect![[r#"
+    "#]]
+    .assert_eq(&errors(&context("Twice (State (\\slf. true, set, ask'base))")));
+    expect![[r#"
         error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:27 `Done until ask'base` this class depends on the event itself
           help: build the class from `Memory (…)`, `Prior(…)` and compositions of them
-    "#]],
-    );
-}
-
-#[test]
-fn recursive_classes_enable_nothing() {
-    let text = "action vote : Int
-        letrec all n = if n = 0 then Null else Prior(vote'base) || all (n - 1) ;;
-        enable vote from all 3 ;;
-        enable vote from letrec f n = Prior(vote'base) || f n in f 1 ;;
-        enable vote from (\\slf. \\x. \\y. {y}) o (Prior(vote'base), Prior(self)?{1}) ;;";
-    check_errors(
-        text,
-        expect![[r#"
-            error[EV0311]: the class that enables `vote` may depend only on earlier events
-              3:26 `all` a class that refers to itself is evaluated at events only
-              help: keep the values that enable the action in a `Memory (…)`
-            error[EV0311]: the class that enables `vote` may depend only on earlier events
-              4:66 `f` a class that refers to itself is evaluated at events only
-              help: keep the values that enable the action in a `Memory (…)`
-            error[EV0311]: the class that enables `vote` may depend only on earlier events
-              5:26 `(\slf. \x. \y. {y}) o (Prior(vote'base), Prior(self)?{1})` a class that refers to itself is evaluated at events only
-              help: keep the values that enable the action in a `Memory (…)`
-        "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&context("Done until ask'base")));
 }
 
 #[test]

@@ -2,9 +2,7 @@
 
 use std::fmt::Write as _;
 
-use expect_test::expect;
-
-use super::{FILE, analysed, check_errors, render};
+use super::{FILE, analysed, render};
 use crate::{analyse, dump};
 
 #[track_caller]
@@ -147,21 +145,6 @@ fn a_large_type_is_shown_in_part() {
     let note = found[0].notes[1].as_str();
     assert!(note.starts_with("   found `Int * Int") && note.ends_with("* …`"), "{note}");
     assert!(note.len() < 5_000);
-}
-
-#[test]
-fn the_finding_in_full() {
-    check_errors(
-        "type a = Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int
-         type b = a * a * a * a * a * a * a * a * a * a * a
-         type c = b * b * b * b * b * b * b * b * b * b * b
-         type d = c * c * c * c * c * c * c * c * c * c * c",
-        expect![[r#"
-            error[EV0209]: the type of this expression is too large
-              4:19 `c * c * c * c * c * c * c * c * c * c * c` its type has more parts than the compiler can check
-              help: use smaller tuples, or annotate an operand with a simpler type
-        "#]],
-    );
 }
 
 #[test]

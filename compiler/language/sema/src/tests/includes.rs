@@ -46,9 +46,9 @@ let imax (a : Int) (b : Int) = if a > b then a else b ;;";
 
 /// The findings and the types of the specification itself.
 #[track_caller]
-fn check(files: &[(&str, &str)], expect: Expect) {
+pub(super) fn errors_and_types(files: &[(&str, &str)]) -> String {
     let (hir, found) = analysed(files);
-    expect.assert_eq(&format!("{found}{}", dump::types(&hir, FILE)));
+    format!("{found}{}", dump::types(&hir, FILE))
 }
 
 /// Everything that includes add to the tree of a program without findings.
@@ -157,48 +157,35 @@ fn arguments_stand_for_parameters() {
             n : Bool
         "#]],
     );
-    check(
-        &[
-            (
-                "root",
-                "parameter s : Loc parameter d : Int Deq include echo where type T = Int and same = d
-                 and servers = {s} and limit = 1 and ask = ``q`` main echo_main",
-            ),
-            ("echo", ECHO),
-        ],
-        expect![[r#"
+    expect![[r#"
             parameter s : Loc
             parameter d : Int Deq
             echo_main : Interface Class
             main : Interface Class
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        (
+            "root",
+            "parameter s : Loc parameter d : Int Deq include echo where type T = Int and same = d
+                 and servers = {s} and limit = 1 and ask = ``q`` main echo_main",
+        ),
+        ("echo", ECHO),
+    ]));
 }
 
 #[test]
 fn arguments_that_are_missing_or_too_many() {
-    check(
-        &[("root", "include echo where servers = {} main echo_main"), ("echo", ECHO)],
-        expect![[r#"
+    expect![[r#"
             error[EV0113]: `include echo` lacks arguments for `type T`, `limit`, `ask`
               1:9 `echo` its main class depends on parameters that are not set
               help: add `where type T = …` to the `include`, or `and type T = …` after other arguments
             echo_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-    check(
-        &[
-            (
-                "root",
-                "parameter d : Int Deq
-                 include echo where type T = Int and same = d and servers = {} and limits = 1
-                 and limit = 2 and ask = ``q`` and zzz = nothing and limit = 3
-                 and interface wake = ``w`` main echo_main",
-            ),
-            ("echo", ECHO),
-        ],
-        expect![[r#"
+        "#]].assert_eq(&errors_and_types(&[
+        ("root", "include echo where servers = {} main echo_main"),
+        ("echo", ECHO),
+    ]));
+    expect![[r#"
             warning[EV0114]: the included file has no parameter `limits`
               2:84 `limits` has no effect
               help: did you mean `limit`?
@@ -215,19 +202,18 @@ fn arguments_that_are_missing_or_too_many() {
             parameter d : Int Deq
             echo_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-    check(
-        &[
-            (
-                "root",
-                "parameter d : Int Deq
-                 include echo where T = 1 and same = d and servers = {} and type limit = Int
-                 and ask = ``q`` main echo_main",
-            ),
-            ("echo", ECHO),
-        ],
-        expect![[r#"
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        (
+            "root",
+            "parameter d : Int Deq
+                 include echo where type T = Int and same = d and servers = {} and limits = 1
+                 and limit = 2 and ask = ``q`` and zzz = nothing and limit = 3
+                 and interface wake = ``w`` main echo_main",
+        ),
+        ("echo", ECHO),
+    ]));
+    expect![[r#"
             error[EV0113]: `T` is a type parameter and is given a value
               2:37 `T` given a value
               echo:3:11 `T` the parameter
@@ -239,22 +225,21 @@ fn arguments_that_are_missing_or_too_many() {
             parameter d : Int Deq
             echo_main : Interface Class
             main : Interface Class
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        (
+            "root",
+            "parameter d : Int Deq
+                 include echo where T = 1 and same = d and servers = {} and type limit = Int
+                 and ask = ``q`` main echo_main",
+        ),
+        ("echo", ECHO),
+    ]));
 }
 
 #[test]
 fn arguments_of_the_wrong_type() {
-    check(
-        &[
-            (
-                "root",
-                "include echo where type T = Bool and same = (\\x. \\y. x = y + 1) and servers = 1
-                 and limit = zzz and ask = ``q`` main echo_main",
-            ),
-            ("echo", ECHO),
-        ],
-        expect![[r#"
+    expect![[r#"
             error[EV0201]: type mismatch
               1:45 `(\x. \y. x = y + 1)` this is `Int -> Int -> Bool`
               echo:3:14 `same` the parameter has this type
@@ -272,85 +257,15 @@ fn arguments_of_the_wrong_type() {
               help: declare `zzz` above, as a `parameter` or with `let`
             echo_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-}
-
-#[test]
-fn a_function_for_a_decider() {
-    let deciding = "specification s parameter T, d : Type * T Deq parameter x : T
-        output out : Bool main (\\l. {out'send l (eqof d x x)}) o ()";
-    check(
-        &[
-            (
-                "root",
-                "include s where type T = Int and d = (\\a. \\b. a = b) and x = 1 main s_main",
-            ),
-            ("s", deciding),
-        ],
-        expect![[r#"
-            warning[EV0216]: this function is used as an equality decider
-              1:38 `(\a. \b. a = b)` the parameter is a `Int Deq`
-              help: give a decider, such as `(op =)`, unless the function holds exactly for equal values
-            s_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-    let comparing = "specification s parameter f : Int -> Int -> Bool
-        output out : Bool main (\\l. {out'send l (f 1 2)}) o ()";
-    check(
-        &[("root", "parameter d : Int Deq include s where f = d main s_main"), ("s", comparing)],
-        expect![[r#"
-            parameter d : Int Deq
-            s_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-}
-
-#[test]
-fn implementations_and_families() {
-    check(
-        &[
-            (
-                "root",
-                "parameter impl : (Int, Bool) map-sig
-                 type 'a pair = 'a * 'a
-                 include s where M = impl and type F = List and type G = pair main s_main",
-            ),
-            (
-                "s",
-                "specification s [map] M : Int, Bool
-                 parameter 'a F : Type parameter 'a G : Type
-                 parameter unused : Int F
-                 input i : Int F
-                 output out : Bool G
-                 main (\\l. \\xs. {out'send l (M'inDom 1 M'empty, true)}) o i'base",
-            ),
-        ],
-        expect![[r#"
-            parameter impl : (Int, Bool) map-sig
-            s_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-    check(
-        &[
-            ("root", "include s where type F = Int main s_main"),
-            (
-                "s",
-                "specification s parameter 'a F : Type input i : Int F output out : Int F
-                main (\\l. \\x. {out'send l x}) o i'base",
-            ),
-        ],
-        expect![[r#"
-            error[EV0113]: this type does not take the same type arguments as the parameter
-              1:26 `Int` must be the name of a type that takes a type
-              help: write the name alone, as in `type T = List`
-            s_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        (
+            "root",
+            "include echo where type T = Bool and same = (\\x. \\y. x = y + 1) and servers = 1
+                 and limit = zzz and ask = ``q`` main echo_main",
+        ),
+        ("echo", ECHO),
+    ]));
 }
 
 #[test]
@@ -375,13 +290,7 @@ fn messages_in_common() {
         "#]],
     );
     let other = client.replace("reply : Int", "reply : Bool");
-    check(
-        &[
-            ("root", "include server include client main server_main || client_main"),
-            ("server", server),
-            ("client", &other),
-        ],
-        expect![[r#"
+    expect![[r#"
             error[EV0106]: the messages with the header ``reply`` have different body types
               client:1:28 `reply` this has `Bool`
               server:1:45 `reply` the other specification has `Int`
@@ -390,62 +299,12 @@ fn messages_in_common() {
             server_main : Interface Class
             client_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-}
-
-#[test]
-fn findings_inside() {
-    check(
-        &[
-            ("root", "include s main s_main"),
-            (
-                "s",
-                "specification s
-                 input i : Int output out : Int
-                 let f x = x + zzz ;;
-                 main (\\l. \\x. {out'send l true}) o i'base",
-            ),
-        ],
-        expect![[r#"
-            error[EV0101]: unknown name `zzz`
-              s:3:32 `zzz` not declared in this scope
-              1:9 `s` included here
-              help: declare `zzz` above, as a `parameter` or with `let`
-            error[EV0201]: type mismatch
-              s:4:44 `true` this is `Bool`
-              s:4:33 `out'send l` the function is `Int -> Interface`
-              1:9 `s` included here
-              = expected `Int`
-              =    found `Bool`
-              help: to turn a `Bool` into a number, write `if b then 1 else 0`
-            s_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-}
-
-#[test]
-fn files_that_are_not_there() {
-    check(
-        &[("root", "include nowhere main nowhere_main || other_main")],
-        expect![[r#"
-            error[EV0110]: there is no file for `include nowhere`
-              1:9 `nowhere` not found
-              = looked for `nowhere.evml`
-              help: write the name of a file in the same folder without its ending, or a path in quotes
-            main : Interface Class
-        "#]],
-    );
-    check(
-        &[("root", "include s main s_main"), ("s", "let f = 1 ;;")],
-        expect![[r#"
-            error[EV0113]: `include s` includes a file without `main`
-              1:9 `s` an include without `as` needs a main class
-              help: end the included file with `main X`, or write `include s as NAME`
-            main : Interface Class
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        ("root", "include server include client main server_main || client_main"),
+        ("server", server),
+        ("client", &other),
+    ]));
 }
 
 const LEAF: &str = "specification leaf parameter k : Int input i : Int output out : Int
@@ -454,27 +313,20 @@ const LEAF: &str = "specification leaf parameter k : Int input i : Int output ou
 #[test]
 fn the_same_twice() {
     let twice = "include leaf where k = 1 include leaf where k = 2 main leaf_main";
-    check(
-        &[("root", twice), ("leaf", LEAF)],
-        expect![[r#"
+    expect![[r#"
             error[EV0112]: the specification `leaf` is included twice
               1:34 `leaf` included again
               1:9 `leaf` included first
               help: both copies would have the same internal messages: use the first `leaf_main`, or give this copy another name with `as`
             leaf_main : Interface Class
             main : Interface Class
-        "#]],
-    );
+        "#]].assert_eq(&errors_and_types(&[
+        ("root", twice),
+        ("leaf", LEAF),
+    ]));
     let one = "specification one include leaf where k = 1 main leaf_main";
     let two = "specification two include leaf where k = 2 main leaf_main";
-    check(
-        &[
-            ("root", "include one include two main one_main || two_main"),
-            ("one", one),
-            ("two", two),
-            ("leaf", LEAF),
-        ],
-        expect![[r#"
+    expect![[r#"
             error[EV0112]: the specification `leaf` is included twice
               two:1:27 `leaf` included again
               one:1:27 `leaf` included first
@@ -483,18 +335,22 @@ fn the_same_twice() {
             one_main : Interface Class
             two_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-    check(
-        &[("root", "specification leaf include leaf where k = 1 main leaf_main"), ("leaf", LEAF)],
-        expect![[r#"
+        "#]].assert_eq(&errors_and_types(&[
+        ("root", "include one include two main one_main || two_main"),
+        ("one", one),
+        ("two", two),
+        ("leaf", LEAF),
+    ]));
+    expect![[r#"
             error[EV0112]: the specification `leaf` is included twice
               1:28 `leaf` included again
               1:15 `leaf` the including specification has this name
               help: both copies would have the same internal messages: use the first `leaf_main`, or give this copy another name with `as`
             main : Interface Class
-        "#]],
-    );
+        "#]].assert_eq(&errors_and_types(&[
+        ("root", "specification leaf include leaf where k = 1 main leaf_main"),
+        ("leaf", LEAF),
+    ]));
 }
 
 #[test]
@@ -524,57 +380,8 @@ fn includes_inside_includes() {
 }
 
 #[test]
-fn cycles() {
-    check(
-        &[
-            ("root", "specification a include b main b_main"),
-            ("b", "specification b include c main c_main"),
-            ("c", "specification c include root main a_main"),
-        ],
-        expect![[r#"
-            error[EV0111]: `include root` makes a file include itself
-              c:1:25 `root` leads back here
-              1:25 `b` includes `b`
-              b:1:25 `c` includes `c`
-              help: move the shared declarations to a third file that includes neither file
-            b_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-    check(
-        &[("root", "include root main root_main")],
-        expect![[r#"
-            error[EV0111]: `include root` makes a file include itself
-              1:9 `root` leads back here
-              help: move the shared declarations to a third file that includes neither file
-            main : Interface Class
-        "#]],
-    );
-    check(
-        &[("root", "include b main b_main"), ("b", "specification b include b main b_main")],
-        expect![[r#"
-            error[EV0111]: `include b` makes a file include itself
-              b:1:25 `b` leads back here
-              1:9 `b` included here
-              help: move the shared declarations to a third file that includes neither file
-            b_main : Interface Class
-            main : Interface Class
-        "#]],
-    );
-}
-
-#[test]
 fn names_stay_apart() {
-    check(
-        &[
-            (
-                "root",
-                "let secret = 1 ;; parameter leaf_main : Int
-                 include leaf where k = secret main leaf_main",
-            ),
-            ("leaf", LEAF),
-        ],
-        expect![[r#"
+    expect![[r#"
             error[EV0103]: `leaf_main` is already declared
               2:26 `leaf` declared again here
               1:29 `leaf_main` first declared here
@@ -583,18 +390,16 @@ fn names_stay_apart() {
             parameter leaf_main : Int
             leaf_main : Interface Class
             main : Interface Class
-        "#]],
-    );
-    check(
-        &[
-            ("root", "let outside = 1 ;; include s let x = inside ;; main s_main"),
-            (
-                "s",
-                "specification s output out : Int let inside = outside ;;
-                main (\\l. {out'send l inside}) o ()",
-            ),
-        ],
-        expect![[r#"
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        (
+            "root",
+            "let secret = 1 ;; parameter leaf_main : Int
+                 include leaf where k = secret main leaf_main",
+        ),
+        ("leaf", LEAF),
+    ]));
+    expect![[r#"
             error[EV0101]: unknown name `outside`
               s:1:47 `outside` not declared in this scope
               1:28 `s` included here
@@ -606,8 +411,15 @@ fn names_stay_apart() {
             s_main : Interface Class
             x : 'a
             main : Interface Class
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors_and_types(&[
+        ("root", "let outside = 1 ;; include s let x = inside ;; main s_main"),
+        (
+            "s",
+            "specification s output out : Int let inside = outside ;;
+                main (\\l. {out'send l inside}) o ()",
+        ),
+    ]));
 }
 
 /// The arguments for parameters that are classes have one value at most as far as properties of the
@@ -663,9 +475,7 @@ fn actions_come_with_the_specification_that_has_them() {
     assert_eq!(enabled.collect::<Vec<_>>(), expected);
     // Only the enabling needs this argument.
     let without = outer.replace(" where most = 2", "");
-    check(
-        &[("outer", &without), ("ticker", ticker)],
-        expect![[r#"
+    expect![[r#"
         error[EV0113]: `include ticker` lacks an argument for `most`
           3:17 `ticker` its main class depends on parameters that are not set
           help: add `where most = …` to the `include`, or `and most = …` after other arguments
@@ -673,6 +483,6 @@ fn actions_come_with_the_specification_that_has_them() {
         ticker_main : Interface Class
         enable tick : Int Class
         main : Interface Class
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors_and_types(&[("outer", &without), ("ticker", ticker)]));
 }

@@ -2,4 +2,4 @@
 
 mod generator;
 pub(crate) mod laws;
-mod layouts;
+pub(crate) mod layouts;

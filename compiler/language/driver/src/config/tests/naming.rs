@@ -3,7 +3,7 @@
 use evc_base::SourceMap;
 use expect_test::expect;
 
-use super::check_config;
+use super::errors;
 
 /// A configuration of locations with these names.
 fn with_names(names: &[&str], nodes: &str) -> String {
@@ -18,10 +18,8 @@ fn with_names(names: &[&str], nodes: &str) -> String {
 fn every_location_can_be_named() {
     let names = ["1", "main", "data", "n.1", "_n", "my node", "n\u{f6}de", "it's", "a`b", "o"];
     let forms: Vec<_> = names.iter().map(|name| format!("LOC({name})")).collect();
-    check_config(&with_names(&names, &format!("{{{}}}", forms.join("; "))), expect![""]);
-    check_config(
-        &with_names(&["1", "2"], "{LOC(1); LOC(3)}"),
-        expect![[r#"
+    expect![""].assert_eq(&errors(&with_names(&names, &format!("{{{}}}", forms.join("; ")))));
+    expect![[r#"
         error[EV0402]: unknown location `3`
           ┌─ c.toml:5:25
           │
@@ -30,15 +28,13 @@ fn every_location_can_be_named() {
           │
           = help: add it under `[locations]`, as in `3 = "127.0.0.1:7000"`
 
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&with_names(&["1", "2"], "{LOC(1); LOC(3)}")));
 }
 
 #[test]
 fn numbers_are_no_locations() {
-    check_config(
-        &with_names(&["1", "2"], "{1; 2}"),
-        expect![[r#"
+    expect![[r#"
         error[EV0201]: type mismatch
           ┌─ c.toml:5:13
           │
@@ -61,15 +57,13 @@ fn numbers_are_no_locations() {
                found `Int`
           = help: write `LOC(2)` for the location: `2` alone is a number
 
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&with_names(&["1", "2"], "{1; 2}")));
 }
 
 #[test]
 fn reserved_words_are_no_locations() {
-    check_config(
-        &with_names(&["data", "main"], "{data; main}"),
-        expect![[r#"
+    expect![[r#"
         error[EV0010]: unexpected `data`
           ┌─ c.toml:5:13
           │
@@ -80,15 +74,13 @@ fn reserved_words_are_no_locations() {
                found `data`
           = help: write `LOC(data)` for the location: `data` alone is a reserved word
 
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&with_names(&["data", "main"], "{data; main}")));
 }
 
 #[test]
 fn a_name_may_be_an_operation() {
-    check_config(
-        &with_names(&["n.1", "n"], "{n; n.1}"),
-        expect![[r#"
+    expect![[r#"
         error[EV0201]: type mismatch
           ┌─ c.toml:5:16
           │
@@ -113,15 +105,13 @@ fn a_name_may_be_an_operation() {
                found `Int`
           = help: write `LOC(n.1)` for the location: `n.1` alone is not a valid name in evml
 
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&with_names(&["n.1", "n"], "{n; n.1}")));
 }
 
 #[test]
 fn a_name_may_be_several_words() {
-    check_config(
-        &with_names(&["my node"], "{my node}"),
-        expect![[r#"
+    expect![[r#"
         error[EV0402]: unknown location `my`
           ┌─ c.toml:4:13
           │
@@ -138,15 +128,13 @@ fn a_name_may_be_several_words() {
           │
           = help: write `LOC(my node)` for the location: `my node` alone is not a valid name in evml
 
-    "#]],
-    );
+    "#]]
+    .assert_eq(&errors(&with_names(&["my node"], "{my node}")));
 }
 
 #[test]
 fn a_name_may_have_any_letters() {
-    check_config(
-        &with_names(&["n\u{f6}de"], "{n\u{f6}de}"),
-        expect![[r#"
+    expect![[r#"
             error[EV0001]: unexpected character: `ö`
               ┌─ c.toml:4:14
               │
@@ -155,8 +143,8 @@ fn a_name_may_have_any_letters() {
               │
               = help: write `LOC(nöde)` for the location: `nöde` alone is not a valid name in evml
 
-        "#]],
-    );
+        "#]]
+    .assert_eq(&errors(&with_names(&["n\u{f6}de"], "{n\u{f6}de}")));
 }
 
 /// A value cannot name a location by a reserved word of evml.
