@@ -5,6 +5,8 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
+    // Otherwise each new test case would make cargo compile this crate, and all that use it.
+    println!("cargo::rerun-if-changed=src/grammar.lalrpop");
     match lalrpop::process_src() {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
