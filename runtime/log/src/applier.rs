@@ -17,22 +17,22 @@ use crate::blocking::on_ample_stack;
 use crate::calls::{InFlight, ReadyReads};
 use crate::catalog::{Catalog, incoming_path};
 use crate::chain::Chain;
+use crate::erased::{AnyMachine, AnyReply};
 use crate::error::{CallError, Failure};
 use crate::identity::{FORMAT, Identity};
-use crate::machine::StateMachine;
 use crate::recovery::Recovery;
 use crate::refusals::Refusals;
 use crate::replica::{Image, Replica};
 use crate::snapshot::{self, Header};
 
 /// A job of the applier.
-pub(crate) enum Job<M: StateMachine> {
+pub(crate) enum Job {
     /// A committed batch with its position. The applier skips it if the archive has it already.
     Apply(u64, Batch),
     /// Committed batches from a peer, with their positions. The node does not have them.
     Fetched(Vec<(u64, Batch)>),
     /// Reads that are ready: all batches that they have to see are ahead of them in the queue.
-    Read(ReadyReads<M>),
+    Read(ReadyReads),
     /// The member's own batches up to this number are committed. If their callers still wait, the
     /// batches came in a snapshot, and there are no replies.
     Committed(u64),
@@ -47,7 +47,7 @@ pub(crate) enum Job<M: StateMachine> {
     /// A new snapshot has to replace all files of the archive, because one is damaged or outdated.
     Rewrite,
     /// A backup needs the current state.
-    Backup(oneshot::Sender<Image<M>>),
+    Backup(oneshot::Sender<Image>),
     Stop,
 }
 
@@ -75,20 +75,15 @@ pub(crate) struct Progress {
 }
 
 /// The sending end of an applier's queue.
-pub(crate) struct Jobs<M: StateMachine> {
-    sender: mpsc::UnboundedSender<Job<M>>,
+#[derive(Clone)]
+pub(crate) struct Jobs {
+    sender: mpsc::UnboundedSender<Job>,
     pub progress: Arc<Progress>,
 }
 
-impl<M: StateMachine> Clone for Jobs<M> {
-    fn clone(&self) -> Self {
-        Self { sender: self.sender.clone(), progress: Arc::clone(&self.progress) }
-    }
-}
-
-impl<M: StateMachine> Jobs<M> {
+impl Jobs {
     /// Queues a job. If the applier has ended, the job is dropped, which closes its reply channel.
-    pub fn send(&self, job: Job<M>) {
+    pub fn send(&self, job: Job) {
         if let Job::Apply(_, batch) = &job {
             self.progress.backlog_bytes.fetch_add(batch.bytes().len(), Ordering::Relaxed);
         }
@@ -111,26 +106,26 @@ struct SnapshotTask {
 }
 
 /// The next input of an applier.
-enum Work<M: StateMachine> {
+enum Work {
     /// `None` if all senders are gone.
-    Job(Option<Job<M>>),
+    Job(Option<Job>),
     /// The result of the snapshot's thread; `None` if it has panicked.
     Snapshot(Option<io::Result<u64>>),
 }
 
 /// The state of the thread.
-pub(crate) struct Applier<M: StateMachine> {
+pub(crate) struct Applier {
     at: Loc,
     proposer: u64,
-    replica: Replica<M>,
+    replica: Replica,
     archive: Archive,
-    in_flight: InFlight<M::Reply>,
-    jobs: mpsc::UnboundedReceiver<Job<M>>,
+    in_flight: InFlight<AnyReply>,
+    jobs: mpsc::UnboundedReceiver<Job>,
     progress: Arc<Progress>,
     snapshot_task: Option<SnapshotTask>,
 }
 
-impl<M: StateMachine> Applier<M> {
+impl Applier {
     /// Restores a state machine from a member's folder: from the snapshot, then the archive's
     /// batches, then the node's batches. Blocks.
     pub fn open(
@@ -138,9 +133,9 @@ impl<M: StateMachine> Applier<M> {
         folder: &Path,
         recovery: Recovery,
         snapshot_bytes: u64,
-        machine: M,
-        in_flight: InFlight<M::Reply>,
-    ) -> Result<(Self, Jobs<M>), Failure> {
+        machine: Box<dyn AnyMachine>,
+        in_flight: InFlight<AnyReply>,
+    ) -> Result<(Self, Jobs), Failure> {
         let applied = machine.applied();
         let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
         let is_first_start = !identity.has_run && recovery.position == identity.inherited;
@@ -236,7 +231,7 @@ impl<M: StateMachine> Applier<M> {
         Ok(())
     }
 
-    async fn next(&mut self) -> Work<M> {
+    async fn next(&mut self) -> Work {
         let Some(snapshot_task) = &mut self.snapshot_task else {
             return Work::Job(self.jobs.recv().await);
         };
@@ -254,7 +249,7 @@ impl<M: StateMachine> Applier<M> {
         self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }
 
-    fn perform(&mut self, job: Job<M>) -> Result<(), Failure> {
+    fn perform(&mut self, job: Job) -> Result<(), Failure> {
         match job {
             Job::Apply(position, batch) => {
                 self.progress.backlog_bytes.fetch_sub(batch.bytes().len(), Ordering::Relaxed);
@@ -277,7 +272,7 @@ impl<M: StateMachine> Applier<M> {
             }
             Job::Read(reads) => {
                 while let Some(read) = reads.pop() {
-                    read.answer(Ok(&self.replica.machine));
+                    read.answer(Ok(&*self.replica.machine));
                 }
             }
             Job::Committed(committed) => self.in_flight.abandon(|number, _| number <= committed),

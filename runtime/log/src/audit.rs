@@ -21,7 +21,6 @@ use crate::applier::{Job, Jobs};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
 use crate::folder::store_verdict;
-use crate::machine::StateMachine;
 use crate::standing::{Answer, Standing, Tally};
 use crate::status::{Member, Status};
 use crate::transfer::Whereabouts;
@@ -43,18 +42,18 @@ const GRACE_PERIOD: Duration = Duration::from_secs(2);
 type Response = io::Result<Option<Checkpoint>>;
 
 /// The state of the task.
-pub(crate) struct Audit<M: StateMachine> {
+pub(crate) struct Audit {
     pub at: Loc,
     pub folder: PathBuf,
     pub chain: Chain,
-    pub jobs: Jobs<M>,
+    pub jobs: Jobs,
     pub status: watch::Receiver<Status>,
     pub peers: Peers,
     pub standing: watch::Sender<Standing>,
     pub tally: Tally,
 }
 
-impl<M: StateMachine> Audit<M> {
+impl Audit {
     /// Compares the chains until the member has stopped, or fails if it has to.
     pub async fn run(mut self) -> Result<(), Failure> {
         let begun = Instant::now();
@@ -215,7 +214,7 @@ impl<M: StateMachine> Audit<M> {
         peer: Loc,
         position: u64,
         patience: Duration,
-    ) -> impl Future<Output = (Loc, Response)> + use<M> {
+    ) -> impl Future<Output = (Loc, Response)> + use<> {
         let at = self.at;
         let client = self.peers.client(peer).ok_or(ErrorKind::AddrNotAvailable);
         let sender = self.whereabouts();

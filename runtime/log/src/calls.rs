@@ -1,5 +1,6 @@
 //! Open calls, and their limits.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
@@ -75,37 +76,32 @@ impl<R> Waiter<R> {
     }
 }
 
-/// A read that waits for the state machine `M`.
-pub(crate) struct PendingRead<M> {
+/// A read that waits for the state machine.
+pub(crate) struct PendingRead {
     pub permit: Permit,
-    pub read: Box<Read<M>>,
+    pub read: Box<Read>,
 }
 
 /// A callback that gets the state machine or an error, and answers the caller.
-type Read<M> = dyn FnOnce(Result<&M, CallError>, Permit) + Send;
+type Read = dyn FnOnce(Result<&dyn Any, CallError>, Permit) + Send;
 
-impl<M> PendingRead<M> {
-    pub fn answer(self, machine: Result<&M, CallError>) {
+impl PendingRead {
+    pub fn answer(self, machine: Result<&dyn Any, CallError>) {
         (self.read)(machine, self.permit);
     }
 }
 
 /// Reads that wait in the applier's queue. The driver keeps a clone, to fail them at their
 /// deadlines.
-pub(crate) struct ReadyReads<M>(Arc<Mutex<Vec<PendingRead<M>>>>);
+#[derive(Clone)]
+pub(crate) struct ReadyReads(Arc<Mutex<Vec<PendingRead>>>);
 
-impl<M> Clone for ReadyReads<M> {
-    fn clone(&self) -> Self {
-        Self(Arc::clone(&self.0))
-    }
-}
-
-impl<M> ReadyReads<M> {
-    pub fn new(reads: Vec<PendingRead<M>>) -> Self {
+impl ReadyReads {
+    pub fn new(reads: Vec<PendingRead>) -> Self {
         Self(Arc::new(Mutex::new(reads)))
     }
 
-    fn lock(&self) -> MutexGuard<'_, Vec<PendingRead<M>>> {
+    fn lock(&self) -> MutexGuard<'_, Vec<PendingRead>> {
         host::lock(&self.0)
     }
 
@@ -114,12 +110,12 @@ impl<M> ReadyReads<M> {
     }
 
     /// Removes one read.
-    pub fn pop(&self) -> Option<PendingRead<M>> {
+    pub fn pop(&self) -> Option<PendingRead> {
         self.lock().pop()
     }
 
     /// Removes the reads whose deadline satisfies `is_over`.
-    pub fn take(&self, is_over: impl Fn(Instant) -> bool) -> Vec<PendingRead<M>> {
+    pub fn take(&self, is_over: impl Fn(Instant) -> bool) -> Vec<PendingRead> {
         self.lock().extract_if(.., |read| is_over(read.permit.deadline)).collect()
     }
 }

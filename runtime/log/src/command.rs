@@ -29,12 +29,15 @@ pub(crate) fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Vec
     if bytes.len() > COMMAND_BYTES_MAX {
         return Err(format!("expected at most {COMMAND_BYTES_MAX} bytes, found {}", bytes.len()));
     }
-    on_stack_for(&bytes, || decode::<C>(&bytes).map(drop))?;
+    on_stack_for(&bytes, &|| decode::<C>(&bytes).map(drop))?;
     Ok(bytes)
 }
 
 /// Runs a check of an encoded command on a stack that has room for its depth.
-fn on_stack_for<T: Send>(bytes: &[u8], check: impl FnOnce() -> T + Send) -> T {
+fn on_stack_for(
+    bytes: &[u8],
+    check: &(dyn Fn() -> Result<(), String> + Sync),
+) -> Result<(), String> {
     if nesting::exceeds(bytes, SHALLOW_DEPTH_MAX) { on_ample_stack(check) } else { check() }
 }
 
@@ -42,13 +45,17 @@ fn on_stack_for<T: Send>(bytes: &[u8], check: impl FnOnce() -> T + Send) -> T {
 pub(crate) fn decode<C: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<C, String> {
     let (command, again) = round_trip::<C>(bytes)?;
     if again != bytes {
-        on_stack_for(bytes, || check_fields::<C>(bytes, &again))?;
+        let recode: Recode = |bytes| round_trip::<C>(bytes).map(|(_, again)| again);
+        on_stack_for(bytes, &|| check_fields(bytes, &again, recode))?;
     }
     Ok(command)
 }
 
+/// A function that decodes a command, and returns its new encoding.
+type Recode = fn(&[u8]) -> Result<Vec<u8>, String>;
+
 /// Fails if a command has lost an unknown field in the round trip from `bytes` to `again`.
-fn check_fields<C: Serialize + DeserializeOwned>(bytes: &[u8], again: &[u8]) -> Result<(), String> {
+fn check_fields(bytes: &[u8], again: &[u8], recode: Recode) -> Result<(), String> {
     let parse = |mut bytes| {
         read_value_with_max_depth(&mut bytes, usize::MAX).map_err(|error| error.to_string())
     };
@@ -59,8 +66,8 @@ fn check_fields<C: Serialize + DeserializeOwned>(bytes: &[u8], again: &[u8]) -> 
     // cases apart, replace its value by an invalid one: only an unknown field, which serde skips,
     // accepts that.
     for Field { name, path } in lost.fields {
-        let poisoned = round_trip::<C>(&with_poison(original.clone(), &path));
-        if poisoned.is_ok_and(|(_, bytes)| bytes.len() == again.len()) {
+        let poisoned = recode(&with_poison(original.clone(), &path));
+        if poisoned.is_ok_and(|bytes| bytes.len() == again.len()) {
             return Err(format!(
                 "unknown field {name}; if this program has removed it, put it back"
             ));

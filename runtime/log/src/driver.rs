@@ -17,8 +17,8 @@ use tracing::{info, warn};
 use crate::applier::{Job, Jobs};
 use crate::batch::Batch;
 use crate::calls::PendingRead;
+use crate::erased::AnyReply;
 use crate::error::{CallError, Failure};
-use crate::machine::StateMachine;
 use crate::proposals::{Proposal, Proposals};
 use crate::protocol::{FetchRequest, Messages, Msg, integer, natural};
 use crate::raft::{Change, Report};
@@ -43,23 +43,23 @@ const RETRY_AFTER: Duration = Duration::from_millis(250);
 const CALLS_MAX: usize = 1024;
 
 /// A request to the driver.
-pub(crate) enum Call<M: StateMachine> {
-    Propose(Proposal<M::Reply>),
-    Read(PendingRead<M>),
+pub(crate) enum Call {
+    Propose(Proposal<AnyReply>),
+    Read(PendingRead),
     Change(Change),
 }
 
 /// The state of the task.
-pub(crate) struct Driver<M: StateMachine> {
+pub(crate) struct Driver {
     pub at: Loc,
     pub node: Companion<Messages>,
     pub counters: Arc<Counters>,
     pub peers: Peers,
     /// The addresses of the roster that the driver has given to the directory.
     pub addresses: BTreeMap<Loc, String>,
-    pub jobs: Jobs<M>,
-    pub proposals: Proposals<M::Reply>,
-    pub reads: Reads<M>,
+    pub jobs: Jobs,
+    pub proposals: Proposals<AnyReply>,
+    pub reads: Reads,
     pub status: watch::Sender<Status>,
     pub standing: watch::Receiver<Standing>,
     /// The running transfer, if any. It returns its request, and the position that it has reached.
@@ -70,13 +70,13 @@ pub(crate) struct Driver<M: StateMachine> {
     pub is_report_pending: bool,
 }
 
-impl<M: StateMachine> Driver<M> {
+impl Driver {
     /// Runs until the node has stopped. Calls `stop` to stop the node when the last
     /// [`Log`](crate::Log) is dropped, or when a leader contradicts the node's commits. The second
     /// case is an error.
     pub async fn run(
         mut self,
-        mut calls: mpsc::UnboundedReceiver<Call<M>>,
+        mut calls: mpsc::UnboundedReceiver<Call>,
         stop: impl Fn(),
     ) -> Result<(), Failure> {
         let mut ticks = interval(TICK);
@@ -135,7 +135,7 @@ impl<M: StateMachine> Driver<M> {
         drop(self.node.send(self.at, msg));
     }
 
-    fn on_call(&mut self, call: Call<M>) {
+    fn on_call(&mut self, call: Call) {
         match call {
             Call::Propose(proposal) => self.proposals.push(proposal),
             Call::Read(read) => self.reads.push(read),

@@ -56,7 +56,8 @@
 //!
 //! # Reading order
 //!
-//! 1. `log`, `request`, `members` and `streams` are the interface.
+//! 1. `log`, `request` and `streams` are the interface. Below it, the type of the state machine is
+//!    `erased`. The `handle` takes the calls, and changes the `members`.
 //! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
 //!    `tasks` starts and ends its parts.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
@@ -80,9 +81,11 @@ mod catalog;
 mod chain;
 mod command;
 mod driver;
+mod erased;
 mod error;
 mod files;
 mod folder;
+mod handle;
 mod identity;
 mod item;
 mod ledger;

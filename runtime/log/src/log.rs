@@ -1,81 +1,75 @@
-//! The handle of a running member.
+//! The typed interface of a member. Each user's crate compiles this code, so it only encodes
+//! commands and casts results, and leaves the work to a [`Handle`].
 
+use std::marker::PhantomData;
 use std::path::Path;
-use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use evc_net::config::Place;
-use evc_net::directory::INCARNATION;
-use evc_net::{Certificates, Config, ConfigError, Stopper, host};
-use evc_runtime::Loc;
-use tokio::sync::{SetOnce, mpsc, oneshot, watch};
-use tracing::warn;
+use evc_net::{Config, ConfigError};
 
-use crate::applier::Job;
-use crate::backup::Destinations;
-use crate::calls::{Limits, PendingRead, Waiter};
 use crate::command::encode;
-use crate::driver::Call;
-use crate::error::{CallError, Failure};
+use crate::error::{CallError, ChangeError, Failure};
+use crate::handle::Handle;
 use crate::item::Item;
 use crate::machine::StateMachine;
-use crate::proposals::Proposal;
-use crate::protocol::application;
+use crate::open::open;
 use crate::request::RequestId;
+use crate::settings::{Settings, Start};
 use crate::status::Status;
-use crate::transfer::fetch::Peers;
-use crate::transfer::serve::Server;
+use crate::streams::{Commands, Leaders};
 
 /// A member of a cluster that replicates the state machine `M`. Clones share the member, which
 /// stops when the last one is dropped.
-pub struct Log<M: StateMachine>(pub(crate) Arc<Shared<M>>);
-
-/// The state that all clones of a [`Log`] share.
-pub(crate) struct Shared<M: StateMachine> {
-    /// The name of the member's host, and the member's own location.
-    pub host: String,
-    pub at: Loc,
-    /// The last configuration of its node.
-    pub config: Mutex<Config>,
-    pub limits: Limits,
-    pub backups: Destinations,
-    pub calls: mpsc::UnboundedSender<Call<M>>,
-    pub status: watch::Receiver<Status>,
-    pub server: Arc<Server<M>>,
-    pub peers: Peers,
-    pub certificates: Certificates,
-    pub stopper: Stopper,
-    pub end: Arc<SetOnce<Result<(), Failure>>>,
+pub struct Log<M: StateMachine> {
+    member: Arc<Handle>,
+    machine: PhantomData<fn() -> M>,
 }
 
 impl<M: StateMachine> Clone for Log<M> {
     fn clone(&self) -> Self {
-        Self(Arc::clone(&self.0))
+        Self { member: Arc::clone(&self.member), machine: PhantomData }
     }
 }
 
-/// The configuration for a member's node. It has the nodes of `config`, with the location `at` in
-/// place of `host`, and the driver as the only external location.
-pub(crate) fn for_node(config: &Config, host: &str, at: Loc) -> Result<Config, ConfigError> {
-    let own = config.place(at).map_or_else(|| config.named(host), Ok)?.clone();
-    let is_other =
-        |place: &&Place| !place.external && ![host, at.name()].contains(&place.loc.name());
-    let mut places: Vec<Place> = config.places.iter().filter(is_other).cloned().collect();
-    places.push(Place { loc: at, ..own });
-    places.push(Place { loc: application(), address: String::new(), external: true });
-    Ok(Config {
-        places,
-        boot: false,
-        restart: false,
-        parameters: Vec::new(),
-        type_parameters: Vec::new(),
-        messages: Vec::new(),
-        signers: Vec::new(),
-        ..config.clone()
-    })
-}
-
 impl<M: StateMachine> Log<M> {
+    /// Starts the member `name` of a configuration on the current tokio runtime. Its data folder is
+    /// `data/name`. Returns when `machine` has been restored from that folder, without waiting for
+    /// other members; calls wait for a majority. But if its snapshot or its commands on disk are
+    /// damaged, it first fetches those of another member.
+    ///
+    /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS.
+    ///
+    /// # Errors
+    /// If the configuration or the address cannot be used, a file of the folder is damaged or
+    /// missing and cannot be repaired, `machine` has commands that the folder lacks, or the member
+    /// has [diverged](Failure::Diverged).
+    pub async fn open(
+        config: &Config,
+        name: &str,
+        data: impl AsRef<Path>,
+        start: Start,
+        machine: M,
+    ) -> Result<Self, Failure> {
+        Self::open_with(config, name, data, start, machine, &Settings::default()).await
+    }
+
+    /// Does the same as [`Log::open`] with other settings.
+    ///
+    /// # Errors
+    /// As for [`Log::open`].
+    pub async fn open_with(
+        config: &Config,
+        name: &str,
+        data: impl AsRef<Path>,
+        start: Start,
+        machine: M,
+        settings: &Settings,
+    ) -> Result<Self, Failure> {
+        let data = data.as_ref();
+        let member = open(config, name, data, start, Box::new(machine), settings).await?;
+        Ok(Self { member, machine: PhantomData })
+    }
+
     /// Replicates a command, and returns its reply once this member has applied it. Any member
     /// takes commands. Each is applied at most once, also if the future is dropped.
     ///
@@ -94,8 +88,7 @@ impl<M: StateMachine> Log<M> {
     /// # Errors
     /// As for [`read`](Self::read).
     pub async fn request_id(&self) -> Result<RequestId, CallError> {
-        self.read(|_| ()).await?;
-        Ok(RequestId::random(*self.0.server.jobs.progress.index.borrow()))
+        self.member.request_id().await
     }
 
     /// Does the same as [`propose`](Self::propose), unless a command with this identifier is
@@ -110,7 +103,7 @@ impl<M: StateMachine> Log<M> {
         id: RequestId,
         command: M::Command,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
-        let requests_max = self.0.limits.requests_max;
+        let requests_max = self.member.limits.requests_max;
         let item = |command: Vec<u8>| Item::Request { id, requests_max, command: &command }.bytes();
         self.submit(encode(&command).map(item), M::required_version(&command))
     }
@@ -121,25 +114,11 @@ impl<M: StateMachine> Log<M> {
         item: Result<Vec<u8>, String>,
         version: u32,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
-        let (reply, result) = oneshot::channel();
-        let sent = item.map_err(CallError::Invalid).and_then(|item| {
-            let own = self.0.server.command_version;
-            if version > own {
-                return Err(CallError::Invalid(format!(
-                    "its `required_version` is {version}, but `command_version` is only {own}"
-                )));
-            }
-            // Commands that wait for a version must leave room for the others.
-            let agreed = self.0.server.jobs.progress.command_version.load(Ordering::Relaxed);
-            if version > agreed && self.0.limits.are_half_used() {
-                return Err(CallError::Unsupported { required: version, agreed });
-            }
-            let waiter = Waiter { permit: self.0.limits.admit(item.len())?, reply };
-            self.call(Call::Propose(Proposal { item, version, waiter }))
-        });
+        let sent =
+            item.map_err(CallError::Invalid).and_then(|item| self.member.propose(item, version));
         async move {
-            sent?;
-            result.await.unwrap_or(Err(CallError::Unknown))
+            let reply = sent?.await.unwrap_or(Err(CallError::Unknown))?;
+            Ok(*reply.downcast().expect("the reply comes from an `M`"))
         }
     }
 
@@ -153,25 +132,24 @@ impl<M: StateMachine> Log<M> {
         &self,
         read: impl FnOnce(&M) -> T + Send + 'static,
     ) -> Result<T, CallError> {
-        let (reply, result) = oneshot::channel();
-        let permit = self.0.limits.admit(0)?;
-        let read = Box::new(move |machine: Result<&M, CallError>, permit| {
-            Waiter { permit, reply }.answer(machine.map(read));
-        });
-        self.call(Call::Read(PendingRead { permit, read }))?;
-        result.await.unwrap_or(Err(CallError::Stopped))
-    }
-
-    pub(crate) fn call(&self, call: Call<M>) -> Result<(), CallError> {
-        if self.0.status.borrow().is_removed {
-            return Err(CallError::Removed);
-        }
-        self.0.calls.send(call).map_err(|_| CallError::Stopped)
+        self.member.read(|machine| read(machine.downcast_ref().expect("the log has an `M`"))).await
     }
 
     /// This member's view of its cluster.
     pub fn status(&self) -> Status {
-        self.0.status.borrow().clone()
+        self.member.status()
+    }
+
+    /// The commands that this member has applied and will apply, from an index on. The first
+    /// command of a cluster has the index 1. The member keeps at least those after its snapshot.
+    pub fn commands(&self, from: u64) -> Commands<M> {
+        Commands::new(&self.member, from)
+    }
+
+    /// The changes of the leader. Like [`status`](Self::status), they may be late, so two members
+    /// may both take themselves for the leader for a moment.
+    pub fn leaders(&self) -> Leaders {
+        Leaders::new(&self.member)
     }
 
     /// Writes the state of this member to a file, from which a new cluster can
@@ -190,28 +168,7 @@ impl<M: StateMachine> Log<M> {
     /// needs a majority and reaches none. An existing file at `path` is then unchanged.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
-        let destination = self.0.backups.at(&path);
-        self.0.server.await_audit().await.map_err(Failure::of_file(&path))?;
-        let failed = |why: String| Failure::of_file(&path)(std::io::Error::other(why));
-        let current_state = || {
-            let (sender, receiver) = oneshot::channel();
-            self.0.server.jobs.send(Job::Backup(sender));
-            receiver
-        };
-        let stopped = |_| failed(CallError::Stopped.to_string());
-        let mut image = current_state().await.map_err(stopped)?;
-        let inherited = self.0.server.identity().inherited;
-        if image.header.index == 0 || image.header.position == inherited {
-            let unconfirmed = |error| {
-                failed(format!(
-                    "this member has applied no command of its cluster, and cannot confirm that \
-                     there is none: {error}"
-                ))
-            };
-            self.read(|_| ()).await.map_err(unconfirmed)?;
-            image = current_state().await.map_err(stopped)?;
-        }
-        destination.write(image.header, image).await
+        self.member.backup(path).await
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again. Services
@@ -222,26 +179,46 @@ impl<M: StateMachine> Log<M> {
     /// If the configuration lacks this member, or the certificates cannot be used. The old ones
     /// stay in use then.
     pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
-        let new = for_node(config, &self.0.host, self.0.at)?;
-        self.0.peers.directory.change(&new);
-        let mut old = host::lock(&self.0.config);
-        self.move_with_hosts(&old, &new);
-        *old = new;
-        self.0.certificates.reload().into_iter().next().map_or(Ok(()), Err)
+        self.member.reload(config)
     }
 
-    /// Gives each member that has joined the address of its host, if that has changed. An unchanged
-    /// one may be that of an earlier member with this host name.
-    fn move_with_hosts(&self, old: &Config, new: &Config) {
-        for member in self.status().members {
-            let Some((host, _)) = member.name.split_once(INCARNATION) else { continue };
-            let [before, now] = [old, new].map(|it| it.place(Loc::new(host)).map(|it| &it.address));
-            if let Some(address) = now.filter(|_| now != before)
-                && let Err(error) = self.0.peers.directory.add(&member.name, address)
-            {
-                warn!("{}: cannot move the member {}: {error}", self.0.at, member.name);
-            }
-        }
+    /// Adds a server that was started with [`Start::Join`](crate::Start::Join) under this name and
+    /// at this address. It is a learner until it has caught up. Once it votes, returns its full
+    /// name, such as `s3+7f3a09c2`. If the server has joined already, this records its new address.
+    ///
+    /// # Errors
+    /// If it does not vote in time. The call can be repeated.
+    pub async fn add(&self, name: &str, address: &str) -> Result<String, ChangeError> {
+        self.member.add(name, address).await
+    }
+
+    /// Removes a member permanently. `name` has to be its full name, so that a repeated call cannot
+    /// remove a later member on the same host. The leader delays the removal until a majority of
+    /// the remaining voters answers. It needs up to four election timeouts to notice that a voter
+    /// has crashed.
+    ///
+    /// # Errors
+    /// If the member is not removed in time. The call can be repeated.
+    pub async fn remove(&self, name: &str) -> Result<(), ChangeError> {
+        self.member.remove(name).await
+    }
+
+    /// Transfers the leadership to a voter. `name` is its full name or the name of its host.
+    /// Commands wait during the transfer.
+    ///
+    /// # Errors
+    /// If it does not lead in time.
+    pub async fn transfer(&self, name: &str) -> Result<(), ChangeError> {
+        self.member.transfer(name).await
+    }
+
+    /// Stops the member, and waits until it has stopped. A leader first tries to transfer its
+    /// leadership.
+    ///
+    /// # Errors
+    /// If the member had failed.
+    pub async fn stop(&self) -> Result<(), Failure> {
+        self.member.stop().await
     }
 
     /// Waits until the member has stopped, and has released its folder and its address.
@@ -249,6 +226,6 @@ impl<M: StateMachine> Log<M> {
     /// # Errors
     /// If the member has failed. Once the cause is removed, it can restart from its folder.
     pub async fn stopped(&self) -> Result<(), Failure> {
-        self.0.end.wait().await.clone()
+        self.member.stopped().await
     }
 }

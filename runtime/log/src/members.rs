@@ -11,9 +11,9 @@ use evc_runtime::Loc;
 use tokio::time::{Instant, sleep};
 
 use crate::driver::Call;
+use crate::erased::{BoxFuture, boxed};
 use crate::error::{ChangeError, Failure};
-use crate::log::Log;
-use crate::machine::StateMachine;
+use crate::handle::Handle;
 use crate::raft::Change;
 use crate::status::{Member, Status};
 
@@ -38,111 +38,106 @@ fn resolve<'s>(status: &'s Status, name: &str) -> Result<&'s Member, ChangeError
     }
 }
 
-impl<M: StateMachine> Log<M> {
-    /// Adds a server that was started with [`Start::Join`](crate::Start::Join) under this name and
-    /// at this address. It is a learner until it has caught up. Once it votes, returns its full
-    /// name, such as `s3+7f3a09c2`. If the server has joined already, this records its new address.
-    ///
-    /// # Errors
-    /// If it does not vote in time. The call can be repeated.
-    pub async fn add(&self, name: &str, address: &str) -> Result<String, ChangeError> {
-        let deadline = Instant::now() + self.0.limits.timeout;
-        let peer = Directory::check(name, address)?;
-        // The read confirms that this server is a member, and only members know the cluster ID.
-        self.read(|_| ()).await?;
-        let cluster = self.cluster_id(deadline).await?;
-        let client = self.0.peers.client_at(peer, address.to_owned());
-        let unreachable = |error: io::Error| ChangeError::Unreachable {
-            name: name.to_owned(),
-            address: address.to_owned(),
-            reason: error.to_string(),
-        };
-        // The cluster may be about to agree on this member's version, so the agreed one is too low.
-        let required = self.0.server.command_version;
-        if required > 0 || self.0.server.jobs.progress.has_ledger.load(Ordering::Relaxed) {
-            let is_outdated = match client.command_version().await {
-                // Version 0.1.0 closes the connection at this request.
-                Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => true,
-                version => version.map_err(unreachable)? < required,
+impl Handle {
+    /// Adds a server, and returns its full name once it votes.
+    pub fn add<'a>(
+        &'a self,
+        name: &'a str,
+        address: &'a str,
+    ) -> BoxFuture<'a, Result<String, ChangeError>> {
+        boxed(async move {
+            let deadline = Instant::now() + self.limits.timeout;
+            let peer = Directory::check(name, address)?;
+            // The read confirms that this server is a member. Only members know the cluster ID.
+            self.read(|_| ()).await?;
+            let cluster = self.cluster_id(deadline).await?;
+            let client = self.peers.client_at(peer, address.to_owned());
+            let unreachable = |error: io::Error| ChangeError::Unreachable {
+                name: name.to_owned(),
+                address: address.to_owned(),
+                reason: error.to_string(),
             };
-            if is_outdated {
-                return Err(ChangeError::Outdated { name: name.to_owned(), required });
+            // The cluster may be about to agree on this member's version, so the agreed one is too
+            // low.
+            let required = self.server.command_version;
+            if required > 0 || self.server.jobs.progress.has_ledger.load(Ordering::Relaxed) {
+                let is_outdated = match client.command_version().await {
+                    // Version 0.1.0 closes the connection at this request.
+                    Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => true,
+                    version => version.map_err(unreachable)? < required,
+                };
+                if is_outdated {
+                    return Err(ChangeError::Outdated { name: name.to_owned(), required });
+                }
             }
-        }
-        let name = client.assign_cluster(cluster).await.map_err(unreachable)?;
-        let loc = Directory::check(&name, address)?;
-        if self.status().retired.contains(&name) {
-            return Err(DirectoryError::Retired(loc).into());
-        }
-        let is_added = |member: &Member| member.roster_address == address;
-        let votes =
-            |status: &Status| status.member(&name).is_some_and(|it| is_added(it) && it.votes);
-        match self.change(Change::Join((loc, address.to_owned())), deadline, votes).await {
-            Err(ChangeError::Unknown) if self.status().member(&name).is_some_and(is_added) => {
-                Err(ChangeError::CatchingUp(name))
+            let name = client.assign_cluster(cluster).await.map_err(unreachable)?;
+            let loc = Directory::check(&name, address)?;
+            if self.status().retired.contains(&name) {
+                return Err(DirectoryError::Retired(loc).into());
             }
-            changed => changed.map(|()| name),
-        }
+            let is_added = |member: &Member| member.roster_address == address;
+            let votes =
+                |status: &Status| status.member(&name).is_some_and(|it| is_added(it) && it.votes);
+            match self.change(Change::Join((loc, address.to_owned())), deadline, votes).await {
+                Err(ChangeError::Unknown) if self.status().member(&name).is_some_and(is_added) => {
+                    Err(ChangeError::CatchingUp(name))
+                }
+                changed => changed.map(|()| name),
+            }
+        })
     }
 
-    /// Removes a member permanently. `name` has to be its full name, so that a repeated call cannot
-    /// remove a later member on the same host. The leader delays the removal until a majority of
-    /// the remaining voters answers. It needs up to four election timeouts to notice that a voter
-    /// has crashed.
-    ///
-    /// # Errors
-    /// If the member is not removed in time. The call can be repeated.
-    pub async fn remove(&self, name: &str) -> Result<(), ChangeError> {
-        let deadline = Instant::now() + self.0.limits.timeout;
-        let status = self.current().await?;
-        if status.retired.iter().any(|retired| retired == name) {
-            return Ok(());
-        }
-        let member = status.member(name).ok_or_else(|| no_member(&status, name))?;
-        if status.members.iter().all(|other| other == member || !other.votes) {
-            return Err(ChangeError::LastVoter(member.name.clone()));
-        }
-        let is_gone = |status: &Status| {
-            status.retired.contains(&member.name) || status.is_removed && status.name == member.name
-        };
-        self.change(Change::Leave(Loc::new(&member.name)), deadline, is_gone).await
+    /// Removes the member with this full name.
+    pub fn remove<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), ChangeError>> {
+        boxed(async move {
+            let deadline = Instant::now() + self.limits.timeout;
+            let status = self.current().await?;
+            if status.retired.iter().any(|retired| retired == name) {
+                return Ok(());
+            }
+            let member = status.member(name).ok_or_else(|| no_member(&status, name))?;
+            if status.members.iter().all(|other| other == member || !other.votes) {
+                return Err(ChangeError::LastVoter(member.name.clone()));
+            }
+            let is_gone = |status: &Status| {
+                status.retired.contains(&member.name)
+                    || status.is_removed && status.name == member.name
+            };
+            self.change(Change::Leave(Loc::new(&member.name)), deadline, is_gone).await
+        })
     }
 
-    /// Transfers the leadership to a voter. `name` is its full name or the name of its host.
-    /// Commands wait during the transfer.
-    ///
-    /// # Errors
-    /// If it does not lead in time.
-    pub async fn transfer(&self, name: &str) -> Result<(), ChangeError> {
-        let deadline = Instant::now() + self.0.limits.timeout;
-        match resolve(&self.current().await?, name)? {
-            successor if successor.votes => self.hand_over(successor, deadline).await,
-            learner => Err(ChangeError::Learner(learner.name.clone())),
-        }
+    /// Transfers the leadership to a voter.
+    pub fn transfer<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), ChangeError>> {
+        boxed(async move {
+            let deadline = Instant::now() + self.limits.timeout;
+            match resolve(&self.current().await?, name)? {
+                successor if successor.votes => self.hand_over(successor, deadline).await,
+                learner => Err(ChangeError::Learner(learner.name.clone())),
+            }
+        })
     }
 
-    /// Stops the member, and waits until it has stopped. A leader first tries to transfer its
-    /// leadership.
-    ///
-    /// # Errors
-    /// If the member had failed.
-    pub async fn stop(&self) -> Result<(), Failure> {
-        let status = self.status();
-        let others = status.members.iter().filter(|it| it.votes && it.name != status.name);
-        if let Some(successor) =
-            others.min_by_key(|member| member.lag).filter(|_| status.is_leader())
-        {
-            // If this fails, the others elect a leader after their timeout.
-            drop(self.hand_over(successor, Instant::now() + HANDOVER_TIME_MAX).await);
-        }
-        self.0.stopper.stop();
-        self.stopped().await
+    /// Stops the member. A leader first tries to transfer its leadership.
+    pub fn stop(&self) -> BoxFuture<'_, Result<(), Failure>> {
+        boxed(async move {
+            let status = self.status();
+            let others = status.members.iter().filter(|it| it.votes && it.name != status.name);
+            if let Some(successor) =
+                others.min_by_key(|member| member.lag).filter(|_| status.is_leader())
+            {
+                // If this fails, the others elect a leader after their timeout.
+                drop(self.hand_over(successor, Instant::now() + HANDOVER_TIME_MAX).await);
+            }
+            self.stopper.stop();
+            self.stopped().await
+        })
     }
 
     /// Waits for the cluster ID. A founder stores it shortly after it has met all other founders.
     async fn cluster_id(&self, deadline: Instant) -> Result<u64, ChangeError> {
         loop {
-            let cluster = self.0.server.identity().cluster;
+            let cluster = self.server.identity().cluster;
             match cluster {
                 0 if Instant::now() >= deadline => return Err(ChangeError::Unknown),
                 0 => sleep(REPEAT_AFTER).await,
@@ -159,7 +154,7 @@ impl<M: StateMachine> Log<M> {
     /// A status with all changes that were committed before this call.
     async fn current(&self) -> Result<Status, ChangeError> {
         self.read(|_| ()).await?;
-        let mut status = self.0.status.clone();
+        let mut status = self.status.clone();
         status.mark_unchanged();
         // This fails only if the member has stopped, which the caller's next call reports.
         drop(status.changed().await);

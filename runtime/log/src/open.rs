@@ -1,6 +1,7 @@
 //! The recovery of a member from its folder: its identity, its node and its state machine.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use evc_net::cluster::{Application, OpenNode};
 use evc_net::config::file_name;
@@ -12,12 +13,12 @@ use crate::applier::Applier;
 use crate::batch::hash64;
 use crate::blocking::{blocking, on_ample_stack};
 use crate::calls::InFlight;
+use crate::erased::{AnyMachine, BoxFuture, boxed};
 use crate::error::Failure;
 use crate::files::damaged;
 use crate::folder::{node_folder, open_identity};
+use crate::handle::{Handle, for_node};
 use crate::identity::{self, FORMAT, Identity};
-use crate::log::{Log, for_node};
-use crate::machine::StateMachine;
 use crate::proposals::Proposals;
 use crate::protocol::{self, Messages, application};
 use crate::recovery::Recovery;
@@ -28,42 +29,18 @@ use crate::tasks::Parts;
 use crate::transfer::Shutdown;
 use crate::transfer::fetch::Peers;
 
-impl<M: StateMachine> Log<M> {
-    /// Starts the member `name` of a configuration on the current tokio runtime. Its data folder is
-    /// `data/name`. Returns when `machine` has been restored from that folder, without waiting for
-    /// other members; calls wait for a majority. But if its snapshot or its commands on disk are
-    /// damaged, it first fetches those of another member.
-    ///
-    /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS.
-    ///
-    /// # Errors
-    /// If the configuration or the address cannot be used, a file of the folder is damaged or
-    /// missing and cannot be repaired, `machine` has commands that the folder lacks, or the member
-    /// has [diverged](Failure::Diverged).
-    pub async fn open(
-        config: &Config,
-        name: &str,
-        data: impl AsRef<Path>,
-        start: Start,
-        machine: M,
-    ) -> Result<Self, Failure> {
-        Self::open_with(config, name, data, start, machine, &Settings::default()).await
-    }
-
-    /// Does the same as [`Log::open`] with other settings.
-    ///
-    /// # Errors
-    /// As for [`Log::open`].
-    pub async fn open_with(
-        config: &Config,
-        name: &str,
-        data: impl AsRef<Path>,
-        start: Start,
-        machine: M,
-        settings: &Settings,
-    ) -> Result<Self, Failure> {
+/// Restores the member `name` from its folder in `data`, and starts it.
+pub(crate) fn open<'a>(
+    config: &'a Config,
+    name: &'a str,
+    data: &'a Path,
+    start: Start,
+    machine: Box<dyn AnyMachine>,
+    settings: &'a Settings,
+) -> BoxFuture<'a, Result<Arc<Handle>, Failure>> {
+    boxed(async move {
         settings.validate().map_err(Failure::Settings)?;
-        let folder = data.as_ref().join(file_name(config.named(name)?.loc));
+        let folder = data.join(file_name(config.named(name)?.loc));
         let identity = {
             let config = config.clone();
             let name = name.to_owned();
@@ -160,5 +137,5 @@ impl<M: StateMachine> Log<M> {
             proposals: Proposals::new(hash64(at.name().as_bytes()), in_flight, own_number),
         };
         parts.start(settings)
-    }
+    })
 }

@@ -8,20 +8,20 @@ use crate::calls::{PendingRead, ReadyReads};
 use crate::error::CallError;
 
 /// The reads that wait for the protocol.
-pub(crate) struct Reads<M> {
+pub(crate) struct Reads {
     /// The number of the last round.
     number: u64,
     /// The reads of that round, while it is open.
-    open: Vec<PendingRead<M>>,
+    open: Vec<PendingRead>,
     /// Whether the current round was already open at the last call of [`Self::overdue`].
     was_open_before: bool,
     /// The reads for the next round.
-    queue: Vec<PendingRead<M>>,
+    queue: Vec<PendingRead>,
     /// The reads of earlier rounds that may still wait for the applier, from the oldest.
-    ready: VecDeque<ReadyReads<M>>,
+    ready: VecDeque<ReadyReads>,
 }
 
-impl<M> Reads<M> {
+impl Reads {
     pub fn new() -> Self {
         Self {
             number: 0,
@@ -32,7 +32,7 @@ impl<M> Reads<M> {
         }
     }
 
-    pub fn push(&mut self, read: PendingRead<M>) {
+    pub fn push(&mut self, read: PendingRead) {
         self.queue.push(read);
     }
 
@@ -60,7 +60,7 @@ impl<M> Reads<M> {
     }
 
     /// Returns the reads of a round that has succeeded, unless it is an old one.
-    pub fn finish(&mut self, number: u64) -> Option<ReadyReads<M>> {
+    pub fn finish(&mut self, number: u64) -> Option<ReadyReads> {
         while self.ready.pop_front_if(|reads| reads.is_empty()).is_some() {}
         let reads =
             (number == self.number).then(|| ReadyReads::new(std::mem::take(&mut self.open)))?;

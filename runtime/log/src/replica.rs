@@ -7,17 +7,17 @@ use std::sync::Arc;
 use crate::archive::Archive;
 use crate::batch::Batch;
 use crate::catalog::snapshot_path;
-use crate::command::decode;
+use crate::erased::{AnyMachine, AnyReply, AnySnapshot};
 use crate::error::{CallError, Failure};
 use crate::item::Item;
 use crate::ledger::{Decision, Ledger};
-use crate::machine::{StateMachine, WriteTo};
+use crate::machine::WriteTo;
 use crate::refusals::Refusals;
 use crate::snapshot::{self, Header};
 
 /// The replicated state of a member.
-pub(crate) struct Replica<M> {
-    pub machine: M,
+pub(crate) struct Replica {
+    pub machine: Box<dyn AnyMachine>,
     pub ledger: Ledger,
     pub refusals: Arc<Refusals>,
     /// The index that the state machine had on its own disk at the start. Commands up to this index
@@ -26,22 +26,22 @@ pub(crate) struct Replica<M> {
 }
 
 /// The state of a replica at one moment, which another thread can write as a snapshot.
-pub(crate) struct Image<M: StateMachine> {
+pub(crate) struct Image {
     pub header: Header,
     ledger: Vec<u8>,
-    machine: M::Snapshot,
+    machine: AnySnapshot,
 }
 
-impl<M: StateMachine> WriteTo for Image<M> {
+impl WriteTo for Image {
     fn write_to(self, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(&self.ledger)?;
-        self.machine.write_to(out)
+        (self.machine)(out)
     }
 }
 
-impl<M: StateMachine> Replica<M> {
+impl Replica {
     /// The replica before the first batch. The machine already has `persisted` commands.
-    pub fn new(machine: M, persisted: u64) -> Self {
+    pub fn new(machine: Box<dyn AnyMachine>, persisted: u64) -> Self {
         Self { machine, ledger: Ledger::plain(0), refusals: Arc::default(), persisted }
     }
 
@@ -95,7 +95,7 @@ impl<M: StateMachine> Replica<M> {
         &mut self,
         position: u64,
         batch: &Batch,
-        answer: impl Fn(usize, Result<M::Reply, CallError>),
+        answer: impl Fn(usize, Result<AnyReply, CallError>),
     ) -> Result<(), Failure> {
         for (number, item) in batch.items().enumerate() {
             let result = match self.ledger.decide(item) {
@@ -103,7 +103,8 @@ impl<M: StateMachine> Replica<M> {
                 Decision::Apply(command) => Ok(self.execute(item, command)?),
                 Decision::Duplicate(index) => {
                     Arc::make_mut(&mut self.refusals).insert(position, number);
-                    let reply = self.ledger.reply(index).and_then(self.machine.replies().decode);
+                    let reply =
+                        self.ledger.reply(index).and_then(|it| self.machine.decode_reply(it));
                     reply.ok_or(CallError::AlreadyApplied { index })
                 }
                 Decision::Expired => {
@@ -121,12 +122,10 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Gives the state machine the command of the ledger's last item.
-    fn execute(&mut self, item: Item<'_>, command: &[u8]) -> Result<M::Reply, Failure> {
-        let index = self.ledger.index();
-        let command = decode(command).map_err(|reason| Failure::Undecodable { index, reason })?;
-        let reply = self.machine.apply(index, command).map_err(Failure::of_machine)?;
+    fn execute(&mut self, item: Item<'_>, command: &[u8]) -> Result<AnyReply, Failure> {
+        let reply = self.machine.apply(self.ledger.index(), command)?;
         if let Item::Request { .. } = item
-            && let Some(bytes) = (self.machine.replies().encode)(&reply)
+            && let Some(bytes) = self.machine.encode_reply(&reply)
         {
             self.ledger.keep_reply(bytes);
         }
@@ -135,7 +134,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// The current state, after the batch at a position. That position is too low if the state
     /// machine [is ahead](Self::is_ahead).
-    pub fn image(&mut self, position: u64) -> Result<Image<M>, Failure> {
+    pub fn image(&mut self, position: u64) -> Result<Image, Failure> {
         let ledger = self.ledger.bytes();
         let index = self.ledger.index().max(self.persisted);
         let header = Header { has_ledger: !ledger.is_empty(), ..Header::new(position, index) };

@@ -12,15 +12,9 @@ use tokio::time::timeout;
 use tracing::warn;
 
 use crate::applier::{Job, Jobs};
-use crate::machine::StateMachine;
 
 /// Checks the archive after each interval, and whenever a transfer suspects damage.
-pub(crate) async fn run<M: StateMachine>(
-    at: Loc,
-    jobs: Jobs<M>,
-    interval: Duration,
-    suspicion: Arc<Notify>,
-) {
+pub(crate) async fn run(at: Loc, jobs: Jobs, interval: Duration, suspicion: Arc<Notify>) {
     loop {
         // Both ends of the wait lead to a check.
         drop(timeout(interval, suspicion.notified()).await);
@@ -29,7 +23,7 @@ pub(crate) async fn run<M: StateMachine>(
     }
 }
 
-fn check<M: StateMachine>(at: Loc, jobs: &Jobs<M>) {
+fn check(at: Loc, jobs: &Jobs) {
     // Without a catalog, the member is stopping.
     let Ok(catalog) = jobs.sync() else { return };
     let Err(failure) = catalog.check(&jobs.progress.is_cancelled) else { return };

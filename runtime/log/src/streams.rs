@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::io::{self, ErrorKind};
+use std::marker::PhantomData;
 use std::sync::Arc;
 
 use tokio::sync::{Notify, SetOnce, oneshot, watch};
@@ -13,9 +14,10 @@ use tokio::task::JoinSet;
 use crate::applier::{History, Job, Jobs};
 use crate::blocking::blocking;
 use crate::command::decode;
+use crate::erased::{BoxFuture, boxed};
 use crate::error::{Failure, StreamError};
 use crate::files::damaged;
-use crate::log::Log;
+use crate::handle::Handle;
 use crate::machine::StateMachine;
 use crate::nesting;
 use crate::segment;
@@ -29,9 +31,16 @@ const CHUNK_BYTES: usize = 1 << 20;
 /// command need not be `Send`, so the stream has to use the stack of its caller.
 const DEPTH_MAX: usize = 1024;
 
-/// The commands that a member applies, from [`Log::commands`]. It does not keep the member running.
+/// The commands that a member applies, from [`Log::commands`](crate::Log::commands). It does not
+/// keep the member running.
 pub struct Commands<M: StateMachine> {
-    jobs: Jobs<M>,
+    encoded: EncodedCommands,
+    machine: PhantomData<fn() -> M>,
+}
+
+/// A stream of encoded commands.
+struct EncodedCommands {
+    jobs: Jobs,
     status: watch::Receiver<Status>,
     standing: watch::Receiver<Standing>,
     /// The signal for the scrubber that a file may be damaged.
@@ -59,38 +68,18 @@ struct Chunk {
     place: Place,
 }
 
-/// The changes of the leader that a member sees, from [`Log::leaders`].
+/// The changes of the leader that a member sees, from [`Log::leaders`](crate::Log::leaders).
 pub struct Leaders {
     status: watch::Receiver<Status>,
     /// The last status that the stream has given.
     last: Option<Status>,
 }
 
-impl<M: StateMachine> Log<M> {
-    /// The commands that this member has applied and will apply, from an index on. The first
-    /// command of a cluster has the index 1. The member keeps at least those after its snapshot.
-    pub fn commands(&self, from: u64) -> Commands<M> {
-        Commands {
-            jobs: self.0.server.jobs.clone(),
-            status: self.0.status.clone(),
-            standing: self.0.server.standing.clone(),
-            suspicion: Arc::clone(&self.0.server.suspicion),
-            end: Arc::clone(&self.0.end),
-            wanted: from.max(1),
-            ready: VecDeque::new(),
-            place: None,
-            reading: JoinSet::new(),
-        }
-    }
-
-    /// The changes of the leader. Like [`status`](Self::status), they may be late, so two members
-    /// may both take themselves for the leader for a moment.
-    pub fn leaders(&self) -> Leaders {
-        Leaders { status: self.0.status.clone(), last: None }
-    }
-}
-
 impl Leaders {
+    pub(crate) fn new(member: &Handle) -> Self {
+        Self { status: member.status.clone(), last: None }
+    }
+
     /// The current status at the first call, and later the next one with another leader, with a
     /// new term of the leader, or without one. A slow caller gets only the latest change. `None`
     /// when the member has stopped.
@@ -103,25 +92,60 @@ impl Leaders {
 }
 
 impl<M: StateMachine> Commands<M> {
+    pub(crate) fn new(member: &Handle, from: u64) -> Self {
+        Self { encoded: EncodedCommands::new(member, from), machine: PhantomData }
+    }
+
     /// Waits for the next command, and returns it with its index. Cancelling the future loses
     /// nothing. The stream pauses while a peer disputes the commands of the member.
     ///
     /// # Errors
     /// If the member has stopped or is removed, no longer has that command, or cannot read it.
     pub async fn next(&mut self) -> Result<(u64, M::Command), StreamError> {
-        let index = self.wanted;
-        if self.ready.is_empty() {
-            self.fill().await?;
-        }
-        self.standing.wait_for(Standing::allows_copies).await.map_err(|_| StreamError::Stopped)?;
-        let bytes = self.ready.front().expect("a chunk has a command");
-        if nesting::exceeds(bytes, DEPTH_MAX) {
-            return Err(StreamError::TooDeep { index });
-        }
+        let index = self.encoded.wanted;
+        let bytes = self.encoded.peek().await?;
         let command = decode(bytes).map_err(|reason| Failure::Undecodable { index, reason })?;
+        self.encoded.advance();
+        Ok((index, command))
+    }
+}
+
+impl EncodedCommands {
+    fn new(member: &Handle, from: u64) -> Self {
+        Self {
+            jobs: member.server.jobs.clone(),
+            status: member.status.clone(),
+            standing: member.server.standing.clone(),
+            suspicion: Arc::clone(&member.server.suspicion),
+            end: Arc::clone(&member.end),
+            wanted: from.max(1),
+            ready: VecDeque::new(),
+            place: None,
+            reading: JoinSet::new(),
+        }
+    }
+
+    /// Waits for the wanted command, which stays in the stream.
+    fn peek(&mut self) -> BoxFuture<'_, Result<&[u8], StreamError>> {
+        boxed(async move {
+            if self.ready.is_empty() {
+                self.fill().await?;
+            }
+            self.standing
+                .wait_for(Standing::allows_copies)
+                .await
+                .map_err(|_| StreamError::Stopped)?;
+            let bytes = self.ready.front().expect("a chunk has a command");
+            if nesting::exceeds(bytes, DEPTH_MAX) {
+                return Err(StreamError::TooDeep { index: self.wanted });
+            }
+            Ok(bytes.as_slice())
+        })
+    }
+
+    fn advance(&mut self) {
         self.ready.pop_front();
         self.wanted += 1;
-        Ok((index, command))
     }
 
     /// Waits until the member has applied the wanted command, and reads a chunk from there.
@@ -150,11 +174,7 @@ impl<M: StateMachine> Commands<M> {
 }
 
 /// The chunk that begins with the wanted command, which the member has applied.
-async fn next_chunk<M: StateMachine>(
-    jobs: Jobs<M>,
-    place: Option<Place>,
-    wanted: u64,
-) -> Result<Chunk, StreamError> {
+async fn next_chunk(jobs: Jobs, place: Option<Place>, wanted: u64) -> Result<Chunk, StreamError> {
     let (sender, receiver) = oneshot::channel();
     jobs.send(Job::Follow(sender));
     let history = receiver.await.map_err(|_| StreamError::Stopped)?;

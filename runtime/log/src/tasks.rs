@@ -18,10 +18,10 @@ use crate::backup::Destinations;
 use crate::blocking::on_ample_stack;
 use crate::calls::Limits;
 use crate::driver::Driver;
+use crate::erased::AnyReply;
 use crate::error::Failure;
+use crate::handle::Handle;
 use crate::identity::Identity;
-use crate::log::{Log, Shared};
-use crate::machine::StateMachine;
 use crate::proposals::Proposals;
 use crate::protocol::{Messages, Node};
 use crate::reads::Reads;
@@ -34,7 +34,7 @@ use crate::transfer::serve::Server;
 use crate::versions::Negotiation;
 
 /// A member that has recovered, and does not run yet.
-pub(crate) struct Parts<M: StateMachine> {
+pub(crate) struct Parts {
     pub host: String,
     /// The configuration of its node.
     pub config: Config,
@@ -48,14 +48,14 @@ pub(crate) struct Parts<M: StateMachine> {
     pub recovered_peers: Vec<Loc>,
     /// The sender that ends all transfers when it is dropped.
     pub shutdown: watch::Sender<()>,
-    pub applier: Applier<M>,
-    pub jobs: Jobs<M>,
-    pub proposals: Proposals<M::Reply>,
+    pub applier: Applier,
+    pub jobs: Jobs,
+    pub proposals: Proposals<AnyReply>,
 }
 
-impl<M: StateMachine> Parts<M> {
+impl Parts {
     /// Starts the applier, the node, the driver and the background tasks.
-    pub fn start(self, settings: &Settings) -> Result<Log<M>, Failure> {
+    pub fn start(self, settings: &Settings) -> Result<Arc<Handle>, Failure> {
         let Self { identity, cluster, peers, shutdown, applier, jobs, .. } = self;
         let at = identity.loc();
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
@@ -93,7 +93,7 @@ impl<M: StateMachine> Parts<M> {
             suspicion: Arc::default(),
         };
         let (calls, called) = mpsc::unbounded_channel();
-        let member = Arc::new(Shared {
+        let member = Arc::new(Handle {
             host: self.host,
             at,
             config: Mutex::new(self.config),
@@ -148,7 +148,7 @@ impl<M: StateMachine> Parts<M> {
             let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
             end.set(ended).expect("a member ends once");
         });
-        Ok(Log(member))
+        Ok(member)
     }
 }
 
@@ -160,14 +160,14 @@ struct Background {
 }
 
 impl Background {
-    fn start<M: StateMachine>(
-        member: &Arc<Shared<M>>,
+    fn start(
+        member: &Arc<Handle>,
         cluster: &Cluster<Node, Messages>,
         incoming: Incoming,
-        audit: Audit<M>,
+        audit: Audit,
         settings: &Settings,
     ) -> Self {
-        let Shared { at, server, status, peers, .. } = &**member;
+        let Handle { at, server, status, peers, .. } = &**member;
         let mut services = JoinSet::new();
         services.spawn(Arc::clone(server).run(incoming, peers.shutdown.clone()));
         let suspicion = Arc::clone(&server.suspicion);

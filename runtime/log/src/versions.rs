@@ -16,9 +16,8 @@ use tracing::debug;
 
 use crate::calls::Waiter;
 use crate::driver::Call;
+use crate::handle::Handle;
 use crate::item::Item;
-use crate::log::{Log, Shared};
-use crate::machine::StateMachine;
 use crate::proposals::Proposal;
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
@@ -28,15 +27,15 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// The state of the task.
-pub(crate) struct Negotiation<M: StateMachine> {
+pub(crate) struct Negotiation {
     /// The newest version that this member knows.
     pub own: u32,
     pub status: watch::Receiver<Status>,
     pub peers: Peers,
-    pub member: Weak<Shared<M>>,
+    pub member: Weak<Handle>,
 }
 
-impl<M: StateMachine> Negotiation<M> {
+impl Negotiation {
     /// Raises the agreed version whenever this member leads and can, until it has stopped.
     pub async fn run(mut self) {
         let own = self.own;
@@ -49,7 +48,7 @@ impl<M: StateMachine> Negotiation<M> {
                     let waiter =
                         Waiter { permit: member.limits.exempt(), reply: oneshot::channel().0 };
                     let item = Item::Version(lowest).bytes();
-                    drop(Log(member).call(Call::Propose(Proposal { item, version: 0, waiter })));
+                    drop(member.call(Call::Propose(Proposal { item, version: 0, waiter })));
                 }
                 Ok(_) => {}
                 // A member is down, or runs version 0.1.0.

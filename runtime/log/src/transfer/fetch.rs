@@ -14,7 +14,6 @@ use crate::batch::Batch;
 use crate::catalog::{Catalog, incoming_path};
 use crate::chain::Checkpoint;
 use crate::files::{self, SYNC_BYTES, damaged, is_damage};
-use crate::machine::StateMachine;
 use crate::segment::read_record;
 use crate::snapshot::{self, Cursor, Header};
 
@@ -30,7 +29,7 @@ pub(crate) trait Sink: Clone + Send + 'static {
     fn install(&self, header: Header) -> io::Result<()>;
 }
 
-impl<M: StateMachine> Sink for Jobs<M> {
+impl Sink for Jobs {
     fn sync(&self) -> io::Result<Catalog> {
         Self::sync(self)
     }

@@ -18,7 +18,6 @@ use crate::chain::Chain;
 use crate::error::{CallError, Failure};
 use crate::files::{damaged, is_damage};
 use crate::identity::Identity;
-use crate::machine::StateMachine;
 use crate::segment;
 use crate::snapshot::{self, Cursor};
 use crate::standing::Standing;
@@ -28,13 +27,13 @@ use crate::status::Status;
 const TRANSFERS_MAX: usize = 8;
 
 /// The transfer server of a member.
-pub(crate) struct Server<M: StateMachine> {
+pub(crate) struct Server {
     pub folder: PathBuf,
     pub identity: Mutex<Identity>,
     /// The lock for a change of the identity, which is held while its file is written.
     pub renewal: Mutex<()>,
     pub directory: Directory,
-    pub jobs: Jobs<M>,
+    pub jobs: Jobs,
     pub chain: Chain,
     /// The newest version of commands that the member knows.
     pub command_version: u32,
@@ -44,7 +43,7 @@ pub(crate) struct Server<M: StateMachine> {
     pub suspicion: Arc<Notify>,
 }
 
-impl<M: StateMachine> Server<M> {
+impl Server {
     /// Serves connections until the node has stopped.
     pub async fn run(self: Arc<Self>, mut incoming: Incoming, shutdown: Shutdown) {
         let mut transfers = JoinSet::new();

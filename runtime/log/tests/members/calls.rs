@@ -4,7 +4,7 @@ use std::io::{self, Read};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-use evc_log::{COMMAND_BYTES_MAX, CallError, Failure, StateMachine};
+use evc_log::{COMMAND_BYTES_MAX, CallError, Failure, Log, StateMachine};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::{Cluster, List};
@@ -206,4 +206,23 @@ async fn a_field_that_a_member_does_not_know_stops_it() {
         "command 2 cannot be decoded, so this member needs a newer program: unknown field \
          \"bonus\"; if this program has removed it, put it back"
     );
+}
+
+/// The compiler checks this for every state machine, also for one that is not `Sync`.
+#[expect(dead_code, reason = "it only has to compile")]
+fn handles_and_futures_keep_their_auto_traits<M: StateMachine>(log: &Log<M>, command: M::Command) {
+    fn check(_: impl Send + Sync) {}
+    fn check_send(_: impl Send) {}
+    check(log.clone());
+    check(log.propose(command));
+    check(log.request_id());
+    check(log.read(|_| ()));
+    check(log.backup("backup"));
+    check(log.add("s4", "address"));
+    check(log.remove("s4"));
+    check(log.transfer("s4"));
+    check(log.stop());
+    check(log.stopped());
+    check_send(log.commands(1));
+    check_send(log.commands(1).next());
 }
