@@ -154,18 +154,26 @@ fn sized<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
         return act(BYTES_MAX);
     }
     let mut act = Some(act);
+    let mut result = None;
+    on_new_thread(&mut |bytes| result = act.take().map(|act| act(bytes)));
+    result.expect("the thread has called the function")
+}
+
+/// Calls a function once, on a thread with the largest stack that fits. It is not generic, because
+/// generated modules have many callers, and each one would compile the start of a thread again.
+fn on_new_thread(act: &mut (dyn FnMut(usize) + Send)) {
     let mut bytes = largest();
     while bytes >= BYTES_MIN {
-        let done = thread::scope(|scope| {
+        let ended = thread::scope(|scope| {
             let thread = thread::Builder::new().name("main".to_owned()).stack_size(bytes);
             let thread = thread.spawn_scoped(scope, || {
                 OWN.set(Some(Stack { top: here(), bytes }));
-                act.take().map(|act| act(bytes))
+                act(bytes);
             });
-            thread.ok()?.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+            thread.map(|thread| thread.join())
         });
-        if let Some(done) = done {
-            return done;
+        if let Ok(ended) = ended {
+            return ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic));
         }
         bytes /= 2;
     }
