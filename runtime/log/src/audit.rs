@@ -20,8 +20,8 @@ use tracing::{debug, error, info, warn};
 use crate::applier::{Job, Jobs};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
-use crate::folder::store_verdict;
-use crate::standing::{Answer, Standing, Tally};
+use crate::folder::{store_opponents, store_verdict};
+use crate::standing::{Answer, DISPUTE_ADVICE, Standing, Tally};
 use crate::status::{Member, Status};
 use crate::transfer::Whereabouts;
 use crate::transfer::fetch::Peers;
@@ -108,15 +108,21 @@ impl Audit {
         answers.retain(|peer, _| peers.contains(peer));
     }
 
-    /// Publishes the standing, and returns whether the member is confirmed.
-    fn update_standing(&self, is_late: bool) -> bool {
+    /// Stores the opponents, publishes the standing, and returns whether the member is confirmed.
+    fn update_standing(&mut self, is_late: bool) -> bool {
+        // A member that cannot store its dispute keeps running, because a stop would forget it.
+        if self.tally.update_opponents()
+            && let Err(failure) = store_opponents(&self.folder, &self.tally.opponents)
+        {
+            error!("{}: cannot store the state of its dispute: {failure}", self.at);
+        }
         let before = *self.standing.borrow();
         let now = self.tally.standing(before, is_late);
         if now != before {
             self.standing.send_replace(now);
             if now == Standing::Disputed {
                 warn!(
-                    "{}: answers no call until a majority confirms its commands; start all members",
+                    "{}: answers no call until a majority confirms its commands; {DISPUTE_ADVICE}",
                     self.at
                 );
             } else if before == Standing::Disputed {

@@ -5,9 +5,11 @@
 //! | `member.json` | its identity |
 //! | `snapshot`, `batches-*` | its archive |
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
+//! | `disputed` | its opponents in an undecided audit: one name on each line |
 //! | `diverged` | the verdict of an audit that it has lost: the name of a peer of the majority |
 //! | `node` | the data folder of its node |
 
+use std::collections::BTreeSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -33,14 +35,41 @@ pub(crate) fn node_folder(folder: &Path) -> PathBuf {
     folder.join("node")
 }
 
+fn dispute_path(folder: &Path) -> PathBuf {
+    folder.join("disputed")
+}
+
+/// Records the peers with which the member is in a dispute. Without any, it removes the file.
+pub(crate) fn store_opponents(folder: &Path, opponents: &BTreeSet<Loc>) -> Result<(), Failure> {
+    let path = dispute_path(folder);
+    let names: Vec<&str> = opponents.iter().map(|peer| peer.name()).collect();
+    let stored = if names.is_empty() {
+        files::remove(&path).and_then(|()| files::sync_parent(&path))
+    } else {
+        files::replace(&path, &names.join("\n"))
+    };
+    stored.map_err(Failure::of_file(path))
+}
+
+/// The peers with which the member was in a dispute when it stopped.
+pub(crate) fn read_opponents(folder: &Path) -> Result<BTreeSet<Loc>, Failure> {
+    let path = dispute_path(folder);
+    match files::if_found(fs::read(&path)).map_err(Failure::of_file(path))? {
+        Some(names) => Ok(String::from_utf8_lossy(&names).lines().map(Loc::new).collect()),
+        None => Ok(BTreeSet::new()),
+    }
+}
+
 fn verdict_path(folder: &Path) -> PathBuf {
     folder.join("diverged")
 }
 
 /// Records that a majority with this peer has other commands, so that the member starts no more.
+/// The verdict ends the dispute.
 pub(crate) fn store_verdict(folder: &Path, peer: Loc) -> Result<(), Failure> {
     let path = verdict_path(folder);
-    files::replace(&path, peer.name()).map_err(Failure::of_file(path))
+    files::replace(&path, peer.name()).map_err(Failure::of_file(path))?;
+    store_opponents(folder, &BTreeSet::new())
 }
 
 /// Fails if the folder has a verdict, whatever the content of that file is.

@@ -9,14 +9,18 @@ use evc_runtime::Loc;
 
 use crate::chain::Checkpoint;
 
+/// The advice for the operator of a disputed member.
+pub(crate) const DISPUTE_ADVICE: &str = "start all members. If the tie stays, stop those that \
+    you distrust; then delete the file `disputed` in the folders of the others, and restart them";
+
 /// The result of a member's audit so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     /// The member has just started, and its peers have not had the time to answer.
     Unchecked,
-    /// A peer has another chain, and no majority confirms that of the member.
+    /// The member has an [opponent](Tally::opponents).
     Disputed,
-    /// No peer differs, but too few have answered.
+    /// The member has no opponent, but too few peers have answered.
     Undisputed,
     /// The member may answer calls.
     Confirmed,
@@ -58,12 +62,16 @@ pub(crate) struct Tally {
     /// the position of a later dispute.
     pub position: u64,
     pub answers: BTreeMap<Loc, Answer>,
+    /// The peers that have differed, and have not agreed since, while no majority has confirmed the
+    /// member. A silent peer stays an opponent, because it may be the one that is right.
+    pub opponents: BTreeSet<Loc>,
 }
 
 impl Tally {
     /// The tally of a member that starts, and does not know the voters yet.
-    pub fn new(at: Loc, peers: Vec<Loc>, position: u64) -> Self {
-        Self { at, peers, voters: Vec::new(), leader: None, position, answers: BTreeMap::new() }
+    pub fn new(at: Loc, peers: Vec<Loc>, position: u64, opponents: BTreeSet<Loc>) -> Self {
+        let answers = BTreeMap::new();
+        Self { at, peers, voters: Vec::new(), leader: None, position, answers, opponents }
     }
 
     fn is_majority(&self, counts: impl Fn(&Loc) -> bool) -> bool {
@@ -81,6 +89,16 @@ impl Tally {
         }
     }
 
+    /// Updates the opponents from the answers and the roster. Returns whether they have changed.
+    pub fn update_opponents(&mut self) -> bool {
+        let is_confirmed = self.is_majority(|voter| self.confirms(voter));
+        let has_left = |peer: &Loc| !self.voters.is_empty() && !self.peers.contains(peer);
+        let mut opponents = self.opponents.clone();
+        opponents.extend(self.peers.iter().filter(|peer| self.differs(peer)));
+        opponents.retain(|peer| !is_confirmed && !self.confirms(peer) && !has_left(peer));
+        std::mem::replace(&mut self.opponents, opponents) != self.opponents
+    }
+
     /// The standing that follows `before`. With `is_late`, the member no longer waits for the first
     /// answer of each peer.
     pub fn standing(&self, before: Standing, is_late: bool) -> Standing {
@@ -93,7 +111,7 @@ impl Tally {
             || self.leader.is_some_and(|leader| leader != self.at && accepts(&leader));
         if self.is_majority(|voter| self.confirms(voter)) {
             Standing::Confirmed
-        } else if self.peers.iter().any(|peer| self.differs(peer)) {
+        } else if !self.opponents.is_empty() {
             Standing::Disputed
         } else if before == Standing::Unchecked && !is_late && !self.peers.iter().all(has_answered)
         {

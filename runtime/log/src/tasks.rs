@@ -1,6 +1,6 @@
 //! The tasks of a running member. If one of them fails, all end.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
@@ -46,6 +46,8 @@ pub(crate) struct Parts {
     pub peers: Peers,
     /// The other members in the stored state of its node.
     pub recovered_peers: Vec<Loc>,
+    /// The peers of its stored dispute.
+    pub opponents: BTreeSet<Loc>,
     /// The sender that ends all transfers when it is dropped.
     pub shutdown: watch::Sender<()>,
     pub applier: Applier,
@@ -68,8 +70,8 @@ impl Parts {
         });
         let last = applier.chain().last();
         // An empty chain has nothing to compare.
-        let is_empty = last.position == last.origin;
-        let standing = if is_empty { Standing::Confirmed } else { Standing::Unchecked };
+        let is_settled = last.position == last.origin && self.opponents.is_empty();
+        let standing = if is_settled { Standing::Confirmed } else { Standing::Unchecked };
         let audit = Audit {
             at,
             folder: self.folder.clone(),
@@ -78,7 +80,7 @@ impl Parts {
             status: status.subscribe(),
             peers: peers.clone(),
             standing: watch::Sender::new(standing),
-            tally: Tally::new(at, self.recovered_peers, last.position),
+            tally: Tally::new(at, self.recovered_peers, last.position, self.opponents),
         };
         let server = Server {
             folder: self.folder,

@@ -61,6 +61,8 @@ pub(crate) enum FetchResponse {
     Batches { last: u64 },
     /// The chunks of a snapshot from this cursor on.
     Snapshot(Cursor),
+    /// No data, for this reason. Version 0.1.1 cannot decode it, so its fetch fails, too.
+    Refused(String),
 }
 
 /// The shutdown of a member's transfers.

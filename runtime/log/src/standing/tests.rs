@@ -13,7 +13,10 @@ fn tally(answers: &[Answer]) -> Tally {
     let voters: Vec<Loc> = (1..=answers.len() + 1).map(|it| Loc::new(&format!("s{it}"))).collect();
     let peers = voters[1..].to_vec();
     let answers = peers.iter().copied().zip(answers.iter().copied()).collect();
-    Tally { at: voters[0], leader: Some(voters[0]), peers, voters, position: 5, answers }
+    let start = Tally::new(voters[0], peers, 5, [].into());
+    let mut tally = Tally { leader: Some(voters[0]), voters, answers, ..start };
+    tally.update_opponents();
+    tally
 }
 
 #[test]
@@ -34,8 +37,24 @@ fn a_start_needs_a_majority_that_has_compared_the_whole_chain_or_cannot_compare(
 #[test]
 fn silence_neither_confirms_a_member_nor_ends_its_confirmation() {
     let silence = tally(&[Unreachable, Unreachable]);
-    assert_eq!(silence.standing(Disputed, true), Undisputed);
+    assert_eq!(silence.standing(Unchecked, true), Undisputed);
     assert_eq!(silence.standing(Confirmed, true), Confirmed);
+}
+
+#[test]
+fn a_dispute_lasts_until_the_peer_agrees_or_leaves_or_a_majority_confirms() {
+    for (opponent, answers, expected) in [
+        ("s2", [Unreachable, Agrees(5), Agrees(4)], Disputed),
+        ("s2", [Abstains, Abstains, Abstains], Disputed),
+        ("s2", [Agrees(4), Closed, Closed], Disputed),
+        ("s2", [Agrees(5), Closed, Closed], Undisputed),
+        ("removed", [Closed, Closed, Closed], Undisputed),
+        ("s2", [Unreachable, Agrees(5), Agrees(5)], Confirmed),
+    ] {
+        let mut tally = Tally { opponents: [Loc::new(opponent)].into(), ..tally(&answers) };
+        assert_eq!(tally.update_opponents(), expected != Disputed, "{answers:?}");
+        assert_eq!(tally.standing(Disputed, true), expected, "{answers:?}");
+    }
 }
 
 #[test]

@@ -145,6 +145,9 @@ impl Client {
                         receive_snapshot(connection, &incoming_path(&folder), cursor, resume)?;
                         sink.install(cursor.header)
                     }
+                    FetchResponse::Refused(reason) => {
+                        Err(io::Error::other(format!("{peer} answers: {reason}")))
+                    }
                 }
             };
             self.with_connection(fetch).await?;

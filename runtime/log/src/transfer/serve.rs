@@ -20,7 +20,7 @@ use crate::files::{damaged, is_damage};
 use crate::identity::Identity;
 use crate::segment;
 use crate::snapshot::{self, Cursor};
-use crate::standing::Standing;
+use crate::standing::{DISPUTE_ADVICE, Standing};
 use crate::status::Status;
 
 /// How many transfers a member serves at a time. Further ones wait.
@@ -87,10 +87,10 @@ impl Server {
     pub async fn await_audit(&self) -> io::Result<()> {
         match self.standing.clone().wait_for(|it| *it != Standing::Unchecked).await {
             Ok(standing) if standing.allows_copies() => Ok(()),
-            Ok(_) => Err(io::Error::other(
+            Ok(_) => Err(io::Error::other(format!(
                 "a peer has applied other commands, and no majority confirms those of this member; \
-                 start all members, or stop the peer",
-            )),
+                 {DISPUTE_ADVICE}"
+            ))),
             Err(_) => Err(io::Error::other(CallError::Stopped)),
         }
     }
@@ -100,7 +100,9 @@ impl Server {
             Request::AssignCluster { cluster } => connection.send(&self.assign_cluster(cluster)?),
             Request::Fetch { after, resume } => {
                 // A peer with a copy of wrong batches would help to outvote the right ones.
-                host::block_on(self.await_audit())?;
+                if let Err(reason) = host::block_on(self.await_audit()) {
+                    return connection.send(&FetchResponse::Refused(reason.to_string()));
+                }
                 let catalog = self.jobs.sync()?;
                 let start = catalog.segments.iter().rposition(|first| *first - 1 <= after);
                 let sent = match start {

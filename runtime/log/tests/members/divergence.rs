@@ -106,6 +106,7 @@ async fn two_members_that_differ_wait_until_a_third_decides() {
             list => break assert_eq!(list.unwrap(), RIGHT),
         }
     }
+    assert!(!cluster.folder.path().join("s2/disputed").exists());
 }
 
 #[tokio::test]
@@ -119,8 +120,8 @@ async fn two_members_with_different_wrong_commands_do_not_outvote_the_third() {
     third.stop().await.unwrap();
 }
 
-#[tokio::test]
-async fn a_member_in_a_dispute_repairs_no_peer() {
+/// A cluster with a tie between `s1` and `s2`. The stopped member `s3` needs the archive of a peer.
+async fn tie() -> (Cluster, [Log<List<u32>>; 2]) {
     let mut cluster = diverged().await;
     cluster.settings.call_timeout = Duration::from_millis(100);
     let disputing = [cluster.list("s1").await, cluster.list("s2").await];
@@ -128,6 +129,49 @@ async fn a_member_in_a_dispute_repairs_no_peer() {
         await_dispute(&cluster, log).await;
     }
     fs::write(cluster.folder.path().join("s3/snapshot"), "damage").unwrap();
+    (cluster, disputing)
+}
+
+async fn assert_no_repair(cluster: &Cluster) {
     let failure = cluster.open("s3", List::<u32>::default()).await.err();
     assert!(matches!(failure, Some(Failure::File { .. })), "{failure:?}");
+}
+
+#[tokio::test]
+async fn a_member_in_a_dispute_repairs_no_peer() {
+    let (cluster, _disputing) = tie().await;
+    assert_no_repair(&cluster).await;
+}
+
+#[tokio::test]
+async fn a_dispute_outlasts_a_restart_of_the_peer() {
+    let (mut cluster, [first, second]) = tie().await;
+    second.stop().await.unwrap();
+    // The repair goes on for several rounds of the audit.
+    cluster.settings.call_timeout = Duration::from_secs(1);
+    assert_no_repair(&cluster).await;
+    let second = cluster.list("s2").await;
+    for log in [&first, &second] {
+        log.backup(cluster.folder.path().join("backup")).await.unwrap_err();
+    }
+}
+
+#[tokio::test]
+async fn a_dispute_outlasts_a_restart_of_the_member_until_the_operator_ends_it() {
+    let (mut cluster, disputing) = tie().await;
+    for log in &disputing {
+        log.stop().await.unwrap();
+    }
+    let first = cluster.list("s1").await;
+    let refusal = first.backup(cluster.folder.path().join("backup")).await.unwrap_err();
+    assert!(refusal.to_string().contains("the file `disputed`"), "{refusal}");
+    assert_no_repair(&cluster).await;
+    first.stop().await.unwrap();
+
+    fs::remove_file(cluster.folder.path().join("s2/disputed")).unwrap();
+    cluster.settings.call_timeout = Duration::from_secs(120);
+    let _second = cluster.list("s2").await;
+    let third = cluster.list("s3").await;
+    assert_eq!(third.read(List::all).await.unwrap(), RIGHT);
+    assert!(matches!(cluster.list("s1").await.stopped().await, Err(Failure::Diverged { .. })));
 }
