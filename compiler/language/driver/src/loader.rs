@@ -35,8 +35,8 @@ pub enum LoadError {
         /// The place of the first invalid byte.
         source: NotText,
     },
-    /// The text is too long for 32-bit offsets.
-    #[error("`{path}` is too large: a source file must be smaller than 4 GiB")]
+    /// The file is larger than a source file may be.
+    #[error("`{path}` is too large: a source file may have at most {MIB_MAX} MiB")]
     TooLarge {
         /// The path as it was given.
         path: String,
@@ -53,8 +53,8 @@ impl LoadError {
     }
 }
 
-/// The first length in bytes that is refused: offsets have 32 bits.
-const LENGTH_LIMIT: usize = u32::MAX as usize;
+/// The largest size of a source file, in MiB. The compiler needs about 200 times as much memory.
+const MIB_MAX: u64 = 16;
 
 /// Reads a file that is not a specification. Its size is not limited.
 ///
@@ -70,12 +70,15 @@ pub(crate) fn saved(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved
     decode(bytes).map_err(|source| LoadError::NotText { path: path.to_owned(), source })
 }
 
-/// Returns the text if it has fewer than `limit` bytes.
-fn within(limit: usize, path: &str, saved: Saved) -> Result<Saved, LoadError> {
-    match saved.text.len() < limit {
-        true => Ok(saved),
-        false => Err(LoadError::TooLarge { path: path.to_owned() }),
+/// Reads a source text. It stops at the first byte above the limit, because a pipe may never end.
+fn read_source(path: &str, input: std::io::Result<impl Read>) -> Result<Saved, LoadError> {
+    let bytes_max = MIB_MAX << 20;
+    let mut bytes = Vec::new();
+    let read = input.and_then(|input| input.take(bytes_max + 1).read_to_end(&mut bytes));
+    if bytes.len() as u64 > bytes_max {
+        return Err(LoadError::TooLarge { path: path.to_owned() });
     }
+    saved(path, read.map(|_| bytes))
 }
 
 /// The file system; the path `-` is standard input.
@@ -88,13 +91,11 @@ impl Disk {
     /// # Errors
     /// As [`Loader::load`].
     pub fn open(self, path: &str) -> Result<Saved, LoadError> {
-        let bytes = if path == "-" {
-            let mut bytes = Vec::new();
-            std::io::stdin().read_to_end(&mut bytes).map(|_| bytes)
+        if path == "-" {
+            read_source(path, Ok(std::io::stdin()))
         } else {
-            std::fs::read(path)
-        };
-        within(LENGTH_LIMIT, path, saved(path, bytes)?)
+            read_source(path, std::fs::File::open(path))
+        }
     }
 }
 

@@ -65,7 +65,8 @@ impl miette::Diagnostic for LoadError {
         let help = match self {
             Self::Io { .. } if self.is_not_found() => "a path is relative to the current folder",
             Self::NotText { .. } => "save the file as UTF-8",
-            Self::Io { .. } | Self::TooLarge { .. } => return None,
+            Self::TooLarge { .. } => "check the path, or split the text into several files",
+            Self::Io { .. } => return None,
         };
         Some(Box::new(help))
     }

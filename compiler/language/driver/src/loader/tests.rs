@@ -1,6 +1,8 @@
 //! Loading.
 
-use super::{Disk, Loader, Memory, saved, within};
+use std::io::{Read, repeat};
+
+use super::{Disk, Loader, Memory, read_source, saved};
 
 #[test]
 fn texts_in_memory() {
@@ -31,8 +33,8 @@ fn bytes_that_are_no_text() {
 
 #[test]
 fn texts_that_are_too_large() {
-    let text = |length| saved("a", Ok(vec![b' '; length])).unwrap();
-    assert_eq!(within(10, "a", text(9)).unwrap(), text(9));
-    let error = within(10, "a", text(10)).unwrap_err();
-    assert_eq!(error.to_string(), "`a` is too large: a source file must be smaller than 4 GiB");
+    let read = |length| read_source("a", Ok(repeat(b' ').take(length)));
+    assert_eq!(read(16 << 20).unwrap().text.len(), 16 << 20);
+    let error = read((16 << 20) + 1).unwrap_err();
+    assert_eq!(error.to_string(), "`a` is too large: a source file may have at most 16 MiB");
 }
