@@ -1,8 +1,9 @@
 //! Searches that users really make: `evc verify` without options that help it.
 //!
-//! Each must be verified within a number of states, which does not depend on the machine, and must
-//! give the same report with any number of threads. The serial share follows from Amdahl's law:
-//! two threads take the serial time plus half of the other. So it needs two idle cores.
+//! Each must be verified within a number of states and an amount of work, which do not depend on
+//! the machine, and must give the same report with any number of threads. The serial share follows
+//! from Amdahl's law: two threads take the serial time plus half of the other. So it needs two idle
+//! cores.
 
 use std::path::Path;
 use std::process::Command;
@@ -23,7 +24,10 @@ struct Search {
     name: &'static str,
     /// The arguments of `evc verify`, with paths from the root of the repository.
     arguments: &'static str,
+    /// The limit for the states of the round that gives the verdict.
     states_max: u64,
+    /// The limit for the states and local transitions of all rounds, also of abandoned ones.
+    work_max: u64,
 }
 
 const SEARCHES: [Search; 5] = [
@@ -32,35 +36,42 @@ const SEARCHES: [Search; 5] = [
         arguments: "tests/bench/specs/searches/tendermint.evml \
                     -c tests/bench/specs/searches/tendermint.toml",
         states_max: 600_000,
+        work_max: 850_000,
     },
     Search {
         name: "`accept`",
         arguments: "tests/bench/specs/searches/accept.evml \
                     -c tests/bench/specs/searches/accept.toml",
         states_max: 150_000,
+        work_max: 1_250_000,
     },
     Search {
         name: "`chain`",
         arguments: "tests/bench/specs/searches/chain.evml -c tests/bench/specs/searches/chain.toml",
         states_max: 850_000,
+        work_max: 1_820_000,
     },
     Search {
         name: "`register`",
         arguments: "tests/bench/specs/searches/register.evml \
                     -c tests/bench/specs/searches/register.toml",
         states_max: 430_000,
+        work_max: 690_000,
     },
     Search {
         name: "`raft-server`, `long.toml`",
         arguments: "examples/raft-server/raft-server.evml \
                     -c examples/raft-server/long.toml --dup any",
         states_max: 450_000,
+        work_max: 1_500_000,
     },
 ];
 
 /// The measurements of a search.
 struct Measured {
     report: Json,
+    /// The text on standard error.
+    log: String,
     processor_time: Duration,
     elapsed: Duration,
 }
@@ -81,7 +92,7 @@ fn main() {
     );
     let mut too_large: Vec<&str> = Vec::new();
     for search in &SEARCHES {
-        let Search { name, states_max, .. } = search;
+        let Search { name, states_max, work_max, .. } = search;
         let rounds = [(); ROUNDS].map(|()| search.round());
         let of = |figure: fn(&Round) -> f64| median(rounds.each_ref().map(figure));
         let [first, ..] = &rounds;
@@ -95,13 +106,17 @@ fn main() {
             of(|it| it.pair.elapsed.div_duration_f64(2 * it.two.elapsed)),
             of(|it| it.many.processor_time.div_duration_f64(it.one.processor_time)),
         );
-        too_large.extend((states > *states_max).then_some(*name));
+        let work = search.work();
+        eprintln!("{name}: {work} of {work_max} units of work");
+        if states > *states_max || work > *work_max {
+            too_large.push(name);
+        }
     }
     let [.., raft] = &SEARCHES;
     let time = |more: &[&str]| raft.measure("1", more).processor_time;
     let ratio = median([(); 3].map(|()| time(&[]).div_duration_f64(time(&["--local", "1"]))));
     println!("\nRaft takes {ratio:.2} times as long as with `--local 1`.");
-    assert!(too_large.is_empty(), "these searches need too many states: {too_large:?}");
+    assert!(too_large.is_empty(), "these searches exceed their limits: {too_large:?}");
 }
 
 fn median<const N: usize>(mut figures: [f64; N]) -> f64 {
@@ -113,6 +128,15 @@ impl Search {
         let [many, one, two] = ["32", "1", "2"].map(|threads| self.measure(threads, &[]));
         assert_eq!([&two.report, &many.report], [&one.report; 2], "threads change the report");
         Round { one, two, pair: self.twice_at_once(), many }
+    }
+
+    /// The states and local transitions of all rounds, as `--progress` reports them.
+    fn work(&self) -> u64 {
+        let Measured { log, .. } = self.measure("1", &["--progress"]);
+        let totals = log.lines().filter_map(|line| line.strip_prefix("all rounds: "));
+        let numbers =
+            totals.flat_map(str::split_whitespace).filter_map(|word| word.parse::<u64>().ok());
+        numbers.reduce(u64::saturating_add).expect("the progress ends with the totals")
     }
 
     /// The slower of two searches at once. They share nothing, so they show what a second core
@@ -137,6 +161,7 @@ impl Search {
         let output = output.expect("evc starts");
         assert!(output.status.success(), "{} is not verified: {output:?}", self.name);
         let report = serde_json::from_slice(&output.stdout).expect("evc prints one report");
-        Measured { report, processor_time, elapsed }
+        let log = String::from_utf8_lossy(&output.stderr).into_owned();
+        Measured { report, log, processor_time, elapsed }
     }
 }

@@ -80,6 +80,10 @@ struct Meter {
     began: Instant,
     /// The number of rounds so far.
     rounds: u32,
+    /// The states of all rounds, also of those that were given up.
+    states: Total,
+    /// The transitions of all local analyses.
+    local_transitions: Total,
     told: Option<Instant>,
     form: Form,
     /// The greatest number of states, and the greatest memory use.
@@ -90,6 +94,22 @@ struct Meter {
     /// The start of the extra time in which evc finds out what grows, although the search has to
     /// end.
     lingers: Option<Instant>,
+}
+
+/// The sum of a counter that begins again with each search.
+#[derive(Default)]
+struct Total {
+    sum: u64,
+    /// The last value of the counter.
+    last: u64,
+}
+
+impl Total {
+    /// Records a value of the counter. A smaller value than the last belongs to a new search.
+    fn record(&mut self, count: u64) {
+        self.sum += count.checked_sub(self.last).unwrap_or(count);
+        self.last = count;
+    }
 }
 
 /// The form of the progress report.
@@ -114,6 +134,8 @@ impl Meter {
         Self {
             began: now(),
             rounds: 0,
+            states: Total::default(),
+            local_transitions: Total::default(),
             told: None,
             form,
             bounds: *bounds,
@@ -180,9 +202,19 @@ impl Meter {
     }
 }
 
+impl Drop for Meter {
+    fn drop(&mut self) {
+        let [states, local] = [self.states.sum, self.local_transitions.sum];
+        if matches!(self.form, Form::Lines) && states + local > 0 {
+            self.show(&format!("all rounds: about {states} states, {local} local transitions"));
+        }
+    }
+}
+
 impl evc_verify::Meter for Meter {
     fn round(&mut self, round: &Round) {
         self.rounds += 1;
+        self.states.record(0);
         self.told = None;
         if matches!(self.form, Form::Lines) {
             // If standard error is closed, progress is not shown; the search continues.
@@ -200,11 +232,13 @@ impl evc_verify::Meter for Meter {
             self.print(progress);
             self.told = Some(now());
         }
+        self.states.record(progress.states);
         self.limits.note(progress);
         self.poll()
     }
 
     fn analysis(&mut self, steps: u64) {
+        self.local_transitions.record(steps);
         if self.is_due() && now().duration_since(self.began) >= PERIOD {
             self.show(&format!("{steps} local transitions: analysing each process alone"));
             self.told = Some(now());

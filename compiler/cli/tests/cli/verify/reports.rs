@@ -50,10 +50,10 @@ fn who_asks_is_told_how_far_the_search_is() {
     let said = |more: &[&str]| {
         let claim = "invariant positive on n in Total == n >= 0 ;;";
         let ended = verify(&folder, claim, &messages, &[&["--plain"], more].concat());
-        ended.err.lines().filter(|line| line.contains(" states, ")).count()
+        [" waiting, ", "all rounds: "].map(|words| ended.err.contains(words))
     };
-    assert_ne!(said(&["--progress"]), 0);
-    assert_eq!(said(&[]), 0);
+    assert_eq!(said(&["--progress"]), [true; 2]);
+    assert_eq!(said(&[]), [false; 2]);
 }
 
 #[test]
