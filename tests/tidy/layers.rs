@@ -185,12 +185,12 @@ fn every_package_has_the_lints_of_the_workspace() {
     let workspace = read(&root().join("Cargo.toml"));
     let (_, lints) = workspace.split_once("[workspace.lints.rust]").expect("there are some");
     let (lints, _) = lints.split_once("\n\n[profile").expect("the profiles follow them");
-    // No package can allow what the workspace forbids, so the one with `unsafe` has a copy.
+    // No package can allow what the workspace forbids, so those with `unsafe` have a copy.
     let copy = lints.replace("[workspace.", "[").replace("\"forbid\"", "\"deny\"");
     for package in packages() {
         let manifest = read(&root().join(&package.folder).join("Cargo.toml"));
-        let is_module = package.name == "evc-web";
-        let expected = if is_module { &copy } else { "\n[lints]\nworkspace = true\n" };
+        let has_unsafe = ["evc-allocator", "evc-web"].contains(&&*package.name);
+        let expected = if has_unsafe { &copy } else { "\n[lints]\nworkspace = true\n" };
         assert!(manifest.contains(expected), "{}", package.name);
     }
 }

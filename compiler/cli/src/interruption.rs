@@ -1,11 +1,10 @@
-//! Handles Ctrl-C and SIGTERM during a search: the search ends, and its coverage is printed. Also
-//! handles the abort after a refused allocation.
+//! Handles Ctrl-C and SIGTERM during a search: the search ends, and its coverage is printed.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::{Duration, Instant};
 
-use signal_hook::consts::{SIGABRT, SIGINT, SIGTERM};
+use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
 /// The time within which further signals are the same request: `timeout` sends one to the program
@@ -56,11 +55,4 @@ pub fn is_asked() -> bool {
         end_on_signal();
     }
     is_asked
-}
-
-/// Turns an abort into an exit with a status, as long as a flag is set. Rust aborts if the system
-/// refuses an allocation, after it has said so on standard error. Nothing else can be printed then.
-pub fn exit_on_abort(status: u8, is_on: Arc<AtomicBool>) {
-    flag::register_conditional_shutdown(SIGABRT, status.into(), is_on)
-        .expect("a program may handle this signal");
 }

@@ -52,7 +52,11 @@ fn tell_lack_of_room() {
                 failure::tell(&Reason { message: reason.to_owned(), help: None });
                 std::process::exit(2);
             }
-            None => usual(panic),
+            None => {
+                #[cfg(target_os = "linux")]
+                evc_allocator::exit_if_exhausted();
+                usual(panic);
+            }
         }
     }));
 }
@@ -60,6 +64,8 @@ fn tell_lack_of_room() {
 /// Runs the command of the program's arguments, and returns its exit status. `version` is the
 /// text for `--version`.
 pub fn main(version: &'static str) -> ExitCode {
+    #[cfg(target_os = "linux")]
+    evc_allocator::handle_aborts();
     tell_lack_of_room();
     // Values may be nested deeply.
     interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(|| run(version)))

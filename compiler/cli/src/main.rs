@@ -2,8 +2,6 @@
 
 use std::process::ExitCode;
 
-use evc_allocator as _;
-
 /// The commit of the sources in brackets, if git knows it.
 #[cfg(in_clone)]
 const COMMIT: &str = git_version::git_version!(

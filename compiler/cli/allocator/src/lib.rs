@@ -1,8 +1,116 @@
-//! The memory allocator of the `evc` command.
+//! The memory allocator of the `evc` command, which makes a lack of memory an error with a status.
 //!
 //! Compiling and searching allocate many small values. This is a package of its own because cargo
 //! optimises this one and not the command, whose parts are only called now and then.
+//!
+//! Rust aborts if an allocation fails, and its hook for that case is not stable. So only the
+//! allocator can end the program in another way, and an allocator needs `unsafe`. It cannot
+//! recognise a `try_reserve`, whose failure therefore ends the program, too.
+
+#![expect(unsafe_code, reason = "`GlobalAlloc` is an unsafe trait, and the C library is foreign")]
+
+use std::alloc::{GlobalAlloc, Layout};
+use std::sync::Once;
+use std::sync::atomic::{AtomicU8, Ordering};
+
+use mimalloc::MiMalloc;
+
+/// The exit status for a lack of memory: that of other errors of the environment.
+pub const USUAL_STATUS: u8 = 2;
+
+/// The error message. It is a constant, because no memory is left to format one.
+const MESSAGE: &str = "error: not enough memory: allow more, as with `ulimit -v` and `ulimit -d`\n";
+
+/// The file descriptor of standard error.
+const STDERR: libc::c_int = 2;
+
+static STATUS: AtomicU8 = AtomicU8::new(USUAL_STATUS);
 
 /// The allocator of every program that links this package.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: Exiting = Exiting;
+
+/// An allocator that ends the program where mimalloc fails.
+struct Exiting;
+
+// SAFETY: each method passes its arguments to mimalloc, and returns mimalloc's result or ends the
+// process. No method unwinds.
+unsafe impl GlobalAlloc for Exiting {
+    unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
+        // SAFETY: the caller has the same obligations.
+        or_exit(unsafe { MiMalloc.alloc(layout) })
+    }
+
+    unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
+        // SAFETY: the caller has the same obligations.
+        or_exit(unsafe { MiMalloc.alloc_zeroed(layout) })
+    }
+
+    unsafe fn realloc(&self, block: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+        // SAFETY: the caller has the same obligations, and each block comes from mimalloc.
+        or_exit(unsafe { MiMalloc.realloc(block, layout, size) })
+    }
+
+    unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
+        // SAFETY: the caller has the same obligations, and each block comes from mimalloc.
+        unsafe { MiMalloc.dealloc(block, layout) }
+    }
+}
+
+/// Sets the exit status for a lack of memory. A search, for example, is then incomplete.
+pub fn set_status(status: u8) {
+    STATUS.store(status, Ordering::Relaxed);
+}
+
+/// Ends the program for a lack of memory if the system has none left. The start of a thread takes
+/// memory without asking the allocator, and panics or aborts if it gets none.
+#[cfg(target_os = "linux")]
+pub fn exit_if_exhausted() {
+    /// A size above that of a thread's usual stack.
+    const PROBE_BYTES: usize = 3 << 20;
+
+    let access = libc::PROT_READ | libc::PROT_WRITE;
+    let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
+    // SAFETY: a mapping without a fixed address replaces no other one.
+    let probe = unsafe { libc::mmap(std::ptr::null_mut(), PROBE_BYTES, access, flags, -1, 0) };
+    if probe == libc::MAP_FAILED {
+        exit();
+    }
+    // SAFETY: nothing else knows this mapping.
+    unsafe { libc::munmap(probe, PROBE_BYTES) };
+}
+
+/// Calls [`exit_if_exhausted`] before each abort.
+#[cfg(target_os = "linux")]
+pub fn handle_aborts() {
+    extern "C" fn handle(signal: libc::c_int) {
+        exit_if_exhausted();
+        // SAFETY: a handler may call both functions, and the default action ends the process.
+        unsafe {
+            libc::signal(signal, libc::SIG_DFL);
+            libc::raise(signal);
+        }
+    }
+
+    // SAFETY: the handler has the right signature, and uses only atomics and system calls.
+    let previous = unsafe { libc::signal(libc::SIGABRT, handle as *const () as usize) };
+    assert_ne!(previous, libc::SIG_ERR, "a program may handle this signal");
+}
+
+#[inline(always)]
+fn or_exit(block: *mut u8) -> *mut u8 {
+    if block.is_null() { exit() } else { block }
+}
+
+/// Prints the error and ends the program. It neither allocates nor runs a destructor.
+#[cold]
+fn exit() -> ! {
+    // Several threads may fail at once. If standard error is closed, the status still reports it.
+    static PRINTED: Once = Once::new();
+    PRINTED.call_once(|| {
+        // SAFETY: the pointer and the length are those of a constant.
+        unsafe { libc::write(STDERR, MESSAGE.as_ptr().cast(), MESSAGE.len() as _) };
+    });
+    // SAFETY: `_exit` has no precondition.
+    unsafe { libc::_exit(STATUS.load(Ordering::Relaxed).into()) }
+}

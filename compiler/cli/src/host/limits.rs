@@ -6,7 +6,6 @@
 //! One allocation can still exceed `ulimit` before the thread notices. That ends the program with
 //! the same status, but without a report.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
@@ -52,8 +51,6 @@ pub struct Limits {
     resident_max_bytes: u64,
     /// The memory at which the thread ends the program.
     forced_at_bytes: u64,
-    /// Whether an abort counts as the end of the memory.
-    catches_aborts: Arc<AtomicBool>,
     state: Mutex<State>,
     /// Wakes the thread when the search is over.
     is_over: Condvar,
@@ -106,7 +103,6 @@ impl Limits {
             memory_max_bytes: max,
             resident_max_bytes: max.saturating_add(ALLOWANCE).min(room / 10 * 8),
             forced_at_bytes: most.min(room / 10 * 9),
-            catches_aborts: Arc::default(),
             state: Mutex::new(state),
             is_over: Condvar::new(),
         }
@@ -169,7 +165,7 @@ impl Limits {
 
     /// Records that the search is over, so that the thread no longer ends it.
     pub fn end(&self) {
-        self.catches_aborts.store(false, Ordering::Relaxed);
+        evc_allocator::set_status(evc_allocator::USUAL_STATUS);
         self.state().is_over = true;
         self.is_over.notify_all();
     }
@@ -177,10 +173,7 @@ impl Limits {
     /// Starts the thread. If the search does not end in time, it calls `report`, and ends the
     /// program with a status.
     pub fn enforce(self: &Arc<Self>, status: u8, report: impl FnOnce(Forced) + Send + 'static) {
-        if System::local().may_refuse() {
-            self.catches_aborts.store(true, Ordering::Relaxed);
-            interruption::exit_on_abort(status, Arc::clone(&self.catches_aborts));
-        }
+        evc_allocator::set_status(status);
         self.state().ending = Some(Box::new(move |forced| {
             report(forced);
             std::process::exit(status.into());

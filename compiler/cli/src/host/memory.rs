@@ -129,11 +129,6 @@ impl System {
         fitting.fold(wanted, usize::min)
     }
 
-    /// Whether `ulimit` can make the system refuse an allocation.
-    pub fn may_refuse(&self) -> bool {
-        self.process_limits().next().is_some()
-    }
-
     /// The current memory use of this process, if the system reports it.
     pub fn resident(&self) -> Option<u64> {
         self.kib("/proc/self/status", "VmRSS:")

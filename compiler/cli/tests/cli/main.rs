@@ -18,6 +18,8 @@ mod kit;
 mod laws;
 mod library;
 mod machine;
+#[cfg(target_os = "linux")]
+mod memory;
 mod overwriting;
 mod prove;
 mod repl;

@@ -5,7 +5,9 @@ use std::path::Path;
 use expect_test::expect;
 
 use crate::CONFIG;
-use crate::command::{Ended, SPEC, end_of, folder, root, run};
+use crate::command::{Ended, SPEC, folder, run};
+#[cfg(target_os = "linux")]
+use crate::memory::within;
 
 /// Verifies a specification in which `node` receives `go` with each of the given numbers.
 fn verify(folder: &Path, specification: &str, numbers: &[u64], more: &[&str]) -> Ended {
@@ -252,19 +254,10 @@ fn a_circle_among_many_states_is_shown_soon() {
         violated"#]].assert_eq(&ended.out.lines().filter(is_told).collect::<Vec<_>>().join("\n"));
 }
 
-/// Runs the command with a limit of `ulimit`, in KiB.
-#[cfg(target_os = "linux")]
-fn within(option: &str, kib: u32, arguments: &[&str]) -> Ended {
-    let mut command = std::process::Command::new("sh");
-    command.args(["-c", &format!("ulimit {option} {kib} && exec \"$0\" \"$@\"")]);
-    command.arg(env!("CARGO_BIN_EXE_evc")).args(arguments).current_dir(root());
-    end_of(&mut command, b"")
-}
-
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "slow"]
-fn little_address_space_is_enough_or_said_to_be_too_little() {
+fn little_address_space_is_enough() {
     let config = ["--config", CONFIG];
     for command in ["check", "sim", "verify"] {
         let config = if command == "check" { &[] } else { &config[..] };
@@ -272,13 +265,6 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
         let ended = within("-v", 1_000_000, &arguments);
         assert_eq!((ended.status, &ended.out), (Some(0), &run(&arguments).out), "{}", ended.err);
     }
-    // The program and its first stack fit, but not the stack of the compiler.
-    let ended = within("-v", 150_000, &["check", SPEC]);
-    expect![[r#"
-        error: not enough address space for another stack: allow more, as with `ulimit -v`
-    "#]]
-    .assert_eq(&ended.err);
-    assert_eq!(ended.status, Some(2));
 }
 
 #[cfg(target_os = "linux")]
