@@ -21,7 +21,7 @@ use super::kit;
 use crate::{Machine, Memoized, Program, Responses};
 
 /// The seeds of a test run. `EVC_AGREEMENT_SEEDS=0..100000` selects others.
-const SEEDS: Range<u64> = 0..150;
+const SEEDS: Range<u64> = 0..450;
 
 /// The seeds of the specifications with near copies.
 const COPY_SEEDS: Range<u64> = 0..120;
@@ -33,7 +33,7 @@ const SEQUENCES: u64 = 12;
 const COPY_SEQUENCES: u64 = 3;
 
 /// The minimum number of pairs of a specification and a sequence that a test run compares.
-const PAIRS_MIN: u64 = 3_000;
+const PAIRS_MIN: u64 = 10_000;
 
 /// The maximum size of a process state, in values, for a sequence to continue.
 const STATE_MAX: usize = 60;
@@ -87,7 +87,7 @@ fn the_interpreter_does_what_the_definition_says() {
     // compare nothing. Most must do better.
     assert!(compiled * 10 > cases * 7, "only {compiled} of {cases} specifications were compiled");
     assert!(pairs >= PAIRS_MIN, "only {pairs} pairs were compared");
-    assert!(sent > pairs && faults > pairs / 20, "{sent} messages, {faults} faults");
+    assert!(sent > pairs && faults > pairs / 10, "{sent} messages, {faults} faults");
     assert!(remembered > pairs / 10, "only {remembered} events in parts");
     assert!(alike > pairs / 10, "only {alike} messages had the effect of another one");
     println!("{remembered} events in parts, {alike} with the effect of another message");
