@@ -2,6 +2,7 @@
 
 use std::slice::from_ref;
 
+use evc_api::{Plain, Specification, sim};
 use evc_deduce::Refuter;
 use evc_driver::{Analysis, Disk};
 use evc_prove::{Control, Program, Solver, Task, Verdict, prove};
@@ -52,11 +53,13 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
         Runs::new(deployment, &verification.program()?, bounds.network, &Stops::default(), rng);
     let mut violations = vec![None; claims.len()];
     let traces: Vec<Trace> = runs.map_err(told)?.traces().collect();
-    for trace in &traces {
+    let judge = |trace: &Trace| {
         // A lemma holds after each step, and the network may lose all that is in flight.
         let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
-        let verdicts = reference.judge(&run.ended([]), claims);
-        for (violation, verdict) in violations.iter_mut().zip(verdicts) {
+        reference.judge(&run.ended([]), claims)
+    };
+    for trace in &traces {
+        for (violation, verdict) in violations.iter_mut().zip(judge(trace)) {
             if let evc_reference::Verdict::Violated(_) = verdict {
                 violation.get_or_insert_with(|| trace.to_json_lines());
             }
@@ -80,7 +83,7 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let clients: &Vec<Loc> = &deployment.config.external().collect();
     let mixed = case.seed.is_multiple_of(MIXED_GAP).then(|| mixed_report(case));
     let mut results = Vec::new();
-    for (name, violation) in selected.iter().zip(violations) {
+    for (at, (name, violation)) in selected.iter().zip(violations).enumerate() {
         let judgement = findings.judgements.iter().find(|own| own.name == *name);
         let refuter = Refuter::new(&Task { selected: from_ref(name), ..task }, &deployment.values);
         let refutation =
@@ -94,12 +97,9 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
             results.push(REFUTED.to_owned());
         }
         if mixed.as_ref().is_some_and(|out| out.contains(&format!("lemma {name}: violated"))) {
-            let twin = name.replace("lemma", "twin");
             let is_proved = judgement.is_some_and(|it| matches!(it.verdict, Verdict::Proved));
-            let verdicts = replay(case);
-            // A twin about the end of a run has no verdict on a cut one.
-            let fits = |verdict| verdicts.contains(&format!("{twin}: {verdict}"));
-            if is_proved || !["violated", "not evaluated"].into_iter().any(fits) {
+            let twin = &judge(&mixed_run(case)?)[at];
+            if is_proved || !matches!(twin, evc_reference::Verdict::Violated(_)) {
                 return Err(format!(
                     "a mixed run refutes {name}, but it is proved or its twin holds"
                 ));
@@ -134,8 +134,11 @@ fn mixed_report(case: &Case) -> String {
     end_of(evc(&["verify"]).args(case.variant(input, "alone").words(&options)), b"").out
 }
 
-/// The verdicts on the twins for the counterexample of these runs.
-fn replay(case: &Case) -> String {
-    let trace = format!("--replay={}", case.path("mixed.jsonl"));
-    end_of(&mut evc(&["sim", &case.path("f.evml"), "-c", &case.path("f.toml"), &trace]), b"").out
+/// The counterexample of these runs.
+fn mixed_run(case: &Case) -> Compared<Trace> {
+    let specification = Specification::load(Disk, &case.path("f.evml")).map_err(told)?;
+    let deployment = specification.configure(case.path("f.toml")).map_err(told)?;
+    let replay = vec![case.path("mixed.jsonl").into()];
+    let settings = sim::Settings { replay, ..sim::Settings::default() };
+    Ok(sim::simulate(&deployment, &settings, &Plain).map_err(told)?.trace().clone())
 }
