@@ -3,7 +3,7 @@
 use evc_random::variants;
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
-use evc_verify::{Conclusion, End, Findings, Found};
+use evc_verify::{Conclusion, End, Environment, Findings, Found};
 
 use super::case::{Case, Compared};
 use super::input::Input;
@@ -115,10 +115,26 @@ pub fn compare(first: &Case, second: &Case, relation: Relation) -> Compared<Vec<
             if both[1] != OPEN && both[0] != both[1] && !is_further_value && !is_further_lie {
                 return Err(format!("{name} is first {}, then {}", both[0], both[1]));
             }
+            if relation == Relation::Same
+                && let Some((was, is)) = is_vacuous(&own).zip(is_vacuous(other))
+                && was != is
+            {
+                let conclusions = [own.conclusion(), other.conclusion()];
+                return Err(format!("{name} is vacuous in only one search: {conclusions:?}"));
+            }
         }
         verdicts.push(verdict(&others[0]));
     }
     Ok(verdicts)
+}
+
+/// Whether a claim that holds is vacuous. `None` if the findings may come from more than the runs
+/// of the system: a proof for any network, or a further lie, can make a claim apply.
+fn is_vacuous(findings: &Findings) -> Option<bool> {
+    let is_exact =
+        findings.claims[0].environment != Environment::AnyNetwork && findings.lies.is_none();
+    (is_exact && verdict(findings) == VERIFIED)
+        .then(|| findings.conclusion() == Conclusion::Vacuous)
 }
 
 /// Whether a counterexample needs lies that the other findings say they do not cover.
@@ -145,8 +161,8 @@ pub const VERIFIED: &str = "verified";
 pub const VIOLATED: &str = "violated";
 const OPEN: &str = "open";
 
-/// The verdict of a search for one claim. A vacuous claim counts as verified: a proof for any
-/// network may find that it applies where a search does not.
+/// The verdict of a search for one claim. A vacuous claim counts as verified; [`is_vacuous`] tells
+/// the two apart.
 pub fn verdict(findings: &Findings) -> &'static str {
     match findings.conclusion() {
         Conclusion::Verified | Conclusion::Vacuous => VERIFIED,
