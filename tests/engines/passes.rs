@@ -7,6 +7,7 @@
 
 mod gains;
 mod in_place;
+mod instructions;
 mod runs;
 mod spellings;
 mod stepwise;

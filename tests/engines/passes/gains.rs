@@ -1,4 +1,6 @@
 //! What each pass gains: the examples are compiled without it, and compared with the usual result.
+//!
+//! A pass has to shorten the generated Rust, or else to save instructions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,12 +8,18 @@ use evc_ir::simplify::{Pass, Passes};
 use evc_ir::storage::Storage;
 use evc_ir::{System, visit};
 
+use super::instructions::COUNTED;
 use super::subject::Subject;
 
 /// The passes that have to stay without a gain. They decide which variables and machines a stored
 /// state has, so a node could not open its data folder without them. The last one lets `merge` see
 /// that two machines are equal.
 const SHAPING: [&str; 4] = ["constants", "merge", "single", "unused_actions"];
+
+/// The passes without a measured gain, which only have to change something. `fields` gives names
+/// for the readers of generated Rust. `hoist_faults` is meant to spare copies for a rollback, but
+/// saves no instructions in Paxos or 2/3-consensus.
+const UNMEASURED: [&str; 2] = ["fields", "hoist_faults"];
 
 /// The measures of a compiled specification.
 #[derive(Debug, PartialEq)]
@@ -109,6 +117,9 @@ fn each_pass_gains_something_on_the_examples() {
     for (name, Loss { changed, reshaped, nodes, lines, copies }) in &losses {
         println!("{name:22} {changed:8} {reshaped:12} {nodes:+9} {lines:+11} {copies:+7}");
     }
-    losses.retain(|name, loss| loss.changed == 0 && !SHAPING.contains(name));
+    losses.retain(|name, loss| {
+        let gains = if UNMEASURED.contains(name) { loss.changed > 0 } else { loss.lines > 0 };
+        !gains && !SHAPING.contains(name) && !COUNTED.contains(name)
+    });
     assert!(losses.is_empty(), "these passes gain nothing: {:?}", losses.keys());
 }
