@@ -2,7 +2,8 @@
 //!
 //! Each count is the difference between a long run and a short one, so it leaves out the start of
 //! the program. It is compared with that in `counts.txt`, and the program fails if it is more than
-//! 3 % above. With `EVC_COUNTS=write`, it writes the counts there instead.
+//! 3 % above. With `EVC_COUNTS=write`, it writes the counts there instead. So that small steps do
+//! not add up, it also fails if a record is more than 3 % above that of the last release.
 //!
 //! `cargo bench` counts optimised code. CI has no time for that build, so it counts the code of the
 //! tests, with `.ci/counts`. The file has a column for each.
@@ -78,7 +79,7 @@ const OUTSTANDING: usize = 64;
 /// arrive in more pieces, which costs instructions.
 const ATTEMPTS: usize = 5;
 
-/// How much more than recorded a count may be.
+/// The factor by which a count may exceed its record, and a record that of the last release.
 const TOLERANCE: f64 = 1.03;
 
 fn main() -> ExitCode {
@@ -129,7 +130,19 @@ fn main() -> ExitCode {
         eprintln!("if that is intended, run this with EVC_COUNTS=write, and say why in the commit");
         return ExitCode::FAILURE;
     }
-    ExitCode::SUCCESS
+    compare_with_release(&Recorded::read())
+}
+
+/// Fails if a record is too far above that of the last release.
+fn compare_with_release(recorded: &Recorded) -> ExitCode {
+    let released = Recorded::released();
+    if !released.is_for_this_toolchain() {
+        println!("SKIPPED: the counts of the release are those of another compiler or processor");
+        return ExitCode::SUCCESS;
+    }
+    let above = recorded.above(&released, TOLERANCE);
+    above.iter().for_each(|name| eprintln!("more than 3 % above the last release: {name}"));
+    if above.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// The instructions for each unit of a task's size.

@@ -1,9 +1,11 @@
 //! `counts.txt`: the toolchain, then a line for each count with its value in optimised code, its
-//! value in the code of the tests, and its name.
+//! value in the code of the tests, and its name. `counts-released.txt` is that file at the last
+//! release.
 
 use std::process::Command;
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/counts.txt");
+const RELEASED_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/counts-released.txt");
 
 /// The column of this build.
 const COLUMN: usize = cfg!(debug_assertions) as usize;
@@ -22,7 +24,16 @@ fn toolchain() -> String {
 
 impl Recorded {
     pub fn read() -> Self {
-        let text = std::fs::read_to_string(PATH).expect("the counts can be read");
+        Self::at(PATH)
+    }
+
+    /// The counts of the last release.
+    pub fn released() -> Self {
+        Self::at(RELEASED_PATH)
+    }
+
+    fn at(path: &str) -> Self {
+        let text = std::fs::read_to_string(path).expect("the counts can be read");
         let mut lines = text.lines();
         let toolchain = lines.next().expect("the first line is the toolchain").to_owned();
         let row = |line: &str| {
@@ -45,6 +56,14 @@ impl Recorded {
     /// The count for this build.
     pub fn count(&self, name: &str) -> Option<f64> {
         self.row(name)?.get(COLUMN).copied()
+    }
+
+    /// The names of the counts for this build that exceed earlier ones by more than a factor.
+    pub fn above(&self, earlier: &Self, factor: f64) -> Vec<&str> {
+        let is_above = |name: &&str| {
+            self.count(name).zip(earlier.count(name)).is_some_and(|(new, old)| new > old * factor)
+        };
+        self.rows.iter().map(|(name, _)| name.as_str()).filter(is_above).collect()
     }
 
     /// Replaces the counts for this build.
