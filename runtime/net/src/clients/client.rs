@@ -330,7 +330,7 @@ pub async fn messages_of(
     schema: &impl Schema,
     time_limit: Duration,
 ) -> Result<Arc<Table>, ClientError> {
-    let keys = PublicKeys::of(config, &*schema)?;
+    let keys = PublicKeys::of(config, schema)?;
     let security = Security::of(config, at)?;
     let versions = Arc::new(Versions::of_probe(Table::of(schema)));
     let options =
