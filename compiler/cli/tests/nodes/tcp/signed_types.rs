@@ -1,6 +1,8 @@
 //! A law: a liar can present a signed value at another place exactly if both places have the same
 //! type. Real nodes, the simulator, the checker and the prover all agree on that.
 
+#![cfg(test)]
+
 mod twins;
 
 use std::path::PathBuf;
