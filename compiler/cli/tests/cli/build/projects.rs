@@ -98,7 +98,13 @@ fn packages_are_formatted_and_locked() {
         manifest.lines().find(|line| line.starts_with("default = ")).map(str::to_owned)
     };
     let features: Vec<_> = packages.iter().filter_map(|package| features(package)).collect();
-    let expected = ["[]", "[]", "[\"tls\"]", "[\"signing\", \"tls\"]", "[\"signing\"]"];
+    let expected = [
+        "[]",
+        r#"["precompiled"]"#,
+        r#"["precompiled", "tls"]"#,
+        r#"["precompiled", "signing", "tls"]"#,
+        r#"["precompiled", "signing"]"#,
+    ];
     assert_eq!(features, expected.map(|features| format!("default = {features}")));
 }
 
