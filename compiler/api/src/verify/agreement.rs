@@ -10,8 +10,8 @@ use evc_config::Byzantine;
 use evc_runtime::remote::Remote;
 use evc_runtime::stack;
 use evc_runtime::trace::Trace;
-use evc_search::{Coverage, Faults, Limit, Network, Options, Progress, Verdict, Violation};
-use evc_verify::{EnginePair, Replayed, Scope, Setup, Unhandled};
+use evc_search::{Coverage, Limit, Network, Verdict, Violation};
+use evc_verify::{Replayed, Scope, Setup, Unhandled, compare_engines};
 use serde::Serialize;
 
 use super::covered::{environment, incomplete};
@@ -20,7 +20,7 @@ use super::settings::scope;
 use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::drawing::Drawing;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::host::{Host, with_generated};
 use crate::json::{self, Raw};
 use crate::specification::lower;
@@ -82,19 +82,7 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
     supervisor.pause();
     let search = |remote: &Remote| {
         supervisor.resume();
-        let pair = EnginePair::new(remote, &program, ir.messages.len(), true);
-        let (system, filter) = setup.system(Some(&(remote, pair.clone())))?;
-        let options = Options { faults: Faults::Violations, ..bounds.options() };
-        let mut meter = supervisor.begin();
-        let mut progress = |progress: &Progress| meter.watch(progress);
-        let report = evc_search::explore(&system, &[], &options, &mut progress);
-        let mut report = report.map_err(Error::input)?;
-        if let Verdict::Incomplete(limit) = &mut report.verdict {
-            *limit = meter.reason(*limit);
-        }
-        filter.map_or(Ok(()), |filter| filter.check())?;
-        meter.end(&report.coverage);
-        Ok((report, pair.outcome().0))
+        Ok(compare_engines(&setup, remote, ir.messages.len(), bounds, &*supervisor)?)
     };
     let (report, agreed) = with_generated(host, deployment, &ir, search)?;
     supervisor.pause();

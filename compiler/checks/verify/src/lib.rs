@@ -35,7 +35,8 @@
 //! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
 //! has its `history`, and a `step_log` keeps the steps, or a sample of them. In the `confirmation`,
 //! the definition of the language takes these steps in `lockstep` with the compiled processes.
-//! `built` does the same for random runs of a program that was built.
+//! `built` does the same for random runs of a program that was built, and `agreement` compares
+//! such a program with the interpreter in all states.
 //!
 //! # Terms
 //!
@@ -88,6 +89,7 @@
               would look like a proof"
 )]
 
+mod agreement;
 mod bounds;
 mod built;
 mod causal;
@@ -145,6 +147,7 @@ mod task;
 mod unreached;
 mod upgrade;
 
+pub use agreement::compare_engines;
 pub use bounds::{Bounds, ReductionKind, Thresholds};
 pub use built::{Exercised, confirm_built, confirm_remote};
 pub use confirmation::Confirmed;
