@@ -9,6 +9,7 @@ use serde_json::Value;
 /// What a compiler or a tool has written, and no person edits: how the paths begin and end.
 const MADE_BY_TOOLS: &[(&str, &str)] = &[
     ("Cargo.lock", ""),
+    ("compiler/language/syntax/src/grammar.rs", ""),
     ("tests/codegen/", ".rs"),
     ("runtime/log/src/raft.rs", ""),
     ("runtime/log/src/released/", ".rs"),

@@ -20,6 +20,9 @@ mod contextual;
 mod dump;
 mod expected;
 pub mod fixity;
+#[allow(clippy::all, clippy::unwrap_used, clippy::indexing_slicing, unused, missing_docs)]
+#[rustfmt::skip]
+mod grammar;
 mod lexer;
 mod literal;
 mod nesting;
@@ -41,10 +44,3 @@ pub use parser::{
 };
 pub use printer::{Fragments, format, format_including, print};
 pub use reading::{Fields, tight_cons};
-
-#[allow(clippy::all, clippy::unwrap_used, clippy::indexing_slicing, unused, missing_docs)]
-mod grammar {
-    //! The parser that the build script generates from `grammar.lalrpop`.
-    lalrpop_util::lalrpop_mod!(generated, "/grammar.rs");
-    pub use generated::StartParser;
-}
