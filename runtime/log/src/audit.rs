@@ -20,7 +20,7 @@ use tracing::{debug, error, info, warn};
 use crate::applier::{Job, Jobs};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
-use crate::folder::{store_opponents, store_verdict};
+use crate::folder::{store_dispute, store_verdict};
 use crate::standing::{Answer, DISPUTE_ADVICE, Standing, Tally};
 use crate::status::{Member, Status};
 use crate::transfer::Whereabouts;
@@ -96,7 +96,7 @@ impl Audit {
     /// Takes the roster of the status, once the node has reported one.
     fn update_roster(&mut self) {
         let status = self.status.borrow();
-        let Tally { peers, voters, leader, answers, .. } = &mut self.tally;
+        let Tally { peers, voters, leader, is_removed, answers, .. } = &mut self.tally;
         let loc = |member: &Member| Loc::new(&member.name);
         if status.is_removed {
             peers.clear();
@@ -105,14 +105,15 @@ impl Audit {
         }
         *voters = status.members.iter().filter(|member| member.votes).map(loc).collect();
         *leader = status.leader.as_deref().map(Loc::new);
+        *is_removed = status.is_removed;
         answers.retain(|peer, _| peers.contains(peer));
     }
 
-    /// Stores the opponents, publishes the standing, and returns whether the member is confirmed.
+    /// Stores the dispute, publishes the standing, and returns whether the member is confirmed.
     fn update_standing(&mut self, is_late: bool) -> bool {
         // A member that cannot store its dispute keeps running, because a stop would forget it.
         if self.tally.update_opponents()
-            && let Err(failure) = store_opponents(&self.folder, &self.tally.opponents)
+            && let Err(failure) = store_dispute(&self.folder, &self.tally.dispute())
         {
             error!("{}: cannot store the state of its dispute: {failure}", self.at);
         }

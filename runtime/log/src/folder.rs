@@ -5,11 +5,10 @@
 //! | `member.json` | its identity |
 //! | `snapshot`, `batches-*` | its archive |
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
-//! | `disputed` | its opponents in an undecided audit: one name on each line |
+//! | `disputed` | an undecided audit: the position, and then one opponent on each line |
 //! | `diverged` | the verdict of an audit that it has lost: the name of a peer of the majority |
 //! | `node` | the data folder of its node |
 
-use std::collections::BTreeSet;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -29,6 +28,7 @@ use crate::identity::{self, FORMAT, Identity, founding_hash};
 use crate::segment;
 use crate::settings::Start;
 use crate::snapshot::{self, Header};
+use crate::standing::Dispute;
 
 /// The data folder of a member's node.
 pub(crate) fn node_folder(folder: &Path) -> PathBuf {
@@ -39,25 +39,29 @@ fn dispute_path(folder: &Path) -> PathBuf {
     folder.join("disputed")
 }
 
-/// Records the peers with which the member is in a dispute. Without any, it removes the file.
-pub(crate) fn store_opponents(folder: &Path, opponents: &BTreeSet<Loc>) -> Result<(), Failure> {
+/// Records the member's dispute. Without opponents, it removes the file.
+pub(crate) fn store_dispute(folder: &Path, dispute: &Dispute) -> Result<(), Failure> {
     let path = dispute_path(folder);
-    let names: Vec<&str> = opponents.iter().map(|peer| peer.name()).collect();
+    let names: Vec<&str> = dispute.opponents.iter().map(|peer| peer.name()).collect();
     let stored = if names.is_empty() {
         files::remove(&path).and_then(|()| files::sync_parent(&path))
     } else {
-        files::replace(&path, &names.join("\n"))
+        files::replace(&path, &format!("{}\n{}", dispute.position, names.join("\n")))
     };
     stored.map_err(Failure::of_file(path))
 }
 
-/// The peers with which the member was in a dispute when it stopped.
-pub(crate) fn read_opponents(folder: &Path) -> Result<BTreeSet<Loc>, Failure> {
+/// The dispute in which the member was when it stopped; without one, it has no opponents.
+pub(crate) fn read_dispute(folder: &Path) -> Result<Dispute, Failure> {
     let path = dispute_path(folder);
-    match files::if_found(fs::read(&path)).map_err(Failure::of_file(path))? {
-        Some(names) => Ok(String::from_utf8_lossy(&names).lines().map(Loc::new).collect()),
-        None => Ok(BTreeSet::new()),
-    }
+    let Some(bytes) = files::if_found(fs::read(&path)).map_err(Failure::of_file(&path))? else {
+        return Ok(Dispute::default());
+    };
+    let dispute = String::from_utf8_lossy(&bytes).split_once('\n').and_then(|(position, names)| {
+        let opponents = names.lines().map(Loc::new).collect();
+        Some(Dispute { position: position.trim().parse().ok()?, opponents })
+    });
+    dispute.ok_or_else(|| Failure::of_own_file(path)(damaged("expected a position and names")))
 }
 
 fn verdict_path(folder: &Path) -> PathBuf {
@@ -69,7 +73,7 @@ fn verdict_path(folder: &Path) -> PathBuf {
 pub(crate) fn store_verdict(folder: &Path, peer: Loc) -> Result<(), Failure> {
     let path = verdict_path(folder);
     files::replace(&path, peer.name()).map_err(Failure::of_file(path))?;
-    store_opponents(folder, &BTreeSet::new())
+    store_dispute(folder, &Dispute::default())
 }
 
 /// Fails if the folder has a verdict, whatever the content of that file is.

@@ -16,7 +16,7 @@ use crate::calls::InFlight;
 use crate::erased::{AnyMachine, BoxFuture, boxed};
 use crate::error::Failure;
 use crate::files::damaged;
-use crate::folder::{node_folder, open_identity, read_opponents};
+use crate::folder::{node_folder, open_identity, read_dispute};
 use crate::handle::{Handle, for_node};
 use crate::identity::{self, FORMAT, Identity};
 use crate::proposals::Proposals;
@@ -102,7 +102,7 @@ pub(crate) fn open<'a>(
             let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
             let open = move || {
-                let opponents = read_opponents(&folder)?;
+                let dispute = read_dispute(&folder)?;
                 let (applier, jobs) =
                     Applier::open(&identity, &folder, recovery, bytes, machine, in_flight)?;
                 let format = if applier.is_ahead() { identity.format } else { FORMAT };
@@ -110,11 +110,11 @@ pub(crate) fn open<'a>(
                 if renewed != identity {
                     renewed.write(&folder)?;
                 }
-                Ok((applier, jobs, renewed, opponents))
+                Ok((applier, jobs, renewed, dispute))
             };
             blocking(|| on_ample_stack(open)).await
         };
-        let (applier, jobs, identity, opponents) = match opened.await {
+        let (applier, jobs, identity, dispute) = match opened.await {
             Ok(opened) => opened,
             Err(failure) => {
                 // The caller may try again at once, for example with another state machine.
@@ -132,7 +132,7 @@ pub(crate) fn open<'a>(
             incoming,
             peers,
             recovered_peers,
-            opponents,
+            dispute,
             shutdown: shutdown_sender,
             applier,
             jobs,

@@ -52,12 +52,22 @@ pub(crate) enum Answer {
     Unreachable,
 }
 
+/// The part of a [`Tally`] that outlasts a restart.
+#[derive(Default)]
+pub(crate) struct Dispute {
+    pub position: u64,
+    pub opponents: BTreeSet<Loc>,
+}
+
 /// The answers of a member's peers, with the roster by which they count.
 pub(crate) struct Tally {
     pub at: Loc,
     pub peers: Vec<Loc>,
     pub voters: Vec<Loc>,
     pub leader: Option<Loc>,
+    /// Whether the member itself has left the cluster. It then has no peers, but keeps its
+    /// opponents.
+    pub is_removed: bool,
     /// The position up to which peers have to confirm the chain: its end at the member's start, or
     /// the position of a later dispute.
     pub position: u64,
@@ -68,10 +78,24 @@ pub(crate) struct Tally {
 }
 
 impl Tally {
-    /// The tally of a member that starts, and does not know the voters yet.
-    pub fn new(at: Loc, peers: Vec<Loc>, position: u64, opponents: BTreeSet<Loc>) -> Self {
-        let answers = BTreeMap::new();
-        Self { at, peers, voters: Vec::new(), leader: None, position, answers, opponents }
+    /// The tally of a member that starts with a chain up to `end`, and does not know the voters
+    /// yet.
+    pub fn new(at: Loc, peers: Vec<Loc>, end: u64, dispute: Dispute) -> Self {
+        Self {
+            at,
+            peers,
+            voters: Vec::new(),
+            leader: None,
+            is_removed: false,
+            // A crash can shorten the chain to the part on which the opponents agree.
+            position: end.max(dispute.position),
+            answers: BTreeMap::new(),
+            opponents: dispute.opponents,
+        }
+    }
+
+    pub fn dispute(&self) -> Dispute {
+        Dispute { position: self.position, opponents: self.opponents.clone() }
     }
 
     fn is_majority(&self, counts: impl Fn(&Loc) -> bool) -> bool {
@@ -92,7 +116,8 @@ impl Tally {
     /// Updates the opponents from the answers and the roster. Returns whether they have changed.
     pub fn update_opponents(&mut self) -> bool {
         let is_confirmed = self.is_majority(|voter| self.confirms(voter));
-        let has_left = |peer: &Loc| !self.voters.is_empty() && !self.peers.contains(peer);
+        let has_roster = !self.voters.is_empty() && !self.is_removed;
+        let has_left = |peer: &Loc| has_roster && !self.peers.contains(peer);
         let mut opponents = self.opponents.clone();
         opponents.extend(self.peers.iter().filter(|peer| self.differs(peer)));
         opponents.retain(|peer| !is_confirmed && !self.confirms(peer) && !has_left(peer));

@@ -1,6 +1,6 @@
 //! The tasks of a running member. If one of them fails, all end.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
@@ -27,7 +27,7 @@ use crate::protocol::{Messages, Node};
 use crate::reads::Reads;
 use crate::scrub;
 use crate::settings::Settings;
-use crate::standing::{Standing, Tally};
+use crate::standing::{Dispute, Standing, Tally};
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
@@ -46,8 +46,7 @@ pub(crate) struct Parts {
     pub peers: Peers,
     /// The other members in the stored state of its node.
     pub recovered_peers: Vec<Loc>,
-    /// The peers of its stored dispute.
-    pub opponents: BTreeSet<Loc>,
+    pub dispute: Dispute,
     /// The sender that ends all transfers when it is dropped.
     pub shutdown: watch::Sender<()>,
     pub applier: Applier,
@@ -70,7 +69,7 @@ impl Parts {
         });
         let last = applier.chain().last();
         // An empty chain has nothing to compare.
-        let is_settled = last.position == last.origin && self.opponents.is_empty();
+        let is_settled = last.position == last.origin && self.dispute.opponents.is_empty();
         let standing = if is_settled { Standing::Confirmed } else { Standing::Unchecked };
         let audit = Audit {
             at,
@@ -80,7 +79,7 @@ impl Parts {
             status: status.subscribe(),
             peers: peers.clone(),
             standing: watch::Sender::new(standing),
-            tally: Tally::new(at, self.recovered_peers, last.position, self.opponents),
+            tally: Tally::new(at, self.recovered_peers, last.position, self.dispute),
         };
         let server = Server {
             folder: self.folder,

@@ -4,7 +4,7 @@ use evc_runtime::Loc;
 
 use super::Answer::{self, Abstains, Agrees, Ahead, Behind, Closed, Differs, Unreachable};
 use super::Standing::{Confirmed, Disputed, Unchecked, Undisputed};
-use super::Tally;
+use super::{Dispute, Tally};
 use crate::chain::Checkpoint;
 
 const OTHER: Checkpoint = Checkpoint { origin: 0, position: 5, hash: 1 };
@@ -13,7 +13,7 @@ fn tally(answers: &[Answer]) -> Tally {
     let voters: Vec<Loc> = (1..=answers.len() + 1).map(|it| Loc::new(&format!("s{it}"))).collect();
     let peers = voters[1..].to_vec();
     let answers = peers.iter().copied().zip(answers.iter().copied()).collect();
-    let start = Tally::new(voters[0], peers, 5, [].into());
+    let start = Tally::new(voters[0], peers, 5, Dispute::default());
     let mut tally = Tally { leader: Some(voters[0]), voters, answers, ..start };
     tally.update_opponents();
     tally
@@ -55,6 +55,23 @@ fn a_dispute_lasts_until_the_peer_agrees_or_leaves_or_a_majority_confirms() {
         assert_eq!(tally.update_opponents(), expected != Disputed, "{answers:?}");
         assert_eq!(tally.standing(Disputed, true), expected, "{answers:?}");
     }
+}
+
+#[test]
+fn a_removed_member_stays_in_its_dispute() {
+    let disputed = tally(&[Differs(OTHER), Unreachable]);
+    let mut removed = Tally { is_removed: true, peers: Vec::new(), answers: [].into(), ..disputed };
+    assert!(!removed.update_opponents());
+    assert_eq!(removed.standing(Disputed, true), Disputed);
+}
+
+#[test]
+fn a_dispute_outlasts_a_crash_that_loses_the_disputed_batch() {
+    let dispute = tally(&[Differs(OTHER), Unreachable]).dispute();
+    let Tally { at, peers, voters, answers, .. } = tally(&[Agrees(4), Agrees(4)]);
+    let mut restarted = Tally { voters, answers, ..Tally::new(at, peers, 4, dispute) };
+    assert!(!restarted.update_opponents());
+    assert_eq!(restarted.standing(Unchecked, true), Disputed);
 }
 
 #[test]
