@@ -79,7 +79,7 @@ impl Cache {
         }
         let paths = fs::read_dir(&self.folder)?.map(|file| Ok(file?.path()));
         let mut entries = paths.collect::<io::Result<Vec<_>>>()?;
-        entries.retain(|path| path.is_dir());
+        entries.retain(|path| is_entry(path));
         entries.sort_by_cached_key(|entry| {
             let last_use = fs::metadata(entry.join(USED)).and_then(|file| file.modified()).ok();
             Reverse((*entry == self.entry(runtime), last_use))
@@ -95,6 +95,12 @@ impl Cache {
         }
         Ok(())
     }
+}
+
+/// Whether evc has made a folder. The cache may be a link to a disk with other data.
+fn is_entry(path: &Path) -> bool {
+    let name = path.file_name().and_then(|name| name.to_str());
+    path.is_dir() && name.is_some_and(|it| it.len() == 32 && u128::from_str_radix(it, 16).is_ok())
 }
 
 fn size(folder: &Path) -> io::Result<u64> {

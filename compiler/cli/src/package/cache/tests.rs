@@ -24,3 +24,13 @@ fn the_least_recently_used_entries_go_first_and_the_needed_one_last() {
     assert_eq!(kept(1_500_000), [0]);
     assert!(kept(500_000).is_empty());
 }
+
+#[test]
+fn other_folders_stay() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("data/notes");
+    fs::create_dir(folder.path().join("data")).unwrap();
+    fs::write(&file, "of the user").unwrap();
+    Cache::lock(folder.path(), Sharing::Shared).unwrap().shrink(0, 0).unwrap();
+    assert!(file.exists());
+}
