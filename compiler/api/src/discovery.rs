@@ -79,7 +79,7 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
         return Err(Error::environment(message).help("name one with `--config`"));
     }
     // If the specification is missing, that is the error.
-    files.text(&file)?;
+    files.load(&file.to_string_lossy())?;
     let specifications = with_ending(files, folder(files, &file), "evml")?;
     let mut found = with_table(files, folder(files, &file), "locations")?;
     found.retain(|config| may_belong(config, &file, &specifications));

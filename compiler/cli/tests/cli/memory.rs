@@ -100,7 +100,7 @@ fn the_memory_for_a_list_is_linear_in_its_length() {
 
 #[test]
 fn a_text_above_the_limit_is_refused_before_its_end() {
-    for command in ["check", "fmt"] {
+    for command in ["check", "fmt", "sim", "verify"] {
         let ended = within("-d", 256 * MIB, &[command, "/dev/zero"]);
         let error = "error: `/dev/zero` is too large: a source file may have at most 16 MiB\n";
         assert!(ended.status == Some(2) && ended.err.starts_with(error), "{}", ended.err);
