@@ -63,7 +63,7 @@ const SEARCHES: [Search; 5] = [
         arguments: "examples/raft-server/raft-server.evml \
                     -c examples/raft-server/long.toml --dup any",
         states_max: 450_000,
-        work_max: 1_500_000,
+        work_max: 1_010_000,
     },
 ];
 
