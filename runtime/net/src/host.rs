@@ -27,6 +27,10 @@ const LOCK_PAUSE: Duration = Duration::from_millis(1);
 /// The connections that arrive at a simulated address.
 pub type Incoming = mpsc::UnboundedReceiver<Box<dyn Stream>>;
 
+/// A future that is compiled with this crate. Without the box, rustc would compile it again in each
+/// crate that polls it, also if it is not generic.
+pub(crate) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+
 /// A simulated connection that is being opened.
 pub type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Stream>>> + Send>>;
 
@@ -77,12 +81,17 @@ pub fn spawn<T: Send + 'static>(
 ) -> io::Result<oneshot::Receiver<T>> {
     let (sender, result) = oneshot::channel();
     // The caller may have given up.
-    let work = move || drop(sender.send(work()));
+    spawn_boxed(name, Box::new(move || drop(sender.send(work()))))?;
+    Ok(result)
+}
+
+/// The part of [`spawn`] that is not generic, and so is compiled only once.
+fn spawn_boxed(name: &str, work: Box<dyn FnOnce() + Send>) -> io::Result<()> {
     match simulated() {
-        Some(host) => host.spawn(Box::new(work)),
+        Some(host) => host.spawn(work),
         None => drop(thread::Builder::new().name(name.to_owned()).spawn(work)?),
     }
-    Ok(result)
+    Ok(())
 }
 
 /// Does short work that blocks on another thread; `None` if it panics.

@@ -14,6 +14,7 @@ use tokio::time::{sleep, timeout};
 use tracing::warn;
 
 use crate::cluster::stop::Stopping;
+use crate::host::BoxFuture;
 use crate::journal::admission::{Admission, DataFolder, Unconfirmed};
 use crate::report::observe::DialError;
 use crate::transport::link::{BACK_OFF, Route, dial};
@@ -24,29 +25,37 @@ use crate::versions::Purpose;
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Asks the peers on these routes, and admits the node unless they exclude it.
-pub(crate) async fn inquire(admission: &Admission, peers: Vec<Route>, mut stopping: Stopping) {
-    let Some(folder) = admission.folder().filter(|_| !admission.is_excluded()) else { return };
-    let mut asking = JoinSet::new();
-    for route in peers {
-        match folder.unconfirmed {
-            Some((unconfirmed, _)) => {
-                asking.spawn(ask_until_answered(route, unconfirmed, origin(folder)))
-            }
-            None => asking.spawn(async move { drop(timeout(ANSWER_TIME_MAX, ask(&route)).await) }),
-        };
-    }
-    let answers = async {
-        while let Some(ended) = asking.join_next().await {
-            report_panic(ended);
+pub(crate) fn inquire(
+    admission: &Admission,
+    peers: Vec<Route>,
+    mut stopping: Stopping,
+) -> BoxFuture<'_, ()> {
+    Box::pin(async move {
+        let Some(folder) = admission.folder().filter(|_| !admission.is_excluded()) else { return };
+        let mut asking = JoinSet::new();
+        for route in peers {
+            match folder.unconfirmed {
+                Some((unconfirmed, _)) => {
+                    asking.spawn(ask_until_answered(route, unconfirmed, origin(folder)))
+                }
+                None => {
+                    asking.spawn(async move { drop(timeout(ANSWER_TIME_MAX, ask(&route)).await) })
+                }
+            };
         }
-    };
-    tokio::select! {
-        () = admission.exclusion() => {}
-        () = stopping.wait() => {}
-        () = answers => admission.admit().await,
-    }
-    // The tasks keep the folder locked.
-    asking.shutdown().await;
+        let answers = async {
+            while let Some(ended) = asking.join_next().await {
+                report_panic(ended);
+            }
+        };
+        tokio::select! {
+            () = admission.exclusion() => {}
+            () = stopping.wait() => {}
+            () = answers => admission.admit().await,
+        }
+        // The tasks keep the folder locked.
+        asking.shutdown().await;
+    })
 }
 
 /// The path of the note that says that a folder is a copy.

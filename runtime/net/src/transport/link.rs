@@ -43,6 +43,7 @@ use tokio::time::{sleep, timeout};
 use self::status::State;
 use crate::cluster::stop::Stopping;
 use crate::directory::Address;
+use crate::host::BoxFuture;
 use crate::journal::admission::Admission;
 use crate::journal::starts::Starts;
 use crate::report::metrics::Gauge;
@@ -118,7 +119,7 @@ impl Link {
         route: Route,
         reporter: Reporter,
         stopping: Stopping,
-    ) -> (Self, impl Future<Output = ()>) {
+    ) -> (Self, BoxFuture<'static, ()>) {
         let queue = Arc::new(Queue::default());
         let mut link = Self::over(&queue);
         link.has_gaps = route.starts().is_some();
@@ -136,7 +137,7 @@ impl Link {
             begin: 0,
             failing: None,
         };
-        (link, worker.run())
+        (link, Box::pin(worker.run()))
     }
 
     /// The sending end of a queue that the caller writes to a connection.
@@ -194,34 +195,36 @@ impl Drop for Link {
 
 /// Connects and does the handshake. Falls back to older versions of the protocol if the peer
 /// refuses.
-pub(crate) async fn dial(
+pub(crate) fn dial(
     route: &Route,
     purpose: Purpose,
-) -> Result<(Connection, Negotiated), DialError> {
-    let LinkContext { versions, keys, .. } = &route.link_context;
-    let initiate = async |purpose, starts| {
-        let mut connection = connect(route).await?;
-        let negotiated =
-            handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
-        let negotiated = negotiated.await.map_err(DialError::Handshake)?;
-        Ok((connection, negotiated))
-    };
-    let mut dialled = initiate(purpose, route.starts()).await;
-    // An older evc knows no inquiry. It accepts or refuses the node like any other connection.
-    let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
-    if route.starts().is_some() && is_refused_before(&dialled, handshake::CHALLENGED) {
-        dialled = initiate(purpose, None).await;
-    }
-    if purpose == Purpose::Messages && is_refused_before(&dialled, handshake::VERSION) {
-        dialled = dial_legacy(route).await;
-    }
-    if let Some(admission) = &route.admission {
-        admission.record_handshake(route.hello.to, dialled.as_ref().map(drop)).await;
-    }
-    let dialled = dialled?;
-    keys.scopes
-        .set_peer(route.hello.to, dialled.1.is_legacy.then_some(dialled.1.table.fingerprint));
-    Ok(dialled)
+) -> BoxFuture<'_, Result<(Connection, Negotiated), DialError>> {
+    Box::pin(async move {
+        let LinkContext { versions, keys, .. } = &route.link_context;
+        let initiate = async |purpose, starts| {
+            let mut connection = connect(route).await?;
+            let negotiated =
+                handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
+            let negotiated = negotiated.await.map_err(DialError::Handshake)?;
+            Ok((connection, negotiated))
+        };
+        let mut dialled = initiate(purpose, route.starts()).await;
+        // An older evc knows no inquiry. It accepts or refuses the node like any other connection.
+        let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
+        if route.starts().is_some() && is_refused_before(&dialled, handshake::CHALLENGED) {
+            dialled = initiate(purpose, None).await;
+        }
+        if purpose == Purpose::Messages && is_refused_before(&dialled, handshake::VERSION) {
+            dialled = dial_legacy(route).await;
+        }
+        if let Some(admission) = &route.admission {
+            admission.record_handshake(route.hello.to, dialled.as_ref().map(drop)).await;
+        }
+        let dialled = dialled?;
+        keys.scopes
+            .set_peer(route.hello.to, dialled.1.is_legacy.then_some(dialled.1.table.fingerprint));
+        Ok(dialled)
+    })
 }
 
 /// Whether a peer has refused in a version of the protocol before `version`.

@@ -32,6 +32,7 @@ use crate::clients::inputs::InputRule;
 use crate::cluster::stop::Stopping;
 use crate::directory::guest_links::GuestLinks;
 use crate::directory::{Address, Directory};
+use crate::host::BoxFuture;
 use crate::journal::starts::StartId;
 use crate::node::inbox::{Delivery, InboxSender, SIZE_MAX};
 use crate::report::metrics::Gauge;
@@ -322,6 +323,22 @@ struct Decoded<M> {
     size: usize,
 }
 
+/// Does the handshake of the accepting side, which is the same for all schemas.
+fn respond<'a>(
+    connection: Connection,
+    policy: &'a AcceptPolicy,
+    directory: &'a Directory,
+    versions: &'a Versions,
+    proof: &'a Proof,
+) -> BoxFuture<'a, Accepted> {
+    Box::pin(async move {
+        let mut stream = BufReader::new(connection);
+        let responded = handshake::respond(&mut stream, policy, directory, versions, proof);
+        let (hello, negotiated) = responded.await?;
+        Ok((stream, hello, negotiated))
+    })
+}
+
 impl<S: Schema> Shared<S> {
     /// Serves a connection from another program.
     async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
@@ -340,10 +357,9 @@ impl<S: Schema> Shared<S> {
     }
 
     async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
-        let mut stream = BufReader::new(connection);
         let Self { policy, directory, versions, .. } = self;
-        let responded = handshake::respond(&mut stream, policy, directory, versions, proof);
-        let (hello, negotiated) = responded.await?;
+        let (stream, hello, negotiated) =
+            respond(connection, policy, directory, versions, proof).await?;
         self.verifier
             .keys
             .scopes

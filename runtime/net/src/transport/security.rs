@@ -7,6 +7,7 @@
 use evc_runtime::Loc;
 
 use crate::config::{Config, ConfigError};
+use crate::host::BoxFuture;
 use crate::report::metrics::Expiries;
 use crate::report::readiness::Readiness;
 use crate::transport::connection::Connection;
@@ -92,11 +93,16 @@ impl Security {
     ///
     /// # Errors
     /// If the two ends do not agree on TLS.
-    pub async fn accept(&self, stream: Connection) -> Result<(Connection, Proof), HandshakeError> {
-        match self {
-            Self::Open => Ok((stream, Proof::NotAsked)),
-            #[cfg(feature = "tls")]
-            Self::Tls(identity) => identity.accept(stream).await,
-        }
+    pub fn accept(
+        &self,
+        stream: Connection,
+    ) -> BoxFuture<'_, Result<(Connection, Proof), HandshakeError>> {
+        Box::pin(async move {
+            match self {
+                Self::Open => Ok((stream, Proof::NotAsked)),
+                #[cfg(feature = "tls")]
+                Self::Tls(identity) => identity.accept(stream).await,
+            }
+        })
     }
 }
