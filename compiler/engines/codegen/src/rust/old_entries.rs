@@ -43,7 +43,8 @@ impl Context<'_> {
                 }
 
                 fn save_in_tree(&mut self, key: K, old: Option<V>, is_removed: bool) {
-                    let tree = self.tree.get_or_insert_with(|| self.ascending.drain(..).collect());
+                    let tree = self.tree.get_or_insert_default();
+                    tree.extend(self.ascending.drain(..));
                     if is_removed && tree.get(&key).is_some_and(Option::is_none) {
                         tree.remove(&key);
                     } else {
