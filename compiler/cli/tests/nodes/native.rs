@@ -1,7 +1,7 @@
 //! Generated Rust: the package of `evc build` compiles, its nodes hold elections and behave like
 //! interpreted ones, and `evc sim` can run it.
 //!
-//! Compiling is slow, so all packages share one target folder, which is kept between runs, and are
+//! Compiling is slow, so all packages share one build cache, which is kept between runs, and are
 //! built one at a time. These tests run nightly.
 
 mod service;
@@ -23,7 +23,7 @@ fn workplace() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("native specifications")
 }
 
-/// Cargo's target folder for all packages.
+/// Cargo's target folder for the packages that a test compiles without evc.
 fn compiled_in() -> PathBuf {
     workplace().join("target/evc/.target")
 }
@@ -36,7 +36,7 @@ fn built() -> PathBuf {
     let path = folder.to_str().expect("a path is text");
     let build = |offline: &str| {
         let mut command = evc(&["build", SPEC, "--tls", "--out", path]);
-        command.env("CARGO_NET_OFFLINE", offline).env("CARGO_TARGET_DIR", compiled_in());
+        command.env("CARGO_NET_OFFLINE", offline).env_remove("CARGO_TARGET_DIR");
         end_of(&mut command, b"")
     };
     let mut ended = build("true");
@@ -116,6 +116,27 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
 
 #[test]
 #[ignore = "long"]
+fn a_program_for_deployment_elects_with_precompiled_nodes() {
+    let out = folder("for deployment");
+    let build = |name: &str, options: &[&str]| {
+        let mut command = evc(&["build", SPEC, "--tls", "--out"]);
+        command.arg(out.join(name)).args(options).env_remove("CARGO_TARGET_DIR");
+        let ended = end_of(&mut command, b"");
+        assert_eq!(ended.status, Some(0), "{}", ended.err);
+        PathBuf::from(ended.out.trim_end())
+    };
+    let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
+    let release = build("release", &["--release"]);
+    let precompiled = build("precompiled", &[]);
+    let mut ring = Ring::new("both forms of the node");
+    let program = |node| if node == "n2" { &release } else { &precompiled };
+    let _nodes = NODES.map(|node| ring.start(program(node), &[], node));
+    ring.elect();
+    ring.retold();
+}
+
+#[test]
+#[ignore = "long"]
 fn the_gateway_of_a_native_node_gives_values_their_types() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -141,7 +162,7 @@ fn only_what_changed_is_compiled() {
     let out = workplace().join("target/evc/simulated");
     let build = |spec: &str| {
         let mut command = evc(&["build", spec, "--out", out.to_str().expect("a path is text")]);
-        command.env("CARGO_NET_OFFLINE", "true").env("CARGO_TARGET_DIR", compiled_in());
+        command.env("CARGO_NET_OFFLINE", "true").env_remove("CARGO_TARGET_DIR");
         let ended = end_of(&mut command, b"");
         assert_eq!(ended.status, Some(0), "{}", ended.err);
         ended.err

@@ -147,13 +147,11 @@ impl Version {
             Mutex::new(BTreeMap::new());
         let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
         let build = || {
-            // The tests of generated programs have compiled the runtime there.
             let packages = Path::new(env!("CARGO_TARGET_TMPDIR")).join("native specifications");
             let mut command = evc(&["build", "--tls"]);
             command.arg(self.path()).arg("--out").arg(packages.join("target/evc/simulated"));
             command.args(from.iter().flat_map(|old| [PathBuf::from("--from"), old.path()]));
-            let ended =
-                end_of(command.env("CARGO_TARGET_DIR", packages.join("target/evc/.target")), b"");
+            let ended = end_of(command.env_remove("CARGO_TARGET_DIR"), b"");
             assert_eq!(ended.status, Some(0), "{}", ended.err);
             assert!(!ended.err.contains("generated"), "rustc warns: {}", ended.err);
             let program = self.path().with_file_name(format!("from {from:?}"));
