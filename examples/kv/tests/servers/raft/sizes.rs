@@ -123,7 +123,8 @@ impl Client for Flooder {
 #[test]
 #[ignore = "long"]
 fn too_many_clients_get_busy() {
-    let mut trio = Trio::found(&[], false);
+    // On a busy machine, the flood delays commands and heartbeats by seconds.
+    let mut trio = Trio::found(&["--timeout=120000", "--election-timeout=5000"], false);
     // About 330 such commands may be open.
     for clients in [300, 660] {
         let connect = |_| TcpStream::connect(("127.0.0.1", trio.port(0))).unwrap();
