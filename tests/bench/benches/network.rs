@@ -5,12 +5,7 @@
 //! machines; the client is this program, and asks for a number of commands at a time. All systems
 //! stand all the time and work in turn. That all commands were decided, each in a slot of its own,
 //! is asserted before anything is printed.
-//!
-//! Each argument is the absolute path of a program that `evc build` has made of `examples/paxos`.
-//! It is measured as a further system, for example with and without `--release`.
 
-use std::path::Path;
-use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use evc_bench::ROUNDS;
@@ -72,18 +67,15 @@ fn main() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.expect("the system gives a runtime");
     let mut nodes = Vec::new();
-    let mut systems = vec![
+    let mut systems = [
         start(&runtime, BY_HAND, Paxos::new(), ROLES, &mut nodes),
         start(&runtime, PAXOS, Paxos::new(), ROLES, &mut nodes),
         start(&runtime, TWO_THIRDS, TwoThirds::new(), FOUR, &mut nodes),
         start(&runtime, ANERIS, Aneris::new(), SERVERS, &mut nodes),
     ];
-    for program in std::env::args().skip(1).filter(|argument| argument != "--bench") {
-        systems.push(start_built(&runtime, program.leak(), &mut nodes));
-    }
     println!("| over TCP | decisions/s | p50 | p99 |\n|---|---:|---:|---:|");
     for (outstanding, commands) in LOADS {
-        let mut measured = vec![(Vec::new(), Vec::new()); systems.len()];
+        let mut measured = systems.each_ref().map(|_| (Vec::new(), Vec::new()));
         for round in 0..=ROUNDS {
             for (system, (times, latencies)) in systems.iter_mut().zip(&mut measured) {
                 let (time, each) = system.decide(&runtime, commands, outstanding);
@@ -123,25 +115,4 @@ fn start(
     nodes.extend(processes.iter().map(|locs| Nodes::start(name, &config, locs)));
     let beginning = if name == BY_HAND { Beginning::Frame } else { Beginning::Handshake };
     Box::new(Running::connect(runtime, name, beginning, system, &config))
-}
-
-/// Does the same with a program of `evc build` for Paxos.
-fn start_built(
-    runtime: &Runtime,
-    program: &'static str,
-    nodes: &mut Vec<Nodes>,
-) -> Box<dyn Measured> {
-    let mut tables = include_str!("../../../examples/paxos/five.toml").split("\n[");
-    let parameters = tables.find(|table| table.starts_with("parameters]"));
-    let parameters = parameters.expect("the example has parameters");
-    let config = format!("{}[{parameters}", programs::config(&ROLES.concat()));
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("paxos-{}.toml", nodes.len()));
-    std::fs::write(&path, &config).expect("cargo has made the folder");
-    for locs in ROLES {
-        let mut command = Command::new(program);
-        command.args(["--quiet", "--config"]).arg(&path).stdout(Stdio::null());
-        command.args(locs.iter().flat_map(|loc| ["--node", loc]));
-        nodes.push(Nodes(command.spawn().expect("the argument is a program")));
-    }
-    Box::new(Running::connect(runtime, program, Beginning::Handshake, Paxos::new(), &config))
 }

@@ -8,8 +8,8 @@ use std::process::{Child, Command, Stdio};
 /// configuration and the locations.
 const ROLE: &str = "nodes";
 
-/// A process of the system. It ends with this value, and in a [`role`] also with this program.
-pub struct Nodes(pub Child);
+/// A process of the system. It ends with this value, and with this program however that ends.
+pub struct Nodes(Child);
 
 impl Nodes {
     /// Starts nodes of that kind at `locs`, the names of locations of the configuration.
