@@ -66,9 +66,9 @@
 //! | `claims/src/decision.rs` | says whether a residual is a violation |
 //! | `verify/src/monitor/residuals.rs` | turns residuals into the marks of a search |
 //! | `verify/src/plan.rs` | lists the rounds, and takes them |
-//! | `verify/src/safety.rs` | searches; `liveness.rs` does so for complete runs |
-//! | `verify/src/counterexample.rs` | replays a violation, which the definition confirms |
-//! | `verify/src/findings.rs` | makes the verdicts, each with its environment |
+//! | `verify/src/rounds/safety.rs` | searches; `liveness.rs` does so for complete runs |
+//! | `verify/src/confirm/counterexample.rs` | replays a violation, which the definition confirms |
+//! | `verify/src/plan/findings.rs` | makes the verdicts, each with its environment |
 //!
 //! The observed classes are lowered together with the main class. Searches read `before` as
 //! "earlier in the run" where the form of a claim shows that no violation is lost. A claim about a
@@ -89,85 +89,39 @@
               would look like a proof"
 )]
 
-mod agreement;
-mod bounds;
-mod built;
-mod causal;
-mod confirmation;
-mod convergence;
-mod counterexample;
-mod distributed;
+mod analysis;
+mod confirm;
 mod error;
-mod evidence;
-mod exploration;
-mod fairness;
-mod findings;
-mod first_limit;
-mod forgetting;
-mod growth;
-mod history;
-mod honest;
-mod hypotheses;
-mod instances;
-mod interpreted;
-mod large_search;
-mod lemmas;
-mod liveness;
-mod local;
-mod lockstep;
-mod lowerings;
 mod mixed;
-mod mixing;
 mod monitor;
-mod observations;
-mod observed_fault;
-mod occurring;
 mod parallel;
 mod plan;
-mod process;
-mod program_cache;
-mod random_runs;
 mod reach;
-mod reanalysis;
-mod reductions;
-mod refined_step;
-mod refinement;
-mod replay;
-mod round;
-mod safety;
+mod rounds;
 mod scope;
-mod sent;
-mod settings;
-mod step_log;
-mod supervisor;
-mod suspicion;
-mod symmetry_report;
 mod system;
-mod task;
-mod unreached;
-mod upgrade;
 
-pub use agreement::compare_engines;
-pub use bounds::{Bounds, ReductionKind, Thresholds};
-pub use built::{Exercised, confirm_built, confirm_remote};
-pub use confirmation::Confirmed;
-pub use counterexample::{End, Found, Length, Stall};
+pub use confirm::agreement::compare_engines;
+pub use confirm::built::{Exercised, confirm_built, confirm_remote};
+pub use confirm::confirmation::Confirmed;
+pub use confirm::counterexample::{End, Found, Length, Stall};
+pub use confirm::lockstep::{Difference, Miscompilation};
+pub use confirm::replay::Replayed;
 pub use error::{Conflict, Outcome, VerifyError};
 pub use evc_liars::{Gap, Lying};
-pub use fairness::is_due;
-pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
-pub use lemmas::{FalseLemma, LemmaJudge, Lemmas};
-pub use lockstep::{Difference, Miscompilation};
-pub use mixing::{Mixing, RunCounts, Share, SingleRun};
+pub use mixed::lemmas::{FalseLemma, LemmaJudge, Lemmas};
+pub use plan::findings::{Conclusion, Environment, Findings, Judgement, Status};
+pub use plan::round::Round;
+pub use plan::unreached::Unreached;
 pub use plan::verify;
-pub use process::{DifferentialProcess, EnginePair, Unhandled};
 pub use reach::{NoGoal, never};
-pub use replay::Replayed;
-pub use round::Round;
 pub use scope::Scope;
-pub use settings::{Resources, Settings};
-pub use supervisor::{Meter, Supervisor};
-pub use system::Setup;
-pub use task::Engines;
-pub use unreached::Unreached;
-pub use upgrade::Upgrade;
+pub use scope::bounds::{Bounds, ReductionKind, Thresholds};
+pub use scope::fairness::is_due;
+pub use scope::mixing::{Mixing, RunCounts, Share, SingleRun};
+pub use scope::settings::{Resources, Settings};
+pub use scope::supervisor::{Meter, Supervisor};
+pub use system::process::{DifferentialProcess, EnginePair, Unhandled};
+pub use system::setup::Setup;
+pub use system::task::Engines;
+pub use system::upgrade::Upgrade;

@@ -12,11 +12,11 @@ use evc_runtime::{Loc, Send};
 use evc_search::{BadTransition, LabelId, Monitor, Network, Observer, Stops, Visibility};
 
 use crate::error::{Outcome, input};
-use crate::observations::Observations;
-use crate::observed_fault::{first_fault, has_report};
-use crate::occurring::Occurring;
-use crate::process::DifferentialProcess;
-use crate::task::{Observable, Task};
+use crate::system::observations::Observations;
+use crate::system::observed_fault::{first_fault, has_report};
+use crate::system::occurring::Occurring;
+use crate::system::process::DifferentialProcess;
+use crate::system::task::{Observable, Task};
 pub(crate) use claim::{Application, MonitoredClaim};
 pub(crate) use residuals::Goal;
 use restart::RestartSchedule;

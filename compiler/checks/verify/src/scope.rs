@@ -9,9 +9,16 @@ use evc_deployment::Deployment;
 use evc_runtime::{Header, Loc};
 use evc_search::Delays;
 
-use crate::bounds::Bounds;
 use crate::error::{Conflict, Outcome, input};
-use crate::upgrade::Upgrade;
+use crate::system::upgrade::Upgrade;
+use bounds::Bounds;
+
+pub(crate) mod bounds;
+pub(crate) mod fairness;
+pub(crate) mod mixing;
+pub(crate) mod settings;
+pub(crate) mod supervisor;
+pub(crate) mod suspicion;
 
 /// The runs that a verification is about. [`Settings::resolve`](crate::Settings::resolve) makes it.
 #[derive(Clone)]

@@ -17,8 +17,8 @@ use super::runner::Alarm;
 use super::triage::Finding;
 use super::worker::{Ended, RunKind, Worker};
 use crate::error::Outcome;
-use crate::mixing::{Mixing, Origin, RunCounts};
-use crate::task::Task;
+use crate::scope::mixing::{Mixing, Origin, RunCounts};
+use crate::system::task::Task;
 
 /// The budget of the definition in a block: an initial amount, and an amount for each step, in
 /// evaluated expressions. Judging then takes about as long as the steps themselves.

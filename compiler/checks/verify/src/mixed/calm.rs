@@ -14,7 +14,7 @@ use evc_runtime::rng::Rng;
 use evc_search::{Transition, Walk, Work};
 
 use super::runner::{Alarm, Job, Runner, Tag};
-use crate::process::DifferentialProcess;
+use crate::system::process::DifferentialProcess;
 
 /// The greatest time that a message takes, in milliseconds.
 const LATENCY_MS_MAX: u64 = 20;

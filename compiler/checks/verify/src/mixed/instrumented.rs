@@ -5,7 +5,7 @@ use evc_search::Network;
 
 use super::monitors::Monitor;
 use crate::error::Outcome;
-use crate::task::{Lowered, Task};
+use crate::system::task::{Lowered, Task};
 
 /// The number of duplicates and of lies in a run, if the scope allows any number.
 const REPETITIONS_MAX: u32 = 1_000;

@@ -15,7 +15,7 @@ use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Schema, Send};
 
 use super::residual_monitor::ResidualMonitor;
-use crate::observations::output;
+use crate::system::observations::output;
 
 /// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
 const FIRST_WORK: u64 = 500_000;

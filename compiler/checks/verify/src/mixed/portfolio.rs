@@ -11,10 +11,10 @@ use evc_search::{Coverage, Progress};
 
 use super::series::Series;
 use crate::error::{Outcome, VerifyError};
-use crate::findings::Findings;
-use crate::mixing::Share;
-use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::plan::findings::Findings;
+use crate::scope::mixing::Share;
+use crate::scope::supervisor::Meter;
+use crate::system::task::Task;
 
 /// The number of states for each step of mixed runs, while the search may end.
 const STATES_FOR_STEP: u64 = 16;

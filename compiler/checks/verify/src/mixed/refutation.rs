@@ -5,11 +5,11 @@ use evc_search::Choice;
 
 use super::instrumented::network;
 use super::triage::Finding;
-use crate::counterexample::{End, Found, Length};
+use crate::confirm::counterexample::{End, Found, Length};
+use crate::confirm::replay::Replayed;
 use crate::error::{Outcome, VerifyError};
-use crate::lemmas::{FalseLemma, LemmaJudge, Lemmas};
-use crate::replay::Replayed;
-use crate::task::Task;
+use crate::mixed::lemmas::{FalseLemma, LemmaJudge, Lemmas};
+use crate::system::task::Task;
 
 /// The number of steps that are judged to shorten one run. Each takes about a millisecond.
 const SHORTENING_STEPS: usize = 20_000;

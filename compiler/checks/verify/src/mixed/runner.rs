@@ -8,7 +8,7 @@ use evc_search::{Choice, Faults, Pending, System, Transition, Walk};
 use super::features::Extractor;
 use super::monitors::Monitors;
 use super::policy::{Slowdown, header};
-use crate::process::DifferentialProcess;
+use crate::system::process::DifferentialProcess;
 
 /// A suspected violation, which ends a run. The definition of the language has to confirm it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -17,15 +17,15 @@ use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::triage::Finding;
 use super::worker::{RunKind, Worker};
-use crate::counterexample::{Found, Stall, with_stops};
+use crate::confirm::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
-use crate::findings::{Findings, Status};
-use crate::lemmas::FalseLemma;
-use crate::mixing::{Mixing, Origin, Share, SingleRun};
-use crate::observations::reference_message;
+use crate::mixed::lemmas::FalseLemma;
 use crate::parallel;
-use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::plan::findings::{Findings, Status};
+use crate::scope::mixing::{Mixing, Origin, Share, SingleRun};
+use crate::scope::supervisor::Meter;
+use crate::system::observations::reference_message;
+use crate::system::task::Task;
 
 /// The number of runs that find out which headers and values there are. Their seeds are fixed, so
 /// that the later runs do not depend on each other.

@@ -11,8 +11,8 @@ use super::policy::Policy;
 use super::runner::{Runner, Tag};
 use super::scheduler::{Continuation, Scheduler};
 use crate::error::Outcome;
-use crate::process::DifferentialProcess;
-use crate::task::Task;
+use crate::system::process::DifferentialProcess;
+use crate::system::task::Task;
 
 /// A run at its last state.
 pub(crate) type SteadyRun<'a> = Walk<'a, DifferentialProcess, Tag>;

@@ -14,9 +14,9 @@ use super::calm::Latency;
 use super::instrumented::network;
 use super::runner::Alarm;
 use super::worker::{Ended, Worker};
-use crate::counterexample::{End, Found, Length, Stall, Suspect};
+use crate::confirm::counterexample::{End, Found, Length, Stall, Suspect};
 use crate::error::Outcome;
-use crate::lemmas::FalseLemma;
+use crate::mixed::lemmas::FalseLemma;
 
 /// The number of calm steps of a stall that are shown.
 const SHOWN_STEPS: usize = 12;

@@ -19,9 +19,9 @@ use super::policy::{Headers, Policy, any};
 use super::runner::{Alarm, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
 use crate::error::{Outcome, input};
-use crate::fairness;
-use crate::process::DifferentialProcess;
-use crate::task::Task;
+use crate::scope::fairness;
+use crate::system::process::DifferentialProcess;
+use crate::system::task::Task;
 
 /// The lengths of the random phase of a run that ends calmly.
 const LENGTHS_BEFORE_CALM: [u32; 4] = [25, 100, 200, 400];

@@ -9,8 +9,8 @@ use evc_search::{LabelId, Network, Visibility};
 
 use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
-use crate::observations::Observations;
-use crate::task::{Observable, Task};
+use crate::system::observations::Observations;
+use crate::system::task::{Observable, Task};
 
 /// The maximum number of steps between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;

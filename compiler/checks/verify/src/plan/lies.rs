@@ -13,11 +13,11 @@ use evc_search::Limit;
 
 use super::{Plan, is_refinement};
 use crate::error::{Outcome, VerifyError};
-use crate::findings::Conclusion;
-use crate::refinement::Refinement;
-use crate::round::Reason;
-use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::plan::findings::Conclusion;
+use crate::plan::round::Reason;
+use crate::rounds::refinement::Refinement;
+use crate::scope::supervisor::Meter;
+use crate::system::task::Task;
 
 /// The limit of a search with values from other places, as the product of its states and its lies.
 const OTHER_PLACES_WORK: u64 = 1_000_000;

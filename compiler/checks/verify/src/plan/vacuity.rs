@@ -13,12 +13,12 @@ use evc_reference::Claim;
 use evc_search::Faults;
 
 use super::Plan;
-use crate::causal;
 use crate::error::Outcome;
-use crate::findings::{Environment, Status};
 use crate::monitor::Application;
-use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::plan::findings::{Environment, Status};
+use crate::rounds::causal;
+use crate::scope::supervisor::Meter;
+use crate::system::task::Task;
 
 /// The limit of the first random search, as a multiple of the states of the reduced searches, and
 /// its least value.

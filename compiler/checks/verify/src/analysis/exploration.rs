@@ -1,0 +1,156 @@
+//! The first phase of a local analysis: the steps of each process alone, within a budget.
+//!
+//! Many explorations give up, and judging claims costs far more than the steps: each new value is
+//! tried on every residual. So an observer sees the steps only after the exploration has ended.
+
+use std::ops::ControlFlow;
+
+use evc_interp::Message;
+use evc_runtime::{Loc, Send};
+use evc_search::{GivenUp, LabelId, LocalReachability, Monitor, Observer};
+
+use crate::scope::bounds::Bounds;
+use crate::scope::supervisor::Meter;
+use crate::system::observations::Observations;
+use crate::system::process::DifferentialProcess;
+use crate::system::task::Observable;
+
+/// The minimum budget of an analysis, in steps between residuals.
+const WORK_MIN: u64 = 200_000;
+
+/// The number of steps between two checks of the limits in a long exploration. Reading the clock
+/// takes a large part of a cheap step.
+const POLL_STEPS: u64 = 16;
+
+/// The number of branches of a program whose step takes about as long as a state of a search.
+const BRANCHES_FOR_STATE: u64 = 200;
+
+/// The estimated cost of a process step, in states of a search. A step of Raft takes as long as
+/// twenty steps of a small protocol.
+pub(crate) fn step_cost(observable: &Observable) -> u64 {
+    (observable.step_log.program_size / BRANCHES_FOR_STATE).max(1)
+}
+
+/// The limits of an analysis.
+#[derive(Clone, Copy)]
+pub(crate) struct Effort {
+    /// The number of process steps.
+    pub(crate) steps: u64,
+    /// The number of steps between residuals for each claim.
+    pub(crate) work: u64,
+    pub(crate) bytes: u64,
+}
+
+impl Effort {
+    /// The limits for a number of process steps and of bytes.
+    pub(crate) fn new(steps: u64, bytes: u64) -> Self {
+        Self { steps, work: steps.max(WORK_MIN), bytes }
+    }
+}
+
+/// Says whether an analysis that only shortens a search may continue, given its memory.
+pub(crate) fn within(
+    bounds: &Bounds,
+    bytes_max: u64,
+    meter: &mut dyn Meter,
+) -> impl FnMut(u64) -> ControlFlow<()> {
+    let bytes_max = bytes_max.min(bounds.memory_max_bytes / 4);
+    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.poll() }
+}
+
+type Explored = Result<LocalReachability<DifferentialProcess>, GivenUp>;
+
+/// The messages with which an exploration steps a process.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Precision {
+    /// Each message arrives any number of times.
+    AnyNetwork,
+    /// Initial messages and those of a node to itself arrive only as often as they were sent.
+    Exact,
+}
+
+/// The explorations of an analysis, one for each precision.
+pub(crate) struct Exploration<'a> {
+    bounds: &'a Bounds,
+    observable: &'a Observable,
+    pub(crate) effort: Effort,
+    meter: &'a mut dyn Meter,
+    /// The exact exploration, if it was made before an observer has asked for it.
+    exact: Option<Explored>,
+}
+
+impl<'a> Exploration<'a> {
+    pub(crate) fn new(
+        bounds: &'a Bounds,
+        observable: &'a Observable,
+        effort: Effort,
+        meter: &'a mut dyn Meter,
+    ) -> Self {
+        Self { bounds, observable, effort, meter, exact: None }
+    }
+
+    /// Whether one of the explorations may end within the limit of steps. The exact one has fewer
+    /// steps, so it answers for both.
+    pub(crate) fn may_succeed(&mut self) -> bool {
+        let exact = self.explore(Precision::Exact);
+        !matches!(self.exact.insert(exact), Err(GivenUp { steps }) if *steps == self.effort.steps)
+    }
+
+    /// An exploration with the labels of an observer, if it stays within the limits.
+    pub(crate) fn observed(
+        &mut self,
+        precision: Precision,
+        observer: &mut dyn Observer<DifferentialProcess>,
+    ) -> Option<LocalReachability<DifferentialProcess>> {
+        let known = self.exact.take_if(|_| precision == Precision::Exact);
+        let reachability = known.unwrap_or_else(|| self.explore(precision)).ok()?;
+        let steps = reachability.steps();
+        reachability.relabelled(observer, &mut |_| {
+            self.meter.analysis(steps);
+            self.meter.poll()
+        })
+    }
+
+    fn explore(&mut self, precision: Precision) -> Explored {
+        let Observable { system, observations, step_log, .. } = self.observable;
+        let mut blind = Blind { observations, rules: Monitor::default() };
+        let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
+        let threads = self.bounds.threads;
+        let mut steps: u64 = 0;
+        let mut goes_on = |bytes| {
+            steps += 1;
+            if steps > POLL_STEPS * POLL_STEPS && !steps.is_multiple_of(POLL_STEPS) {
+                return ControlFlow::Continue(());
+            }
+            self.meter.analysis(steps);
+            within(self.bounds, bytes_max, self.meter)(bytes)
+        };
+        step_log.attempt(|| {
+            LocalReachability::explore(
+                system,
+                &mut blind,
+                steps_max,
+                precision == Precision::Exact,
+                threads,
+                &mut goes_on,
+            )
+        })
+    }
+}
+
+/// An observer that only keeps observations out of the network.
+struct Blind<'a> {
+    observations: &'a Observations,
+    rules: Monitor,
+}
+
+impl Observer<DifferentialProcess> for Blind<'_> {
+    fn see(&mut self, _: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
+        self.observations.discard(sends);
+        Vec::new()
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
+}

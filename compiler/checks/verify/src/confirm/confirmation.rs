@@ -1,0 +1,441 @@
+//! Confirms the programs that were searched: the definition of the language takes their steps.
+//!
+//! The definition has no states, only histories, so it takes each step after the history on which a
+//! search has found the state. A program that merges two different states passes that test. As long
+//! as the budget lasts, a history that ends in a known state is therefore continued by the steps of
+//! that state (a transition cover with a second step, as in T. Chow's W-method, 1978).
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt::{self, Display, Formatter};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use evc_base::counted;
+use evc_claims::Observed;
+use evc_deployment::machines;
+use evc_interp::{Message, Messages, Program};
+use evc_reference::Reference;
+use evc_reference::observing::Fuel;
+use evc_runtime::Loc;
+use foldhash::fast::FixedState;
+use indexmap::{IndexMap, IndexSet};
+
+use crate::confirm::history::History;
+use crate::confirm::lockstep::{Definition, Difference, Lockstep, Miscompilation};
+use crate::confirm::sent::content;
+use crate::confirm::step_log::StepLog;
+use crate::error::Outcome;
+use crate::parallel;
+use crate::system::interpreted::Interpreted;
+use crate::system::upgrade::Numbering;
+
+/// The budget for the smallest search, in expressions that the definition evaluates: about a tenth
+/// of a second.
+const WORK_MIN: u64 = 1_200_000;
+
+/// The budget for the largest search. More would also take too much memory.
+const WORK_MAX: u64 = 10 * WORK_MIN;
+
+/// The budget grows by one unit for this many transitions of a search.
+const TRANSITIONS_PER_WORK: u64 = 8;
+
+/// The work of one step besides that of the definition.
+const STEP_WORK: u64 = 100;
+
+/// The minimum budget for second steps, if the budget has that much left.
+const SECOND_STEPS_WORK: u64 = 100_000;
+
+/// The number of histories for which another copy of the definition pays off.
+const HISTORIES_FOR_PART: usize = 1_000;
+
+/// The length up to which the processes after each prefix of a history are stored. A copy of the
+/// definition takes memory in proportion to its history.
+const STORED_LENGTH_MAX: usize = 128;
+
+/// The extent to which the definition agrees with the programs of a verification.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Confirmed {
+    /// The number of local transitions in the sample that was compared.
+    pub transitions: u64,
+    /// Whether these are all. Otherwise further steps were compared, which take every branch that
+    /// the searches have taken.
+    pub is_whole: bool,
+}
+
+/// A compiled program with its definition.
+pub(crate) struct ProgramUnderTest {
+    schema: Messages,
+    definition: Definition,
+    /// The initial process of each location.
+    installed: BTreeMap<Loc, Option<Interpreted>>,
+    /// The map from its messages to those of the histories, if the two differ because of an
+    /// upgrade.
+    numbering: Option<Numbering>,
+}
+
+/// Recorded steps, with the programs that have taken them.
+pub(crate) struct Recording {
+    pub(crate) step_log: Arc<StepLog>,
+    pub(crate) programs: Vec<ProgramUnderTest>,
+}
+
+/// The recordings of some searches.
+#[derive(Default)]
+pub(crate) struct Recordings(Mutex<Vec<Recording>>);
+
+impl ProgramUnderTest {
+    /// A program whose processes begin in these states.
+    pub(crate) fn new(
+        program: &Program,
+        reference: &Reference,
+        installed: BTreeMap<Loc, Option<Interpreted>>,
+    ) -> Self {
+        let definition = Definition { reference: reference.clone(), observed: [].into() };
+        Self { schema: program.schema(), definition, installed, numbering: None }
+    }
+
+    /// A program with new processes at some locations.
+    pub(crate) fn install(
+        program: &Program,
+        reference: &Reference,
+        locs: impl Iterator<Item = Loc>,
+    ) -> Outcome<Self> {
+        let machines = machines(program, locs)?.into_iter();
+        let installed =
+            machines.map(|(loc, machine)| (loc, machine.map(|it| Interpreted::Machine(it.into()))));
+        Ok(Self::new(program, reference, installed.collect()))
+    }
+
+    /// The same program, which observes these classes.
+    pub(crate) fn observing(self, observed: &[Observed]) -> Self {
+        Self { definition: Definition { observed: observed.into(), ..self.definition }, ..self }
+    }
+
+    /// The same program, which receives only the messages of histories that a numbering gives it.
+    pub(crate) fn receiving(self, numbering: Numbering) -> Self {
+        Self { numbering: Some(numbering), ..self }
+    }
+
+    /// A message of a history as the program receives it, if it does.
+    fn received(&self, msg: &Message) -> Option<Message> {
+        self.numbering.as_ref().map_or_else(|| Some(msg.clone()), |it| it.received(msg))
+    }
+
+    fn miscompilation(&self, history: &History, difference: Difference) -> Miscompilation {
+        let received = history.messages().into_iter().filter_map(|msg| self.received(msg));
+        let received = received.map(|msg| content(&self.schema, &msg)).collect();
+        Miscompilation { loc: history.loc, received, difference }
+    }
+}
+
+impl Recordings {
+    /// Adds a recording, unless a search has used its step log before.
+    pub(crate) fn add(&self, recording: Recording) {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !all.iter().any(|known| Arc::ptr_eq(&known.step_log, &recording.step_log)) {
+            all.push(recording);
+        }
+    }
+
+    /// Removes all recordings, and returns them.
+    pub(crate) fn take(&self) -> Vec<Recording> {
+        std::mem::take(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+}
+
+/// The budget for the confirmation of searches with this number of transitions.
+pub(crate) fn affordable_work(transitions: u64) -> u64 {
+    (transitions / TRANSITIONS_PER_WORK).clamp(WORK_MIN, WORK_MAX)
+}
+
+/// Compares the recorded steps as long as the budget lasts, and the steps for branch coverage in
+/// any case.
+pub(crate) fn confirm(
+    recordings: &[Recording],
+    budget: u64,
+    threads: usize,
+) -> Result<Confirmed, Miscompilation> {
+    let mut programs = Vec::new();
+    for Recording { step_log, programs: recorded } in recordings {
+        programs.extend(recorded.iter().map(|under_test| (under_test, step_log)));
+    }
+    let mut left = budget;
+    let mut confirmed = Confirmed { transitions: 0, is_whole: true };
+    let mut all = Vec::new();
+    for (shares, (under_test, step_log)) in (1..=programs.len() as u64).rev().zip(programs) {
+        let share = left / shares;
+        let mut replays = Replays::new(under_test, step_log, threads)?;
+        replays.spend(share, |replay| replay.sample.len(), Replay::take_sample)?;
+        confirmed.transitions += replays.parts.iter().map(Replay::transitions).sum::<u64>();
+        confirmed.is_whole &=
+            step_log.is_whole() && replays.parts.iter().all(|replay| replay.sample.is_empty());
+        let share = share.min(replays.work().saturating_mul(2) + SECOND_STEPS_WORK);
+        replays.spend(share, |replay| replay.merging.len(), Replay::take_second_steps)?;
+        left = left.saturating_sub(replays.work());
+        all.push((replays, step_log));
+    }
+    // The steps for branch coverage depend on the order of threads, so they come last and are not
+    // counted.
+    for (replays, step_log) in all {
+        replays.finish(&step_log.branch_coverage())?;
+    }
+    Ok(confirmed)
+}
+
+/// The replays of one program, each for a part of its locations.
+struct Replays<'s> {
+    parts: Vec<Replay<'s>>,
+    threads: usize,
+}
+
+impl<'s> Replays<'s> {
+    fn new(
+        under_test: &'s ProgramUnderTest,
+        step_log: &StepLog,
+        threads: usize,
+    ) -> Result<Self, Miscompilation> {
+        let sample = step_log.sample();
+        let count = (sample.len() / HISTORIES_FOR_PART).min(under_test.installed.len()).max(1);
+        let part = |part| {
+            let Definition { reference, observed } = under_test.definition.clone();
+            let reference = if count > 1 { reference.unshared() } else { reference };
+            let locs = under_test.installed.keys().copied().skip(part).step_by(count).collect();
+            Replay::new(under_test, &Definition { reference, observed }, locs, &sample)
+        };
+        let parts = parallel::map(threads, 0..count, part).into_iter().collect::<Result<_, _>>()?;
+        Ok(Self { parts, threads })
+    }
+
+    fn work(&self) -> u64 {
+        self.parts.iter().map(|replay| replay.work).sum()
+    }
+
+    /// Lets the parts take histories until none is `waiting`, or their work has reached `work_max`.
+    /// Each gets its limit beforehand, in proportion to its histories, so threads change nothing.
+    fn spend(
+        &mut self,
+        work_max: u64,
+        waiting: fn(&Replay<'s>) -> usize,
+        take: fn(&mut Replay<'s>, u64) -> Result<(), Miscompilation>,
+    ) -> Result<(), Miscompilation> {
+        while let histories @ 1.. = self.parts.iter().map(waiting).sum::<usize>()
+            && let left @ 1.. = work_max.saturating_sub(self.work())
+        {
+            let for_history = (left / histories as u64).max(1);
+            let take = |replay: &mut Replay<'s>| {
+                take(replay, replay.work + for_history * waiting(replay) as u64)
+            };
+            // The longest part begins first, so that the threads end at about the same time.
+            self.parts.sort_by_key(|replay| Reverse(waiting(replay)));
+            let taken = parallel::map(self.threads, self.parts.iter_mut(), take);
+            taken.into_iter().collect::<Result<(), _>>()?;
+        }
+        Ok(())
+    }
+
+    /// Compares the steps of some last histories.
+    fn finish(self, histories: &[History]) -> Result<(), Miscompilation> {
+        let take = |mut replay: Replay<'_>| {
+            replay.own(histories).iter().try_for_each(|history| replay.take(history))
+        };
+        parallel::map(self.threads, self.parts.into_iter(), take).into_iter().collect()
+    }
+}
+
+/// The steps of a program that the definition has taken so far, at some locations.
+struct Replay<'s> {
+    under_test: &'s ProgramUnderTest,
+    locs: BTreeSet<Loc>,
+    /// The histories of the sample that it has still to take.
+    sample: VecDeque<History>,
+    /// The states of the compiled processes, each with the messages that it has handled.
+    states: IndexMap<(Loc, Option<Interpreted>), IndexSet<Message, FixedState>, FixedState>,
+    /// The processes after histories, by the digests of these.
+    stored: BTreeMap<u64, Reached>,
+    /// The digests of all histories whose last step was compared.
+    compared: BTreeSet<u64>,
+    /// The stored histories that end in a state to which another history has led before.
+    merging: Vec<History>,
+    work: u64,
+}
+
+/// Both processes after a history.
+#[derive(Clone)]
+struct Reached {
+    both: Lockstep<Interpreted>,
+    /// The index of the compiled process among the states.
+    state: usize,
+    /// The length of the history.
+    length: usize,
+}
+
+impl<'s> Replay<'s> {
+    /// Compares the initial processes.
+    fn new(
+        under_test: &'s ProgramUnderTest,
+        definition: &Definition,
+        locs: BTreeSet<Loc>,
+        sample: &[History],
+    ) -> Result<Self, Miscompilation> {
+        let mut replay = Self {
+            under_test,
+            locs,
+            sample: VecDeque::new(),
+            states: IndexMap::default(),
+            stored: BTreeMap::new(),
+            compared: BTreeSet::new(),
+            merging: Vec::new(),
+            work: 0,
+        };
+        replay.sample = replay.own(sample);
+        for loc in replay.locs.clone() {
+            let history = History::empty(loc);
+            let both = Lockstep::new(loc, under_test.installed[&loc].clone(), definition);
+            let reached = both.and_then(|both| replay.arrive(&history, both, 0));
+            reached.map_err(|difference| under_test.miscompilation(&history, difference))?;
+        }
+        Ok(replay)
+    }
+
+    /// The number of distinct pairs of a state and a message that were compared.
+    fn transitions(&self) -> u64 {
+        self.states.values().map(|handled| handled.len() as u64).sum()
+    }
+
+    /// The histories at its locations.
+    fn own(&self, histories: &[History]) -> VecDeque<History> {
+        let is_own = |history: &&History| {
+            assert!(self.under_test.installed.contains_key(&history.loc), "some part takes it");
+            self.locs.contains(&history.loc)
+        };
+        histories.iter().filter(is_own).cloned().collect()
+    }
+
+    /// Compares the steps of the sample until the work has reached `work_max`.
+    fn take_sample(&mut self, work_max: u64) -> Result<(), Miscompilation> {
+        while self.work < work_max
+            && let Some(history) = self.sample.pop_front()
+        {
+            self.take_if_new(&history)?;
+        }
+        Ok(())
+    }
+
+    /// Compares the steps of a history, unless they are known as steps of other histories.
+    fn take_if_new(&mut self, history: &History) -> Result<(), Miscompilation> {
+        let is_known = history.split_last().is_some_and(|(before, msg)| {
+            let before = self.stored.get(&before.digest());
+            before.is_some_and(|before| self.states[before.state].contains(msg))
+        });
+        if is_known { Ok(()) } else { self.take(history) }
+    }
+
+    /// Compares the steps of a history, from its longest stored prefix on.
+    fn take(&mut self, history: &History) -> Result<(), Miscompilation> {
+        if self.compared.contains(&history.digest()) {
+            return Ok(());
+        }
+        let mut longer = Vec::new();
+        let mut prefix = history.clone();
+        let mut reached = loop {
+            if let Some(reached) = self.stored.get(&prefix.digest()) {
+                break reached.clone();
+            }
+            let (before, _) = prefix.split_last().expect("each empty history is stored");
+            longer.push(std::mem::replace(&mut prefix, before));
+        };
+        for history in longer.iter().rev() {
+            let after = self.step(reached, history);
+            reached = after.map_err(|found| self.under_test.miscompilation(history, found))?;
+        }
+        Ok(())
+    }
+
+    /// Compares the last step of a history.
+    fn step(&mut self, before: Reached, history: &History) -> Result<Reached, Difference> {
+        let Reached { mut both, state, length } = before;
+        let (_, msg) = history.split_last().expect("a step has a message");
+        if let Some(received) = self.under_test.received(msg) {
+            let schema = &self.under_test.schema;
+            self.measure(|fuel| both.step(schema, received, fuel))?;
+            self.states[state].insert(msg.clone());
+        }
+        self.arrive(history, both, length + 1)
+    }
+
+    /// Stores the processes after a history, and compares their offers if the state is new.
+    fn arrive(
+        &mut self,
+        history: &History,
+        both: Lockstep<Interpreted>,
+        length: usize,
+    ) -> Result<Reached, Difference> {
+        let entry = self.states.entry((history.loc, both.compiled.clone()));
+        let state = entry.index();
+        let is_merging = matches!(entry, indexmap::map::Entry::Occupied(_));
+        entry.or_default();
+        let reached = Reached { both, state, length };
+        if !is_merging {
+            self.compare_offers(&reached)?;
+        }
+        let is_stored = length <= STORED_LENGTH_MAX || length.is_power_of_two();
+        if self.compared.insert(history.digest()) && is_stored {
+            self.stored.insert(history.digest(), reached.clone());
+            self.merging.extend(is_merging.then(|| history.clone()));
+        }
+        Ok(reached)
+    }
+
+    fn compare_offers(&mut self, reached: &Reached) -> Result<(), Difference> {
+        let schema = &self.under_test.schema;
+        self.measure(|fuel| reached.both.offers(schema, fuel)).map(drop)
+    }
+
+    /// Continues the merging histories by the offers and the steps of their states, in turns, until
+    /// the work has reached `work_max`.
+    fn take_second_steps(&mut self, work_max: u64) -> Result<(), Miscompilation> {
+        let mut merging = std::mem::take(&mut self.merging);
+        let mut turn = 0;
+        'turns: while !merging.is_empty() {
+            for history in std::mem::take(&mut merging) {
+                if self.work >= work_max {
+                    break 'turns;
+                }
+                if turn == 0 {
+                    let compared = self.compare_offers(&self.stored[&history.digest()].clone());
+                    compared.map_err(|found| self.under_test.miscompilation(&history, found))?;
+                }
+                let handled = &self.states[self.stored[&history.digest()].state];
+                if turn < handled.len() {
+                    // Each history begins with another step.
+                    let first = (history.digest() % handled.len() as u64) as usize;
+                    self.take(&history.then(handled[(first + turn) % handled.len()].clone()))?;
+                    merging.push(history);
+                }
+            }
+            turn += 1;
+        }
+        // The second steps get no third ones.
+        self.merging.clear();
+        Ok(())
+    }
+
+    /// Adds the work of a comparison. A search has taken the step, so it needs no limit.
+    fn measure<T>(&mut self, compare: impl FnOnce(&mut Fuel) -> T) -> T {
+        let mut fuel = Fuel(u64::MAX);
+        let compared = compare(&mut fuel);
+        self.work += STEP_WORK + (u64::MAX - fuel.0);
+        compared
+    }
+}
+
+impl Display for Confirmed {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let transitions = counted(self.transitions, "local transition");
+        if self.is_whole {
+            write!(f, "{transitions}, all that were searched")
+        } else {
+            write!(f, "a sample of {transitions}, and every branch that was searched")
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! The last round: random runs, against which verdicts are checked.
+//!
+//! A search judges claims by its observations of single steps. Before a claim counts as verified,
+//! the definition of the language judges it on whole runs in the environment of its verdict. This
+//! check shares neither the translation of claims nor the reductions with the searches.
+
+use std::ops::RangeInclusive;
+
+use evc_interp::Message;
+use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_runtime::rng::Rng;
+use evc_search::{Choice, Keeping, Network};
+
+use crate::confirm::counterexample::{End, Suspect};
+use crate::confirm::replay::GuidedSimulation;
+use crate::error::Outcome;
+use crate::parallel;
+use crate::plan::findings::{Environment, Findings, Judgement, Status};
+use crate::system::setup::Setup;
+use crate::system::task::Task;
+
+/// The range of the limit on the number of choices in a run.
+pub(crate) const LENGTHS: RangeInclusive<u64> = 4..=200;
+
+/// The limit of the first run, which measures the cost of a choice.
+const FIRST_LENGTH: u64 = 16;
+
+/// The budget for all runs together, in expressions that the definition evaluates: about a tenth of
+/// a second. Each wave of runs leaves enough of it for [`RESERVED_RUNS`] further runs.
+const WORK: u64 = 1_500_000;
+const RESERVED_RUNS: u64 = 3;
+
+/// The number of runs that are made at once after a large search. Each needs its own copy of the
+/// definition, which takes longer than a small search.
+const WAVE: usize = 4;
+const WAVE_STATES_MIN: u64 = 100_000;
+
+/// The work of simulating one choice.
+const CHOICE_WORK: u64 = 300;
+
+/// How many messages are duplicated, and how many lies are told, if there may be any number.
+const REPETITIONS: u32 = 2;
+
+/// The number of lies among which the liars of one run choose.
+const LIES: usize = 4;
+
+/// A random run with the verdicts of the definition.
+struct JudgedRun {
+    network: Network,
+    choices: Vec<Choice<Message>>,
+    is_complete: bool,
+    /// The verdicts, each with the index of its claim among the findings.
+    verdicts: Vec<(usize, Verdict)>,
+    work: u64,
+}
+
+/// Replaces the verdict on a claim that a random run violates.
+pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
+    let judges: Vec<Reference> = match findings.coverage.states < WAVE_STATES_MIN {
+        true => vec![task.reference.clone()],
+        false => (0..WAVE).map(|_| task.reference.unshared()).collect(),
+    };
+    let shares = judges.len() as u64 + RESERVED_RUNS;
+    let mut work = 0;
+    let mut made = 0;
+    let mut seeds = 0..task.bounds.runs;
+    while !seeds.is_empty() && !task.supervisor.is_over() {
+        let affordable = (WORK.saturating_sub(work) / shares * made).checked_div(work);
+        let length_max = affordable.unwrap_or(FIRST_LENGTH).clamp(*LENGTHS.start(), *LENGTHS.end());
+        let size = if seeds.start == 0 { 1 } else { judges.len() };
+        let wave = seeds.by_ref().take(size).zip(&judges);
+        let claims = &findings.claims;
+        let make = |(seed, judge)| JudgedRun::new(task, judge, claims, seed, length_max as usize);
+        for run in parallel::map(task.bounds.threads, wave, make) {
+            let run = run?;
+            made += run.choices.len() as u64;
+            work += run.work;
+            run.record(task, findings)?;
+            if findings.found.is_some() {
+                return Ok(());
+            }
+        }
+    }
+    Ok(())
+}
+
+impl JudgedRun {
+    fn new(
+        task: &Task<'_>,
+        judge: &Reference,
+        entries: &[Judgement],
+        seed: u32,
+        length_max: usize,
+    ) -> Outcome<Self> {
+        let harsh =
+            Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
+        let is_proved = entries.iter().all(|entry| entry.environment == Environment::AnyNetwork);
+        let network = if is_proved && seed % 2 == 1 { harsh } else { task.bounds.lossy() };
+        let network = repeating_less(network);
+        let rng = &mut Rng::new(seed.into());
+        let (choices, run, is_complete) = random_run(task, network, length_max, rng)?;
+        // One run cannot show that no continuation fulfils a property.
+        let is_complete =
+            is_complete && task.bounds.keeping == Keeping::Always && task.cuts_runs().is_none();
+        let judged = (0..entries.len()).filter(|index| is_complete || is_safety(&entries[*index]));
+        let claims: Vec<Claim> = judged.clone().map(|index| entries[index].claim).collect();
+        let judgement = judge.judge_measured(&run, &claims);
+        let work = judgement.work + choices.len() as u64 * CHOICE_WORK;
+        let verdicts = judged.zip(judgement.verdicts).collect();
+        Ok(Self { network, choices, is_complete, verdicts, work })
+    }
+
+    /// Corrects the findings by its verdicts, up to the first confirmed violation.
+    fn record(self, task: &Task<'_>, findings: &mut Findings) -> Outcome {
+        let Self { network, choices, is_complete, verdicts, .. } = self;
+        for (index, verdict) in verdicts {
+            let entry = &mut findings.claims[index];
+            match (verdict, &entry.status) {
+                // An earlier run of the wave has taken the verdict back.
+                _ if !is_complete && !is_safety(entry) => {}
+                (Verdict::Vacuous(reason), Status::Vacuous(_)) if reason.violation().is_some() => {
+                    entry.status = Status::Unsupposed(reason.to_string());
+                }
+                (Verdict::Violated(_), status) => {
+                    let end = if is_safety(entry) { End::Any } else { End::Over };
+                    let claim = Some(entry.claim);
+                    let suspect =
+                        Suspect { network, claim, end, choices: &choices, is_shortest: false };
+                    let Ok(found) = task.confirm(&suspect)? else {
+                        let reason =
+                            "a random run seems to violate it, but evc cannot confirm that";
+                        entry.status = Status::NotEvaluated(reason.into());
+                        continue;
+                    };
+                    findings.found = Some(found);
+                    findings.is_contradicted = *status < Status::Covered && !status.is_sampled();
+                    entry.status = Status::Violated;
+                    break;
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A network with so few duplicates and lies that they do not fill a random run.
+pub(crate) fn repeating_less(network: Network) -> Network {
+    Network {
+        duplicate: network.duplicate.min(REPETITIONS),
+        lies: network.lies.min(REPETITIONS),
+        ..network
+    }
+}
+
+/// Whether a verdict says that no prefix of a run violates its claim.
+fn is_safety(judgement: &Judgement) -> bool {
+    judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
+}
+
+/// Random choices of the environment, their run, and whether it is complete: no message is in
+/// flight, and no fair action can happen.
+pub(crate) fn random_run(
+    task: &Task<'_>,
+    network: Network,
+    length_max: usize,
+    rng: &mut Rng,
+) -> Outcome<(Vec<Choice<Message>>, Run, bool)> {
+    let lies = task.some_lies(LIES, rng);
+    let setup = Setup { lies: lies.as_ref(), ..task.setup(network) };
+    let mut simulation = GuidedSimulation::new(&setup, &[])?;
+    let mut choices = Vec::new();
+    let is_complete = loop {
+        let mut possible = simulation.choices();
+        possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
+        let may_end = possible.is_empty() || rng.below(2) == 0;
+        let is_complete = may_end && !possible.iter().any(|choice| task.is_due(choice));
+        if is_complete || choices.len() == length_max {
+            break is_complete;
+        }
+        let choice = possible.swap_remove(rng.below(possible.len() as u64) as usize);
+        simulation.make(&choice, &[])?.expect("the state has this choice");
+        choices.push(choice);
+    };
+    let run = task.run(&simulation.trace())?;
+    Ok((choices, run, is_complete))
+}

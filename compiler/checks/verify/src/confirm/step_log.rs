@@ -1,0 +1,158 @@
+//! Records the steps that the processes of a search take, each with a history that leads to it.
+//!
+//! A step log keeps the histories with the least digests (a bottom-k sample; E. Cohen, H. Kaplan,
+//! 2007). The sample is uniform, and does not depend on the order in which threads take steps. It
+//! would miss rare branches, so the step log also keeps each step that takes a branch first.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use evc_interp::{Branches, Message, Program};
+use evc_runtime::{Fault, Loc};
+
+use crate::confirm::history::History;
+
+/// The maximum size of a sample.
+const SAMPLE_MAX: usize = 1 << 14;
+
+/// The maximum number of steps that are kept because they fault.
+const FAULTS_MAX: usize = 64;
+
+/// The recorded steps of some programs. A step is the last message of a history.
+pub(crate) struct StepLog {
+    /// The counters of the programs.
+    branches: Vec<Branches>,
+    /// The number of the branches that the programs had before their first step.
+    pub(crate) program_size: u64,
+    /// The greatest digest that can still enter the sample.
+    threshold: AtomicU64,
+    entries: Mutex<Entries>,
+}
+
+#[derive(Default)]
+struct Entries {
+    sample: BTreeMap<u64, History>,
+    new_branches: Vec<History>,
+    faults: Vec<History>,
+}
+
+/// The part of a process that records its steps. Comparisons of processes ignore it, so a state
+/// keeps the history on which a search has first found it.
+#[derive(Clone)]
+pub(crate) struct Recorder {
+    step_log: Arc<StepLog>,
+    history: History,
+}
+
+/// A step that has begun.
+pub(crate) struct Pending {
+    /// The history that ends with the step.
+    pub(crate) history: History,
+    /// The number of branches that were taken before it.
+    branches: usize,
+}
+
+impl StepLog {
+    /// An empty step log for processes that run these programs, which must count their branches.
+    pub(crate) fn new<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Arc<Self> {
+        let counter = |program: &Program| program.branches().expect("it counts them").clone();
+        let branches: Vec<Branches> = programs.into_iter().map(counter).collect();
+        Arc::new(Self {
+            program_size: branches.iter().map(Branches::total).sum(),
+            branches,
+            threshold: AtomicU64::new(u64::MAX),
+            entries: Mutex::default(),
+        })
+    }
+
+    /// The sample, in the order of the digests. Each of its prefixes is a uniform sample, too.
+    pub(crate) fn sample(&self) -> Vec<History> {
+        self.entries().sample.values().cloned().collect()
+    }
+
+    /// Whether the sample has every step.
+    pub(crate) fn is_whole(&self) -> bool {
+        self.threshold.load(Ordering::Relaxed) == u64::MAX
+    }
+
+    /// The steps for branch coverage: the first step or offer that took each branch, and the first
+    /// steps that faulted. With several threads, any step that takes a branch may be the first.
+    pub(crate) fn branch_coverage(&self) -> Vec<History> {
+        let entries = self.entries();
+        entries.new_branches.iter().chain(&entries.faults).cloned().collect()
+    }
+
+    /// Runs an analysis. If it gives up, no verdict depends on its steps, and they leave the
+    /// sample.
+    pub(crate) fn attempt<T, E>(&self, analyse: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
+        let sample = self.entries().sample.clone();
+        let threshold = self.threshold.load(Ordering::Relaxed);
+        let result = analyse();
+        if result.is_err() {
+            self.entries().sample = sample;
+            self.threshold.store(threshold, Ordering::Relaxed);
+        }
+        result
+    }
+
+    fn branches(&self) -> usize {
+        self.branches.iter().map(Branches::reached).sum()
+    }
+
+    /// Adds a history to the steps for branch coverage if more than `before` branches have been
+    /// taken by now.
+    fn note_branches(&self, history: &History, before: usize) {
+        if self.branches() > before {
+            self.entries().new_branches.push(history.clone());
+        }
+    }
+
+    fn note_fault(&self, history: History) {
+        let faults = &mut self.entries().faults;
+        faults.extend((faults.len() < FAULTS_MAX).then_some(history));
+    }
+
+    fn note_step(&self, history: &History) {
+        if history.digest() > self.threshold.load(Ordering::Relaxed) {
+            return;
+        }
+        let sample = &mut self.entries().sample;
+        sample.entry(history.digest()).or_insert_with(|| history.clone());
+        if sample.len() > SAMPLE_MAX {
+            let (greatest, _) = sample.pop_last().expect("it is full");
+            self.threshold.fetch_min(greatest - 1, Ordering::Relaxed);
+        }
+    }
+
+    fn entries(&self) -> MutexGuard<'_, Entries> {
+        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Recorder {
+    /// The recorder of a process that was just installed.
+    pub(crate) fn new(loc: Loc, step_log: &Arc<StepLog>) -> Self {
+        Self { step_log: Arc::clone(step_log), history: History::empty(loc) }
+    }
+
+    /// Begins the step in which the process handles a message.
+    pub(crate) fn begin(&self, msg: &Message) -> Pending {
+        Pending { history: self.history.then(msg.clone()), branches: self.step_log.branches() }
+    }
+
+    /// Records a step. A step that faults is no part of later histories.
+    pub(crate) fn end(&mut self, Pending { history, branches }: Pending, faults: bool) {
+        self.step_log.note_step(&history);
+        self.step_log.note_branches(&history, branches);
+        if faults { self.step_log.note_fault(history) } else { self.history = history }
+    }
+
+    /// Records that the process computes its offers.
+    pub(crate) fn offer(&self, offer: impl FnOnce() -> Result<(), Fault>) -> Result<(), Fault> {
+        let branches = self.step_log.branches();
+        let offered = offer();
+        self.step_log.note_branches(&self.history, branches);
+        offered.inspect_err(|_| self.step_log.note_fault(self.history.clone()))
+    }
+}

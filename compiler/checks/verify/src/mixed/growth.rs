@@ -1,0 +1,270 @@
+//! Finds out why a search does not end: what keeps growing in long runs.
+//!
+//! A search sees only short runs, in which all values are small. So this module measures a few long
+//! mixed runs. Each holds some kinds of messages back, because a fair run often ends, while a run
+//! that keeps a message waiting goes on. A part of the state grows if it is greater each time that
+//! the length of the run has doubled. That is evidence, not a proof: a bound may lie beyond the end
+//! of the run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use evc_interp::Message;
+use evc_runtime::{Header, Loc, Process, Schema, Value};
+use evc_search::{Network, Pending};
+use evc_spec::Forgotten;
+
+use crate::error::Outcome;
+use crate::mixed::{SteadyRun, steady_run};
+use crate::scope::supervisor::Meter;
+use crate::system::task::Task;
+
+/// The maximum number of runs, and the number of runs with growth after which no more are made.
+const RUNS: u64 = 10;
+const RUNS_WITH_GROWTH: usize = 4;
+
+/// The lengths at which a run is measured.
+const LENGTHS: [u32; 4] = [64, 128, 256, 512];
+
+/// A run ends once a value has more than `PARTS_MAX` parts, because steps then get slow. This is
+/// checked every `CHECK_STEPS` steps.
+const PARTS_MAX: u64 = 2_000;
+const CHECK_STEPS: u32 = 8;
+
+/// The maximum number of parts that are reported.
+const REPORTED_MAX: usize = 4;
+
+/// A part of a state that can grow.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Part {
+    /// The equal messages with a header in flight to a node.
+    Pile(Header, Loc),
+    /// A state variable of a node.
+    Variable(String, Loc),
+    /// The bodies of the messages in flight with a header.
+    Body(Header),
+}
+
+/// How large a part is.
+#[derive(Clone, Copy, Debug, Default)]
+struct Size {
+    /// The greatest magnitude of a number in it.
+    number: u64,
+    /// The number of values in it.
+    parts: u64,
+    /// Whether a list or bag in it consists mostly of repetitions.
+    repeats: bool,
+}
+
+type Sizes = BTreeMap<Part, Size>;
+
+impl Size {
+    /// The size of a value, whose parts are counted up to just above [`PARTS_MAX`].
+    fn of(value: &Value) -> Self {
+        let mut size = Self::default();
+        let mut left = vec![value];
+        while let Some(value) = left.pop().filter(|_| size.parts <= PARTS_MAX) {
+            size.parts += 1;
+            match value {
+                Value::Int(number) => size.number = size.number.max(number.unsigned_abs()),
+                Value::Str(text) => size.parts += text.len() as u64,
+                Value::Tuple(parts) => left.extend(parts.iter()),
+                Value::Record(record) => left.extend(record.values()),
+                Value::List(parts) | Value::Bag(parts) => {
+                    size.repeats |= 4 * BTreeSet::from_iter(parts.iter()).len() < parts.len();
+                    left.extend(parts.iter());
+                }
+                Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => left.push(inner),
+                Value::Map(entries) => {
+                    left.extend(entries.iter().flat_map(|(key, value)| [key, value]))
+                }
+                Value::Msg(message) => left.push(&message.body),
+                Value::Signed(signed) => left.push(signed.content()),
+                _ => {}
+            }
+        }
+        size
+    }
+
+    fn max(self, other: Self) -> Self {
+        Self {
+            number: self.number.max(other.number),
+            parts: self.parts.max(other.parts),
+            repeats: self.repeats || other.repeats,
+        }
+    }
+
+    fn exceeds(self, earlier: Self) -> bool {
+        self.number > earlier.number || self.parts > earlier.parts
+    }
+}
+
+/// A part that has grown to `size` in a run of `steps` steps.
+struct Grown {
+    size: Size,
+    steps: u32,
+    /// Whether it has got more parts, and not only greater numbers.
+    is_longer: bool,
+}
+
+/// The parts that grow in long runs, and their bounds: a sentence for each part.
+pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String>> {
+    let mut all = BTreeMap::new();
+    let mut with_growth = 0;
+    for seed in 0..RUNS {
+        let mut trend = Trend::default();
+        let grown = steady_run(task, seed, CHECK_STEPS, |run, steps| {
+            if !meter.may_linger() {
+                return ControlFlow::Break(Vec::new());
+            }
+            trend.add(sizes(task, run), steps)
+        })?;
+        // Nothing grows for ever in a run that ends.
+        let Some(grown) = grown else { continue };
+        with_growth += usize::from(!grown.is_empty());
+        all.extend(grown);
+        if with_growth == RUNS_WITH_GROWTH {
+            break;
+        }
+    }
+    let mut all: Vec<(Part, Grown)> = all.into_iter().collect();
+    all.retain(|(part, _)| !is_forgotten(task, part));
+    // One node stands for all nodes at which the same part grows.
+    all.dedup_by(|(one, _), (other, _)| match (one, other) {
+        (Part::Pile(one, _), Part::Pile(other, _)) => one == other,
+        (Part::Variable(one, _), Part::Variable(other, _)) => one == other,
+        _ => false,
+    });
+    Ok(all.iter().take(REPORTED_MAX).map(|(part, grown)| sentence(task, part, grown)).collect())
+}
+
+/// Whether `[verify.forget]` is about a part, so that it may grow.
+fn is_forgotten(task: &Task<'_>, part: &Part) -> bool {
+    task.deployment.configuration.forget.iter().any(|(forgotten, _)| match (forgotten, part) {
+        (Forgotten::Message(id), Part::Body(header)) => {
+            task.reference.headers()[id.0 as usize] == *header
+        }
+        (Forgotten::Class(class), Part::Variable(name, _)) => name.split('.').next() == Some(class),
+        _ => false,
+    })
+}
+
+/// The measurements of one run so far.
+#[derive(Default)]
+struct Trend {
+    /// The sizes in the initial state.
+    initial: Sizes,
+    /// The parts that have grown from each of the [`LENGTHS`] to the next, with their last sizes.
+    growing: Sizes,
+}
+
+impl Trend {
+    /// Adds the sizes after a number of steps. Ends the run with the parts that grow, once they are
+    /// known.
+    fn add(&mut self, mut sizes: Sizes, steps: u32) -> ControlFlow<Vec<(Part, Grown)>> {
+        if steps == 0 {
+            self.initial = sizes;
+            return ControlFlow::Continue(());
+        }
+        if sizes.values().any(|size| size.parts > PARTS_MAX) {
+            let was_small =
+                |part: &Part| self.initial.get(part).is_none_or(|it| it.parts < PARTS_MAX / 2);
+            sizes.retain(|part, size| size.parts > PARTS_MAX && was_small(part));
+            let longer = |(part, size)| (part, Grown { size, steps, is_longer: true });
+            return ControlFlow::Break(sizes.into_iter().map(longer).collect());
+        }
+        if !LENGTHS.contains(&steps) {
+            return ControlFlow::Continue(());
+        }
+        let earlier = &self.growing;
+        if steps > LENGTHS[0] {
+            sizes.retain(|part, size| earlier.get(part).is_some_and(|it| size.exceeds(*it)));
+        }
+        if sizes.is_empty() || LENGTHS.last() == Some(&steps) {
+            let grown = |(part, size): (Part, Size)| {
+                let is_longer = size.parts > earlier[&part].parts;
+                (part, Grown { size, steps, is_longer })
+            };
+            return ControlFlow::Break(sizes.into_iter().map(grown).collect());
+        }
+        self.growing = sizes;
+        ControlFlow::Continue(())
+    }
+}
+
+/// The sizes of the parts of the last state of a run.
+fn sizes(task: &Task<'_>, run: &SteadyRun<'_>) -> Sizes {
+    let mut sizes = Sizes::new();
+    let mut add = |part, size: Size| {
+        let known = sizes.entry(part).or_default();
+        *known = known.max(size);
+    };
+    let remembered = task.deployment.remembered();
+    for (index, node) in run.locs().enumerate() {
+        let Some(process) = run.process(index) else { continue };
+        for (name, value) in remembered.shown(node, process.state()) {
+            add(Part::Variable(name, node), Size::of(&value));
+        }
+    }
+    let network = task.bounds.network;
+    let mut copies: BTreeMap<(Loc, &Message), u32> = BTreeMap::new();
+    let flights = run.pending().iter().filter_map(Pending::flight);
+    for flight in flights.filter(|flight| !flight.turn.is_request()) {
+        // The run keeps every copy, but only those that the search stores make its states differ.
+        let copies_max = if network.keeps(flight) { 1 } else { network.copies };
+        let count = copies.entry((flight.to, &flight.msg)).or_default();
+        *count += u32::from(*count < copies_max);
+    }
+    let schema = task.plain.schema();
+    for ((to, message), count) in copies {
+        let header = schema.header(message);
+        add(Part::Pile(header.clone(), to), Size { number: count.into(), ..Size::default() });
+        add(Part::Body(header.clone()), Size::of(&schema.body(message)));
+    }
+    sizes
+}
+
+/// Says what grows, and what bounds it.
+fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Grown) -> String {
+    let run = format!("in a run of {steps} steps");
+    let reached = if *is_longer {
+        format!("to {} values {run}", size.parts)
+    } else {
+        format!("to the number {} {run}", size.number)
+    };
+    let deployment = &task.deployment;
+    match part {
+        Part::Pile(header, to) => format!(
+            "equal messages `{header}` to `{to}` pile up, {} {run}: `--copies 1` bounds them",
+            size.number
+        ),
+        Part::Body(header) => format!(
+            "messages `{header}` grow, {reached}: bound them in `[verify.only]`, or forget their \
+             rounds in `[verify.forget]`"
+        ),
+        Part::Variable(name, node) => {
+            let sources = &deployment.analysis.sources;
+            let place = deployment.remembered().span(name).map_or(String::new(), |span| {
+                format!(" ({}:{})", sources.source(span.file).name, sources.position(span).line)
+            });
+            let Network { duplicate, lies, .. } = task.bounds.network;
+            let is_open =
+                deployment.configuration.clients.iter().any(|client| client.times.is_none());
+            let inputs = if is_open {
+                " or with `times` in `[[clients]]`"
+            } else if lies == Network::ANY && !deployment.liars.is_empty() {
+                " or with `--lies`"
+            } else if duplicate == Network::ANY {
+                " or with a number for `--dup`"
+            } else {
+                ""
+            };
+            let bound = if size.repeats {
+                "it contains duplicates, so use a set".to_owned()
+            } else {
+                format!("bound it in the specification{inputs}, or name it in `[verify.forget]`")
+            };
+            format!("`{name}` at `{node}`{place} grows, {reached}: {bound}")
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Evidence: the result of a round for one claim.
+
+use evc_claims::{Refused, Samples};
+use evc_reference::Claim;
+
+use crate::monitor::{Application, ClaimMonitor, MonitoredClaim};
+use crate::system::task::Observable;
+
+/// The result of a search for one claim.
+pub(crate) enum Evidence {
+    /// The definition of the language has confirmed that a run violates it.
+    Violated,
+    /// No run of the search violates it.
+    Unviolated {
+        applies: Applies,
+        /// The types of which only some values were tried.
+        samples: Samples,
+    },
+    /// Only complete runs can show whether it holds.
+    NeedsCompleteRuns,
+    /// Only a search that follows causes and single residuals can show whether it holds. The reason
+    /// is `None` if this search has merely found no violation.
+    NeedsCauses(Option<Refused>),
+    /// Only a search that merges fewer equal messages can show whether it holds.
+    NeedsCopies,
+    /// No search can show whether it holds.
+    Unknown(Refused),
+}
+
+/// Whether a claim applies to some run. Otherwise it is vacuous.
+pub(crate) enum Applies {
+    Never,
+    /// It applies to a sequence of steps that the search has computed. A further search has to find
+    /// out whether a run has such a sequence.
+    Perhaps(Box<Application>),
+    Certainly,
+}
+
+impl Applies {
+    /// The answer of a search that has judged whole runs.
+    pub(crate) fn known(applies: bool) -> Self {
+        if applies { Self::Certainly } else { Self::Never }
+    }
+
+    /// The answer of a search that has observed steps of `observable`.
+    pub(crate) fn of(claim: &MonitoredClaim, observable: &Observable) -> Self {
+        match claim.application(observable) {
+            Some(question) => Self::Perhaps(question.into()),
+            None => Self::known(claim.applies()),
+        }
+    }
+}
+
+impl Evidence {
+    /// The evidence about a claim after a search of `observable` has found no violation.
+    pub(crate) fn unviolated(claim: &MonitoredClaim, observable: &Observable) -> Self {
+        match &claim.obstacle {
+            Some(obstacle) => Self::NeedsCauses(Some(obstacle.clone())),
+            None if claim.is_postponed => Self::NeedsCompleteRuns,
+            None if !claim.is_proved && !claim.is_read_exactly(observable.system.network()) => {
+                Self::NeedsCauses(None)
+            }
+            None => Self::Unviolated {
+                applies: Applies::of(claim, observable),
+                samples: claim.violation.samples.clone(),
+            },
+        }
+    }
+}
+
+impl ClaimMonitor {
+    /// The evidence about each claim: `judge` returns it for those that are observed.
+    pub(crate) fn evidence(
+        &self,
+        judge: impl Fn(&MonitoredClaim) -> Evidence,
+    ) -> Vec<(Claim, Evidence)> {
+        let observed = self.claims.iter().map(|claim| (claim.claim, judge(claim)));
+        let refused =
+            self.refused.iter().map(|(claim, why)| (*claim, Evidence::Unknown(why.clone())));
+        let postponed = self.postponed.iter().map(|claim| (*claim, Evidence::NeedsCompleteRuns));
+        observed.chain(refused).chain(postponed).collect()
+    }
+}

@@ -1,0 +1,474 @@
+//! Verdicts. Rounds only report evidence; this is the one place that makes a verdict of it.
+
+use std::sync::Arc;
+
+use evc_claims::{Refused, Samples};
+use evc_interp::Message;
+use evc_liars::{Gap, Lying};
+use evc_reference::Claim;
+use evc_runtime::Fault;
+use evc_runtime::trace::Trace;
+use evc_search::{Coverage, Lies, Limit};
+
+use crate::confirm::confirmation::Confirmed;
+use crate::confirm::counterexample::{Found, MERGED, Stall};
+use crate::confirm::lockstep::Miscompilation;
+use crate::mixed::lemmas::FalseLemma;
+use crate::monitor::Application;
+use crate::plan::evidence::{Applies, Evidence};
+use crate::plan::first_limit::FirstLimit;
+use crate::plan::round::Reason;
+use crate::plan::unreached::Unreached;
+use crate::scope::mixing::{RunCounts, SingleRun};
+use crate::system::occurring::Gathered;
+
+/// The runs for which a verdict was shown. Each variant covers fewer runs than the one before.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Environment {
+    /// All runs with any loss, duplication, delay and crash.
+    AnyNetwork,
+    /// All runs on the network of the bounds.
+    #[default]
+    Searched,
+    /// The complete runs with the losses and stops that the bounds allow.
+    CompleteRuns,
+}
+
+/// The verdict on a claim.
+#[derive(Clone, Debug)]
+pub struct Judgement {
+    /// The claim.
+    pub claim: Claim,
+    /// Its verdict.
+    pub status: Status,
+    /// The runs for which the verdict was shown.
+    pub environment: Environment,
+}
+
+/// The verdict on a claim. A claim with instances gets whichever of their statuses comes last in
+/// this list.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Status {
+    /// No run has an event of the kind that the claim is about. The samples say for which types
+    /// only some values were tried, and how many.
+    Vacuous(Samples),
+    /// It is vacuous because an assumption is violated, according to this reason.
+    Unsupposed(String),
+    /// No run violates it. The samples say for which types only some values were tried, and how
+    /// many.
+    Held(Samples),
+    /// No explored run violates it, but not all runs were explored.
+    Covered,
+    /// It was not checked, because another claim is violated, or a step faults.
+    Unasked,
+    /// It could not be evaluated, for this reason.
+    NotEvaluated(String),
+    /// A run violates it.
+    Violated,
+}
+
+impl Status {
+    /// Whether, for some type, it holds only for the values that were tried.
+    pub fn is_sampled(&self) -> bool {
+        self.samples().is_some_and(|samples| !samples.is_empty())
+    }
+
+    /// The types of which only some values were tried, if no run violates the claim.
+    pub(crate) fn samples(&self) -> Option<&Samples> {
+        let (Self::Held(samples) | Self::Vacuous(samples)) = self else { return None };
+        Some(samples)
+    }
+}
+
+/// The overall result of a verification.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Conclusion {
+    /// The program that was searched differs from the definition of the language.
+    Miscompiled,
+    /// A run violates a claim, or a step faults.
+    Violated,
+    /// A limit ended a search with this coverage.
+    Cut(Limit, Coverage),
+    /// A claim was not evaluated.
+    Undecided,
+    /// Liars could send more than they have tried, for this reason.
+    MoreLies(Gap),
+    /// All claims are vacuous.
+    Vacuous,
+    /// No claim is violated, or there is none.
+    Verified,
+}
+
+/// How a search has ended.
+pub(crate) enum Ending {
+    /// It has to be repeated.
+    Again(Reason),
+    /// It has to be repeated without these claims, which read a class that has this fault.
+    Without(Vec<(Claim, Refused)>),
+    Done(Box<Searched>),
+}
+
+/// The result of a search.
+#[derive(Default)]
+pub(crate) struct Searched {
+    pub(crate) claims: Vec<(Claim, Evidence)>,
+    /// The runs that it is about.
+    pub(crate) environment: Environment,
+    /// A counterexample.
+    pub(crate) found: Option<Found>,
+    /// The limit that has ended it.
+    pub(crate) limit: Option<Limit>,
+    pub(crate) coverage: Coverage,
+    pub(crate) role: Role,
+    /// The values that it has seen, unless it observes nothing that earlier searches have not.
+    pub(crate) values: Option<Gathered>,
+}
+
+/// The role of a search, with the data that it adds to the report.
+#[derive(Default)]
+pub(crate) enum Role {
+    /// Nothing.
+    #[default]
+    Auxiliary,
+    /// It visits the states for a refinement, and says whether that shows that no step faults.
+    Refinement { is_free_of_faults: bool, remarks: Remarks },
+    /// It visits the states for faults and safety properties.
+    Safety { remarks: Remarks, is_unanalysed: bool },
+    /// It visits the states for liveness properties, or convergences. Each violation is reported,
+    /// not only the first.
+    Liveness,
+    /// The search for all claims, if a part of each state is forgotten. It has tested, up to the
+    /// protocol's round `tested_round`, that forgetting makes no difference.
+    Forgetting { tested_round: Option<i64> },
+}
+
+/// Remarks on a search for refinements, or for faults and safety properties.
+#[derive(Default)]
+pub struct Remarks {
+    /// The number of local transitions, if the local analysis has explored each process alone.
+    pub alone: Option<u64>,
+    /// The interchangeable locations, or why there are none, if that is worth reporting.
+    pub symmetry: Option<String>,
+    /// Whether saturation has left out steps.
+    pub is_saturated: bool,
+    /// A fault that some run has, if a limit has ended the search for that run, so that it cannot
+    /// be shown.
+    pub unshown: Option<Fault>,
+}
+
+impl From<Searched> for Ending {
+    fn from(searched: Searched) -> Self {
+        Self::Done(searched.into())
+    }
+}
+
+impl Searched {
+    /// The result if nothing is searched, because these claims cannot be judged.
+    pub(crate) fn refused(claims: &[Claim], reason: &Refused) -> Self {
+        let claims = claims.iter().map(|claim| (*claim, Evidence::Unknown(reason.clone())));
+        Self { claims: claims.collect(), ..Self::default() }
+    }
+}
+
+/// The results of all searches together.
+#[derive(Default)]
+pub struct Findings {
+    /// The verdicts on the claims, in order.
+    pub claims: Vec<Judgement>,
+    /// A counterexample, if one was found.
+    pub found: Option<Found>,
+    /// The lemma that `found` violates, if it violates no claim and has no fault.
+    pub false_lemma: Option<FalseLemma>,
+    /// The number of mixed runs on which lemmas were checked.
+    pub lemma_runs: u64,
+    /// Whether `found` is a random run that contradicts a claim verified by a search.
+    pub is_contradicted: bool,
+    /// The coverage of the mixed runs, if there were any.
+    pub mixed: Option<RunCounts>,
+    /// The seed of the mixed run from which `found` was made, if it was.
+    pub seed: Option<u64>,
+    /// Whether that run, or the one with the stall, has resumed another one. Its seed is then that
+    /// of the whole search.
+    pub is_resumed: bool,
+    /// A suspected stall, if a claim without a verdict has one and nothing is violated.
+    pub stall: Option<Stall>,
+    /// The mixed run, if the settings ask for a single one.
+    pub single_run: Option<SingleRun>,
+    /// The limit that made a search incomplete, if any.
+    pub(crate) limit: FirstLimit,
+    /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
+    /// each part.
+    pub growth: Vec<String>,
+    /// The parts of the specification that were not reached, unless there is a counterexample.
+    pub unreached: Unreached,
+    /// The coverage of the search for faults and safety properties.
+    pub coverage: Coverage,
+    /// Remarks on that search.
+    pub remarks: Remarks,
+    /// The coverage of the last round for safety properties, even if a refinement had more states.
+    pub safety_coverage: Coverage,
+    /// Whether the local analysis for that round has given up.
+    pub is_unanalysed: bool,
+    /// The greatest coverage of a search for liveness properties, if there was one.
+    pub liveness_coverage: Option<Coverage>,
+    /// The round of the protocol up to which the search has tested that forgetting makes no
+    /// difference.
+    pub tested_round: Option<i64>,
+    /// The lies that were tried, if there are liars.
+    pub lying: Option<Lying>,
+    /// The messages that liars can send.
+    pub lies: Option<Arc<Lies<Message>>>,
+    /// The comparison of the searched programs with the definition, if a verdict needs it.
+    pub confirmation: Option<Result<Confirmed, Miscompilation>>,
+    /// The runs in which no step faults.
+    faults: Environment,
+    /// Whether a search for a refinement has shown that no step faults.
+    pub(crate) is_free_of_faults: bool,
+}
+
+impl Findings {
+    /// The findings before any search.
+    pub(crate) fn new(claims: &[Claim]) -> Self {
+        let environment = Environment::Searched;
+        let unasked =
+            |claim: &Claim| Judgement { claim: *claim, status: Status::Unasked, environment };
+        Self { claims: claims.iter().map(unasked).collect(), ..Self::default() }
+    }
+
+    /// Makes verdicts of the evidence of a search. A claim holds only if the search was complete.
+    /// Returns the claims that have held but may be vacuous, which the caller has to decide.
+    #[must_use]
+    pub(crate) fn record(&mut self, searched: Searched) -> Vec<Application> {
+        let mut open = Vec::new();
+        let Searched { claims, environment, found, limit, coverage, role, .. } = searched;
+        let goes_on = matches!(role, Role::Liveness | Role::Forgetting { .. });
+        let is_complete = limit.is_none() && (found.is_none() || goes_on);
+        for (claim, evidence) in claims {
+            let status = match evidence {
+                Evidence::Violated => Status::Violated,
+                Evidence::Unviolated { .. } if !is_complete => Status::Covered,
+                Evidence::Unviolated { applies, samples } => match applies {
+                    Applies::Never => Status::Vacuous(samples),
+                    Applies::Perhaps(question) => {
+                        open.push(*question);
+                        Status::Held(samples)
+                    }
+                    Applies::Certainly => Status::Held(samples),
+                },
+                Evidence::NeedsCompleteRuns => Status::Unasked,
+                Evidence::NeedsCopies => Status::NotEvaluated(MERGED.to_owned()),
+                Evidence::NeedsCauses(None) => Status::Covered,
+                Evidence::NeedsCauses(Some(reason)) | Evidence::Unknown(reason) => {
+                    Status::NotEvaluated(reason.to_string())
+                }
+            };
+            let judgement = self.claims.iter_mut().find(|judgement| judgement.claim == claim);
+            *judgement.expect("rounds judge the claims of the plan") =
+                Judgement { claim, status, environment };
+        }
+        self.found = found;
+        self.limit.hit(limit, coverage);
+        // A search that begins when the time is up visits nothing, and must not hide earlier ones.
+        let is_wider = self.coverage.states < coverage.states;
+        let counts = limit.is_none() || self.found.is_some();
+        match role {
+            Role::Auxiliary => {}
+            Role::Refinement { is_free_of_faults, remarks } => {
+                if is_wider || counts {
+                    self.coverage = coverage;
+                    self.remarks = remarks;
+                }
+                self.is_free_of_faults = is_free_of_faults;
+            }
+            Role::Safety { remarks, is_unanalysed } => {
+                self.is_unanalysed = is_unanalysed;
+                self.safety_coverage = coverage;
+                // A proof visits fewer states than the search for a refinement before it.
+                if is_wider || counts && environment != Environment::AnyNetwork {
+                    self.coverage = coverage;
+                    self.remarks = remarks;
+                } else {
+                    self.remarks.alone = remarks.alone;
+                    self.remarks.unshown = remarks.unshown;
+                }
+                self.faults = environment;
+            }
+            Role::Forgetting { tested_round } => {
+                self.liveness_coverage = Some(coverage);
+                self.tested_round = tested_round;
+            }
+            Role::Liveness => {
+                self.liveness_coverage = self
+                    .liveness_coverage
+                    .filter(|known| known.states > coverage.states)
+                    .or(Some(coverage));
+            }
+        }
+        open
+    }
+
+    /// Adds the results of mixed runs: their coverage, a counterexample with its seed, and a stall.
+    /// They never make a claim hold, and the counterexample of another search takes precedence.
+    pub(crate) fn record_mixed(
+        &mut self,
+        counts: RunCounts,
+        found: Option<(u64, Found)>,
+        stall: Option<Stall>,
+    ) {
+        self.mixed = Some(counts);
+        if let Some((seed, found)) = found.filter(|_| self.found.is_none()) {
+            if let Some((claim, _)) = &found.claim {
+                let status = self.status(*claim);
+                self.is_contradicted = *status < Status::Covered && !status.is_sampled();
+            }
+            self.record_counterexample(found);
+            self.seed = Some(seed);
+        }
+        self.stall = stall.filter(|stall| {
+            let (claim, _) = stall.found.claim.as_ref().expect("a stall has a claim");
+            self.found.is_none() && *self.status(*claim) >= Status::Covered
+        });
+    }
+
+    /// Adds a counterexample that the last round for its claim has not found.
+    pub(crate) fn record_counterexample(&mut self, found: Found) {
+        if let Some((claim, _)) = &found.claim {
+            *self.status(*claim) = Status::Violated;
+        }
+        self.found = Some(found);
+    }
+
+    /// The verdict on a claim that rounds judge.
+    pub(crate) fn status(&mut self, claim: Claim) -> &mut Status {
+        let judgement = self.claims.iter_mut().find(|judgement| judgement.claim == claim);
+        &mut judgement.expect("rounds judge the claims of the plan").status
+    }
+
+    /// Inserts the verdict on a claim that no round has judged.
+    pub(crate) fn refuse(&mut self, place: usize, claim: Claim, reason: &Refused) {
+        let status = Status::NotEvaluated(reason.to_string());
+        self.claims.insert(place, Judgement { claim, status, environment: Environment::Searched });
+    }
+
+    /// Takes back all verdicts, because the observations of the searches cannot be trusted.
+    pub(crate) fn withdraw(&mut self, reason: &str) {
+        self.found.take_if(|found| found.claim.is_some());
+        self.stall = None;
+        self.claims
+            .iter_mut()
+            .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));
+    }
+
+    /// Takes back the counterexample or the stall, if there is a reason to distrust its trace.
+    pub(crate) fn retract(&mut self, reason: impl Fn(Claim, &Trace) -> Option<String>) {
+        let distrusted = |found: &Found| {
+            let (claim, _) = found.claim.as_ref()?;
+            Some((*claim, reason(*claim, &found.trace)?))
+        };
+        self.stall.take_if(|stall| distrusted(&stall.found).is_some());
+        let Some((claim, reason)) = self.found.as_ref().and_then(distrusted) else { return };
+        self.found = None;
+        // Other violations have lost their runs, and the searches have ended early.
+        for judgement in &mut self.claims {
+            if !matches!(judgement.status, Status::NotEvaluated(_)) {
+                judgement.status = Status::Covered;
+            }
+        }
+        *self.status(claim) = Status::NotEvaluated(reason);
+    }
+
+    /// Takes back the verdicts that say of some claims that no run violates them.
+    pub(crate) fn doubt(&mut self, reason: impl Fn(&Judgement) -> Option<String>) {
+        for judgement in &mut self.claims {
+            if judgement.status < Status::Covered
+                && let Some(reason) = reason(judgement)
+            {
+                judgement.status = Status::NotEvaluated(reason);
+            }
+        }
+    }
+
+    /// Whether the result depends on other steps than those of a counterexample to a claim.
+    pub(crate) fn depends_on_searches(&self) -> bool {
+        let is_open =
+            self.found.as_ref().map_or(self.limit.is_none(), |found| found.claim.is_none());
+        is_open
+            || self.remarks.unshown.is_some()
+            || self.claims.iter().any(|judgement| judgement.status < Status::Covered)
+    }
+
+    /// Takes back all verdicts and the counterexample, because they are about another program.
+    pub(crate) fn reject(&mut self, miscompilation: Miscompilation) {
+        self.withdraw("the compiled program differs from the definition");
+        self.found = None;
+        self.false_lemma = None;
+        self.remarks.unshown = None;
+        self.confirmation = Some(Err(miscompilation));
+    }
+
+    /// Records the lies that were tried. No claim is known to hold if they could send more. The
+    /// same holds after a violation, because liars then get no further values.
+    pub(crate) fn record_lies(&mut self, lying: Lying) {
+        let is_open = self.found.is_some() || lying.gap().is_some();
+        for judgement in self.claims.iter_mut().filter(|_| is_open) {
+            judgement.status = judgement.status.clone().max(Status::Covered);
+        }
+        self.lying = Some(lying);
+    }
+
+    /// Whether the verdicts so far depend on time passing in every run.
+    pub(crate) fn needs_time(&self) -> bool {
+        let shown = self.claims.iter().filter(|judgement| judgement.status < Status::Covered);
+        let faults = self.limit.is_none().then_some(self.faults);
+        let mut all = shown.map(|judgement| judgement.environment).chain(faults);
+        all.any(|environment| environment != Environment::AnyNetwork)
+    }
+
+    /// Takes back the verdicts that need every run, if `reason` says why the searches have missed
+    /// some runs.
+    pub(crate) fn miss(&mut self, reason: Option<Limit>) {
+        if reason.is_none() {
+            return;
+        }
+        self.limit.hit(reason, self.liveness_coverage.unwrap_or(self.coverage));
+        for judgement in self
+            .claims
+            .iter_mut()
+            .filter(|judgement| judgement.environment != Environment::AnyNetwork)
+        {
+            judgement.status = judgement.status.clone().max(Status::Covered);
+        }
+    }
+
+    /// The runs for which all safety properties, and the absence of faults, were shown. If there
+    /// are only liveness properties, the result is the runs on the network of the bounds.
+    pub fn environment(&self) -> Environment {
+        let all = self.claims.iter().map(|judgement| judgement.environment);
+        match all.filter(|environment| *environment != Environment::CompleteRuns).max() {
+            _ if self.found.is_some() && self.liveness_coverage.is_none() => Environment::Searched,
+            None if self.claims.is_empty() => self.faults,
+            None => Environment::Searched,
+            Some(weakest) => weakest.max(self.faults),
+        }
+    }
+
+    /// The overall result: no stronger than the verdict on the weakest claim.
+    pub fn conclusion(&self) -> Conclusion {
+        let weakest = self.claims.iter().map(|judgement| &judgement.status).max();
+        match (weakest, self.limit.get()) {
+            _ if matches!(self.confirmation, Some(Err(_))) => Conclusion::Miscompiled,
+            _ if self.found.is_some() => Conclusion::Violated,
+            (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),
+            (Some(Status::Violated), _) => panic!("a violated claim has a counterexample"),
+            _ if let Some(gap) = self.lying.as_ref().and_then(Lying::gap) => {
+                Conclusion::MoreLies(gap)
+            }
+            (Some(Status::Covered | Status::Unasked | Status::NotEvaluated(_)), _) => {
+                Conclusion::Undecided
+            }
+            _ if self.confirmation.is_none() => panic!("a complete search is confirmed"),
+            (Some(Status::Vacuous(_) | Status::Unsupposed(_)), _) => Conclusion::Vacuous,
+            (Some(Status::Held(_)) | None, _) => Conclusion::Verified,
+        }
+    }
+}

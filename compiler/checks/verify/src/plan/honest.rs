@@ -1,0 +1,172 @@
+//! The messages that the nodes of liars send to other nodes in runs without liars.
+//!
+//! A liar can behave like an honest node, but a search with liars does not run their processes.
+//! There are two ways to find the messages of these processes, and neither ends for all systems:
+//!
+//! - A search of the system without liars finds exactly these messages.
+//! - The processes of the liars are explored alone, with all messages that they have received in a
+//!   search with liars. If the liars can send every message that results, that search contains
+//!   every run without liars, by induction on its length. This suits large systems, but not a
+//!   process that counts.
+//!
+//! They take turns, with growing effort.
+
+use std::collections::BTreeSet;
+
+use evc_deployment::{Deployment, MessageFilter};
+use evc_interp::Message;
+use evc_liars::{Gap, Listing};
+use evc_runtime::{Loc, Schema, Send};
+use evc_search::{
+    Faults, LabelId, LocalReachability, Model, Monitor, Network, Observer, Options, Outputs,
+    Progress, Reduction, System, Verdict,
+};
+
+use crate::analysis::exploration::within;
+use crate::error::{Outcome, input};
+use crate::scope::supervisor::Meter;
+use crate::system::process::{DifferentialProcess, Unhandled, processes};
+use crate::system::setup::Setup;
+use crate::system::task::Task;
+
+/// The limits of a turn.
+#[derive(Clone, Copy)]
+struct Effort {
+    /// The number of states of the system without liars.
+    states: u64,
+    /// The number of steps of the processes alone.
+    steps: u64,
+}
+
+/// The limits of the first turn. The second has those of the bounds.
+const SMALL: Effort = Effort { states: 300, steps: 8_000 };
+
+/// Messages with the nodes to which they go.
+type Addressed = BTreeSet<(Loc, Message)>;
+
+/// The results that stay valid when liars get new values.
+#[derive(Default)]
+pub(crate) struct HonestRuns {
+    /// The number of turns in which the search without liars has not ended.
+    failed: usize,
+    /// The messages of the first such search. Those of a longer one would be too many to try.
+    sample: Addressed,
+    /// The result, if another turn cannot improve it.
+    last: Option<Listing<(Loc, Message)>>,
+}
+
+impl HonestRuns {
+    /// The messages that the nodes of the liars can send when they are honest. `to_liars` are the
+    /// messages that they got in a complete search with the current lies.
+    pub(crate) fn messages(
+        &mut self,
+        task: &Task<'_>,
+        to_liars: &Addressed,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Listing<(Loc, Message)>> {
+        if let Some(last) = &self.last {
+            return Ok(last.clone());
+        }
+        let honest = task.deployment.without_liars();
+        let states = task.bounds.honest_states_max;
+        let large = Effort { states, steps: task.bounds.local_max.unwrap_or(states) };
+        for (turn, effort) in [SMALL, large].into_iter().enumerate() {
+            if turn >= self.failed {
+                let mut sends = Sends::new(&task.deployment);
+                if search(task, &honest, effort, &mut sends, meter)? {
+                    return Ok(self.last.insert(Listing::all(sends.found)).clone());
+                }
+                self.failed += 1;
+                if turn == 0 {
+                    self.sample = sends.found;
+                }
+            }
+            let mut sends = Sends::new(&task.deployment);
+            let system = liars_system(task, &honest, to_liars)?;
+            let mut goes_on = within(&task.bounds, u64::MAX, meter);
+            if LocalReachability::new(&system, &mut sends, effort.steps, &mut goes_on).is_some() {
+                // With few lies, the search may have missed messages that runs without liars have.
+                sends.found.extend(self.sample.iter().cloned());
+                return Ok(Listing::all(sends.found));
+            }
+        }
+        Ok(self.last.insert(Listing::some(self.sample.clone(), Gap::HonestRuns)).clone())
+    }
+}
+
+/// Searches the system without liars. Returns whether every state was visited.
+fn search(
+    task: &Task<'_>,
+    honest: &Deployment,
+    effort: Effort,
+    sends: &mut Sends<'_>,
+    meter: &mut dyn Meter,
+) -> Outcome<bool> {
+    let given = task.bounds.given;
+    let network = Network { drop: if given.waits() { given.drop } else { 0 }, ..given };
+    let setup = Setup {
+        deployment: honest,
+        unhandled: Unhandled::Dropped,
+        lies: None,
+        program_cache: None,
+        ..task.setup(network)
+    };
+    let (system, filter) = setup.system(None)?;
+    let states_max = Some(effort.states);
+    let options = Options { states_max, faults: Faults::Allowed, ..task.bounds.options() };
+    let mut on = |_: &Progress| meter.poll();
+    let report = evc_search::watch(&system, sends, Reduction::NONE, &options, &mut on);
+    filter.iter().try_for_each(|filter| filter.check())?;
+    Ok(report.map_err(input)?.verdict == Verdict::Verified)
+}
+
+/// The system of the liars' processes, with the messages that come to them from elsewhere.
+fn liars_system(
+    task: &Task<'_>,
+    honest: &Deployment,
+    to_liars: &Addressed,
+) -> Outcome<System<DifferentialProcess>> {
+    let liars = &task.deployment.liars;
+    let schema = task.plain.schema();
+    let filter = MessageFilter::new(honest, schema.clone())?;
+    let nodes = processes(&task.plain, liars.iter().copied(), None, Unhandled::Dropped)?;
+    let nodes = nodes.into_iter().map(|(loc, node)| (loc, node.map(|node| node.within(&filter))));
+    let inputs = honest.inputs(&schema)?.into_iter().filter(|(to, _)| liars.contains(to));
+    let model = Model {
+        nodes: nodes.collect(),
+        initial: inputs.chain(to_liars.iter().cloned()).collect(),
+        boot: honest.config.boot.then(|| schema.boot()),
+        network: Network::RELIABLE,
+        outputs: Outputs::Forgotten,
+    };
+    System::new(model).map_err(input)
+}
+
+/// The observer of the messages from the nodes of liars to other nodes.
+struct Sends<'a> {
+    liars: &'a [Loc],
+    others: BTreeSet<Loc>,
+    found: Addressed,
+    rules: Monitor,
+}
+
+impl<'a> Sends<'a> {
+    fn new(deployment: &'a Deployment) -> Self {
+        let others = deployment.config.internal().collect();
+        Self { liars: &deployment.liars, others, found: BTreeSet::new(), rules: Monitor::default() }
+    }
+}
+
+impl Observer<DifferentialProcess> for Sends<'_> {
+    fn see(&mut self, loc: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
+        if self.liars.contains(&loc) {
+            let to_others = sends.iter().filter(|send| self.others.contains(&send.to));
+            self.found.extend(to_others.map(|send| (send.to, send.msg.clone())));
+        }
+        Vec::new()
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
+}

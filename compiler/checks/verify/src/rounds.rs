@@ -1,0 +1,8 @@
+//! The kinds of rounds. Each searches for one kind of violation.
+
+pub(crate) mod causal;
+pub(crate) mod convergence;
+pub(crate) mod forgetting;
+pub(crate) mod liveness;
+pub(crate) mod refinement;
+pub(crate) mod safety;

@@ -1,0 +1,210 @@
+//! Views: abstractions of states, by the functions of `[verify.forget]`.
+//!
+//! A function of the configuration splits a value into its *rounds* and a rest. The view keeps the
+//! rest, and each round's distance behind the latest round of the run. Rounds that are further
+//! behind than the *lag* are *old*, and count as equal. A message with only old rounds is not in
+//! the view.
+
+use std::collections::BTreeMap;
+
+use evc_claims::Refused;
+use evc_interp::{Message, Messages};
+use evc_runtime::{Function, Header, Process, Schema, Value};
+use evc_search::{Choice, DeliveryConstraint, Flight, State};
+use evc_spec::Forgotten;
+
+use crate::error::{Outcome, input};
+use crate::system::process::DifferentialProcess;
+use crate::system::task::Task;
+
+/// The latest round of a run in which none has occurred.
+pub(super) const NO_ROUND: i64 = i64::MIN;
+
+/// A state, with the data about its run that its view depends on.
+#[derive(Clone)]
+pub(super) struct Snapshot {
+    pub(super) state: State<DifferentialProcess>,
+    /// The latest round that has occurred.
+    pub(super) latest: i64,
+    /// A bit that changes whenever the latest round does.
+    pub(super) epoch: bool,
+}
+
+/// The part of a snapshot that a search compares.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct View {
+    /// For each process whether it has to boot and whether it has halted, and its variables.
+    processes: Vec<([bool; 2], Vec<Value>)>,
+    in_flight: Vec<Flight<Message>>,
+    /// The numbers of losses, duplicates and crashes.
+    spent: [u32; 3],
+    epoch: bool,
+}
+
+/// The functions of `[verify.forget]`.
+pub(super) struct Views {
+    variables: BTreeMap<String, Function<Value, Value>>,
+    messages: BTreeMap<Header, Function<Value, Value>>,
+    schema: Messages,
+    lag: i64,
+}
+
+impl Views {
+    /// The functions of a deployment whose runs begin in a state.
+    pub(super) fn new(task: &Task<'_>, initial: &State<DifferentialProcess>) -> Outcome<Self> {
+        let configuration = &task.deployment.configuration;
+        let mut views = Self {
+            variables: BTreeMap::new(),
+            messages: BTreeMap::new(),
+            schema: task.plain.schema(),
+            lag: task.bounds.lag.into(),
+        };
+        let states = initial.processes().flat_map(|(_, process)| process.state());
+        let mut variables: Vec<String> = states.map(|(name, _)| name).collect();
+        variables.sort_unstable();
+        variables.dedup();
+        for (forgotten, function) in &configuration.forget {
+            let function = task.deployment.function(function)?;
+            match forgotten {
+                Forgotten::Message(id) => {
+                    let header = task.reference.headers()[id.0 as usize].clone();
+                    views.messages.insert(header, function);
+                }
+                Forgotten::Class(name) if variables.iter().any(|variable| variable == name) => {
+                    views.variables.insert(name.to_string(), function);
+                }
+                Forgotten::Class(name) => {
+                    return Err(input(format!(
+                        "`[verify.forget]` names `{name}`, which is not a state variable: {}",
+                        evc_base::alternatives(name, "variable", "variables", &variables)
+                    )));
+                }
+            }
+        }
+        Ok(views)
+    }
+
+    /// The snapshot at which a run is in a state. `before` is the previous snapshot, or `None` at
+    /// the start of the run.
+    pub(super) fn snapshot(
+        &self,
+        before: Option<&Snapshot>,
+        state: State<DifferentialProcess>,
+    ) -> Result<Snapshot, Refused> {
+        let mut latest = before.map_or(NO_ROUND, |before| before.latest);
+        let variables = state.processes().flat_map(|(_, process)| process.state());
+        let variables = variables.map(|(name, value)| (self.variables.get(&name), value));
+        let bodies = state
+            .in_flight()
+            .map(|(flight, _)| (self.function(&flight.msg), flight.msg.body.clone()));
+        for (function, value) in variables.chain(bodies) {
+            latest = split(function, value)?.0.into_iter().fold(latest, i64::max);
+        }
+        let epoch = before.is_some_and(|before| before.epoch != (latest > before.latest));
+        Ok(Snapshot { state, latest, epoch })
+    }
+
+    /// The view of a snapshot.
+    pub(super) fn of(&self, Snapshot { state, latest, epoch }: &Snapshot) -> Result<View, Refused> {
+        let mut processes = Vec::new();
+        for (node, process) in state.processes() {
+            let variables = process.state().into_iter();
+            let viewed = variables
+                .map(|(name, value)| self.value(self.variables.get(&name), value, *latest));
+            processes
+                .push(([state.boots(node), process.is_idle()], viewed.collect::<Result<_, _>>()?));
+        }
+        let mut in_flight = Vec::new();
+        for (flight, count) in state.in_flight() {
+            if !self.is_old(flight, *latest)? {
+                in_flight
+                    .extend(std::iter::repeat_n(self.flight(flight, *latest)?, count as usize));
+            }
+        }
+        // The messages on ordered links come last, and keep their order.
+        let unordered =
+            in_flight.partition_point(|flight| !matches!(flight.turn, DeliveryConstraint::Link(_)));
+        in_flight[..unordered].sort_unstable();
+        let spent = [state.lost(), state.duplicated(), state.crashed()];
+        Ok(View { processes, in_flight, spent, epoch: *epoch })
+    }
+
+    /// The view of a choice; `None` if it concerns an old message.
+    pub(super) fn choice(
+        &self,
+        choice: &Choice<Message>,
+        latest: i64,
+    ) -> Result<Option<Choice<Message>>, Refused> {
+        Ok(Some(match choice {
+            Choice::Deliver(flight) | Choice::Duplicate(flight) | Choice::Lose(flight)
+                if self.is_old(flight, latest)? =>
+            {
+                return Ok(None);
+            }
+            Choice::Deliver(flight) => Choice::Deliver(self.flight(flight, latest)?),
+            Choice::Duplicate(flight) => Choice::Duplicate(self.flight(flight, latest)?),
+            Choice::Lose(flight) => Choice::Lose(self.flight(flight, latest)?),
+            Choice::Act(node, action) => Choice::Act(*node, self.message(action, latest)?),
+            Choice::Boot(_) | Choice::Offer(_) | Choice::Crash(_) | Choice::Lie(_) => {
+                choice.clone()
+            }
+        }))
+    }
+
+    /// Whether a choice concerns a message or an action of which a part is forgotten.
+    pub(super) fn concern(&self, choice: &Choice<Message>) -> bool {
+        match choice {
+            Choice::Deliver(Flight { msg, .. }) | Choice::Act(_, msg) => {
+                self.function(msg).is_some()
+            }
+            _ => false,
+        }
+    }
+
+    fn function(&self, message: &Message) -> Option<&Function<Value, Value>> {
+        self.messages.get(self.schema.header(message))
+    }
+
+    fn is_old(&self, flight: &Flight<Message>, latest: i64) -> Result<bool, Refused> {
+        let (rounds, _) = split(self.function(&flight.msg), flight.msg.body.clone())?;
+        let newest = rounds.into_iter().max().filter(|_| !flight.turn.is_request());
+        Ok(newest.is_some_and(|round| latest.saturating_sub(round) > self.lag))
+    }
+
+    fn flight(&self, flight: &Flight<Message>, latest: i64) -> Result<Flight<Message>, Refused> {
+        Ok(Flight { msg: self.message(&flight.msg, latest)?, ..flight.clone() })
+    }
+
+    fn message(&self, message: &Message, latest: i64) -> Result<Message, Refused> {
+        let body = self.value(self.function(message), message.body.clone(), latest)?;
+        Ok(Message { body, ..message.clone() })
+    }
+
+    fn value(
+        &self,
+        function: Option<&Function<Value, Value>>,
+        value: Value,
+        latest: i64,
+    ) -> Result<Value, Refused> {
+        let (rounds, rest) = split(function, value)?;
+        let behind = |round: i64| Value::Int(latest.saturating_sub(round).min(self.lag + 1));
+        Ok(Value::list(rounds.into_iter().map(behind).chain([rest])))
+    }
+}
+
+/// The rounds of a value and its rest. Without a function, it is all rest.
+fn split(
+    function: Option<&Function<Value, Value>>,
+    value: Value,
+) -> Result<(Vec<i64>, Value), Refused> {
+    const TYPED: &str = "the function has a list of rounds and a rest as its result";
+    let Some(function) = function else { return Ok((Vec::new(), value)) };
+    let parts = function.call(value.clone()).map_err(|fault| {
+        Refused::new(format!("`[verify.forget]` faults for `{value}`: {fault}"))
+    })?;
+    let Value::Tuple(parts) = &parts else { panic!("{TYPED}") };
+    let [Value::List(rounds), rest @ ..] = &parts[..] else { panic!("{TYPED}") };
+    let round =
+        |round: &Value| if let Value::Int(round) = round { *round } else { panic!("{TYPED}") };
+    Ok((rounds.iter().map(round).collect(), Value::list(rest.iter().cloned())))
+}

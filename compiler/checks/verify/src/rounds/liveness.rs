@@ -1,0 +1,163 @@
+//! The rounds that look for a complete run that violates a claim.
+//!
+//! A run that can continue does not violate a claim that a later event can fulfil. So the whole
+//! state graph is explored first. The observations there give the residuals of each claim, and then
+//! the search looks for a run that ends with an *open* residual, or keeps one for ever. A residual
+//! is open if the run would violate the claim by ending there.
+
+use evc_claims::{Reading, Refused, Truth};
+use evc_interp::Message;
+use evc_reference::Claim;
+use evc_search::{Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph, ViolatingRun};
+
+use crate::analysis::local::Local;
+use crate::confirm::counterexample::{Found, Length, Refuted};
+use crate::error::Outcome;
+use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
+use crate::plan::evidence::Evidence;
+use crate::plan::findings::{Ending, Environment, Role, Searched};
+use crate::plan::round::{Method, Reason, Round};
+use crate::scope::bounds::Bounds;
+use crate::scope::supervisor::Meter;
+use crate::system::occurring::Gathered;
+use crate::system::task::{Observable, Task};
+
+/// Why some claims cannot be violated by runs that end.
+const AFTER_SOME_EVENT: &str =
+    "every finite run satisfies this claim; use `convergence` for what holds from some time on";
+
+/// Takes a round. `kept` is the result of a reduced round that has found a violation.
+pub(crate) fn round(
+    kept: &mut Option<Searched>,
+    task: &Task<'_>,
+    round: &Round,
+    meter: &mut dyn Meter,
+) -> Outcome<Ending> {
+    let bounds = &task.bounds;
+    let network = bounds.merged(round.due);
+    let (mut monitor, observable) =
+        ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
+    let system = &observable.system;
+    // Only a partial order shortens this search.
+    let may_reduce =
+        round.method == Method::Reduced && bounds.stops.count == 0 && bounds.has_partial_order();
+    let local =
+        may_reduce.then(|| Local::analyse(bounds, &observable, &mut monitor, meter)).flatten();
+    let mut ample = local.as_ref().and_then(|local| local.ample(bounds, None, &monitor));
+    let mut progress = |progress: &Progress| meter.watch(progress);
+    let mut check =
+        LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
+    check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
+    observable.check()?;
+    if let Some(faulting) = monitor.faulting(task, network)? {
+        return Ok(Ending::Without(faulting));
+    }
+    monitor.refresh();
+    let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
+    let mut found = None;
+    for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
+        if meter.poll().is_continue() {
+            let mut confirm = |claim, violating_run: &_| {
+                task.confirm_violating_run(claim, violating_run, network)
+            };
+            *evidence = judge(task, claim, &observable, &mut check.runs, &mut confirm, &mut found)?;
+        }
+    }
+    if check.runs.is_budget_spent() {
+        found.iter_mut().for_each(|found| found.length = Length::Any);
+    }
+    let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
+    let seen = monitor.occurring(task);
+    let values = match local {
+        Some(local) if check.is_reduced() => Gathered::reduced(seen, local.values(task).as_ref()),
+        _ => Gathered::exact(seen),
+    };
+    let mut searched = Searched {
+        claims,
+        environment: Environment::CompleteRuns,
+        found,
+        limit: limit.map(|limit| meter.reason(limit)),
+        coverage: check.coverage(),
+        role: Role::Liveness,
+        values: Some(values),
+    };
+    match &mut searched.found {
+        // With partial-order reduction, the run found first need not be the shortest.
+        Some(found) if check.is_reduced() => {
+            found.length = Length::Any;
+            *kept = Some(searched);
+            Ok(Ending::Again(Reason::Shorter))
+        }
+        Some(_) => Ok(searched.into()),
+        None => Ok(kept.take().unwrap_or(searched).into()),
+    }
+}
+
+/// Makes a counterexample of a path through a graph that seems to violate a claim.
+type Confirm<'a> = dyn FnMut(Claim, &ViolatingRun<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
+
+/// The evidence of the runs of a graph about a claim. `found` is the shortest counterexample of any
+/// claim.
+pub(crate) fn judge(
+    task: &Task<'_>,
+    claim: &mut MonitoredClaim,
+    observable: &Observable,
+    runs: &mut StateGraph<Message>,
+    confirm: &mut Confirm<'_>,
+    found: &mut Option<Found>,
+) -> Outcome<Evidence> {
+    claim.refine();
+    if claim.obstacle.is_some() || claim.is_proved {
+        return Ok(Evidence::unviolated(claim, observable));
+    }
+    if claim.violation.first().iter().any(|first| first.now == Truth::True) {
+        return Ok(Evidence::NeedsCauses(None));
+    }
+    let mut rules = claim.violation.monitor();
+    rules.let_stop(task.bounds.stops.clone());
+    if let Some(violating_run) = runs.violating_run(&rules, task.bounds.keeping) {
+        return Ok(match confirm(claim.claim, &violating_run)? {
+            Ok(confirmed) => {
+                *found = Found::shorter(found.take(), confirmed);
+                Evidence::Violated
+            }
+            Err(Refuted::Judged(reason)) => Evidence::NeedsCauses(Some(reason)),
+            Err(Refuted::Merged) => Evidence::NeedsCopies,
+            Err(zeno) => Evidence::Unknown(zeno.into()),
+        });
+    }
+    if claim.violation.automaton.form.is_endless {
+        return Ok(Evidence::Unknown(Refused::new(AFTER_SOME_EVENT)));
+    }
+    let is_exact = covers_infinite_runs(claim, &rules, runs, &task.bounds);
+    Ok(if is_exact { Evidence::unviolated(claim, observable) } else { Evidence::NeedsCauses(None) })
+}
+
+/// Whether an infinite run violates a claim only if it keeps one open residual for ever.
+fn covers_infinite_runs(
+    claim: &MonitoredClaim,
+    rules: &Monitor,
+    runs: &mut StateGraph<Message>,
+    bounds: &Bounds,
+) -> bool {
+    let all = &claim.violation.all;
+    let is_due = |number: &usize| all[*number].at_end == Truth::True;
+    // Every cycle of open residuals has a step to an earlier one.
+    let returns = |number: usize| {
+        all[number].after.values().flatten().any(|next| *next < number && is_due(next))
+    };
+    // If infinitely many events are not effects of some event, they cannot all come before it.
+    let has_effects = claim.violation.automaton.form.reading == Reading::Effects;
+    // If a run has only finitely many of these labels, it has the verdict of a run that ends after
+    // them.
+    let labels = if all.iter().any(|residual| residual.recurs) {
+        claim.violation.labels().collect()
+    } else if (0..all.len()).filter(is_due).any(returns)
+        || has_effects && bounds.keeping == Keeping::Always
+    {
+        rules.marks().iter().flat_map(|mark| &mark.until).copied().collect()
+    } else {
+        return true;
+    };
+    !runs.repeats(&labels, bounds.stops.count > 0)
+}

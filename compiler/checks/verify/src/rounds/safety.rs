@@ -1,0 +1,412 @@
+//! The rounds that look for a step that faults, or violates a claim whatever follows.
+//!
+//! Most specifications need only one round. If a new sequence of labels violates a claim, the
+//! search may lack the marks to detect it; then it ends early, so that the next round finds the
+//! violation soon.
+
+use std::ops::ControlFlow;
+
+use evc_claims::{Refused, Truth};
+use evc_interp::Message;
+use evc_runtime::Fault;
+use evc_search::{
+    Counterexample, Coverage, Limit, Options, Progress, Reduction, Report, Strategy, Symmetry,
+    Verdict, Violation,
+};
+
+use crate::analysis::exploration::within;
+use crate::analysis::local::{BYTES_MAX, Local};
+use crate::analysis::reanalysis::Reanalysis;
+use crate::analysis::reductions::Reductions;
+use crate::confirm::counterexample::{End, Found, Length, Suspect};
+use crate::error::{Outcome, input};
+use crate::monitor::{ClaimMonitor, Goal};
+use crate::plan::evidence::Evidence;
+use crate::plan::findings::{Ending, Environment, Remarks, Role, Searched};
+use crate::plan::round::{Method, Question, Reason, Round};
+use crate::scope::bounds::ReductionKind;
+use crate::scope::supervisor::Meter;
+use crate::system::occurring::Gathered;
+use crate::system::task::{Observable, Task};
+
+/// The maximum number of states visited to find out whether proved claims are vacuous.
+const VACUITY_STATES_MAX: u64 = 2_000;
+
+/// The data that the rounds share.
+pub(crate) struct Safety {
+    observable: Observable,
+    monitor: ClaimMonitor,
+    local: Option<Local>,
+    /// The further attempts at the local analysis, if it has given up.
+    reanalysis: Option<Reanalysis>,
+    /// Whether a search with this monitor has begun.
+    has_begun: bool,
+    reductions: Reductions,
+    /// The report of a known violation. The current round looks for a run to it, or for a shorter
+    /// run.
+    pending: Option<Report<Message>>,
+    /// A counterexample of a round that could not detect all violations.
+    nearest: Option<Found>,
+}
+
+impl Safety {
+    /// Takes a round. With the question of liveness, it also finds complete runs that end and
+    /// violate a claim; only a search along single runs can do that.
+    pub(crate) fn round(
+        kept: &mut Option<Self>,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        let search = match kept {
+            Some(search) => search,
+            None => kept.insert(Self::new(task, round, meter)?),
+        };
+        if std::mem::replace(&mut search.has_begun, true) {
+            return search.search(task, round, meter);
+        }
+        if let Some(found) = search.false_initially(task)? {
+            let coverage = Coverage { states: 1, ..Coverage::default() };
+            return search.done(task, coverage, None, Some(found));
+        }
+        if let Some(coverage) = search.probe_vacuity(task, meter) {
+            return search.done(task, coverage, Some(Limit::Observer), None);
+        }
+        search.reduce(task, round, meter);
+        search.search(task, round, meter)
+    }
+
+    fn new(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Self> {
+        let bounds = &task.bounds;
+        let is_liveness = round.question == Question::Liveness;
+        let (mut monitor, observable) = if is_liveness {
+            ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?
+        } else {
+            ClaimMonitor::new(task, &round.claims, Goal::BadPrefix, bounds.network)?
+        };
+        if is_liveness {
+            return Ok(Self::analysed(observable, monitor, None));
+        }
+        let local = Local::analyse(bounds, &observable, &mut monitor, meter);
+        let reanalysis = local.is_none().then(|| Reanalysis::new(bounds, &monitor)).flatten();
+        Ok(Self { reanalysis, ..Self::analysed(observable, monitor, local) })
+    }
+
+    /// The data before the first search.
+    fn analysed(observable: Observable, monitor: ClaimMonitor, local: Option<Local>) -> Self {
+        Self {
+            observable,
+            monitor,
+            local,
+            reanalysis: None,
+            has_begun: false,
+            reductions: Reductions::default(),
+            pending: None,
+            nearest: None,
+        }
+    }
+
+    /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
+    fn reduce(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) {
+        let bounds = &task.bounds;
+        let Self { observable, monitor, local, reductions, .. } = self;
+        // A crash resets a process, so no step commutes with it.
+        if let Some(local) = local.as_ref().filter(|_| bounds.network.crash == 0) {
+            let merges = bounds.reductions.contains(&ReductionKind::Alike);
+            reductions.quotient = merges.then(|| local.quotient(monitor));
+            reductions.ample = local.ample(bounds, reductions.quotient.clone(), monitor);
+            reductions.analysed = local.values(task);
+        }
+        reductions.saturate(bounds, &observable.system);
+        // If no violation is possible, the search ends as soon as no claim is vacuous.
+        let is_useful = round.method == Method::Reduced && !monitor.is_proved;
+        if is_useful && bounds.reductions.contains(&ReductionKind::Symmetry) {
+            let mut goes_on = within(bounds, BYTES_MAX, meter);
+            let quotient = reductions.quotient.as_deref();
+            reductions.symmetry = Some(monitor.speculate(|monitor| {
+                Symmetry::new(&observable.system, quotient, monitor, &mut goes_on)
+            }));
+        }
+    }
+
+    /// Finds a claim that is violated before any event.
+    fn false_initially(&mut self, task: &Task<'_>) -> Outcome<Option<Found>> {
+        let network = self.observable.system.network();
+        for monitored in &mut self.monitor.claims {
+            if monitored.violation.first().iter().any(|first| first.now == Truth::True) {
+                let claim = Some(monitored.claim);
+                let suspect =
+                    Suspect { network, claim, end: End::Any, choices: &[], is_shortest: true };
+                match task.confirm(&suspect)? {
+                    Ok(found) => return Ok(Some(found)),
+                    Err(reason) => monitored.obstacle = Some(reason),
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Visits a few states depth first to find out whether the proved claims are vacuous. Returns
+    /// the coverage if none is vacuous and no violation is possible, so that no search is needed.
+    fn probe_vacuity(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Option<Coverage> {
+        let bounds = &task.bounds;
+        if !self.monitor.claims.iter().any(|claim| claim.is_proved) || bounds.route.is_some() {
+            return None;
+        }
+        let states_max = bounds.states_max.unwrap_or(VACUITY_STATES_MAX).min(VACUITY_STATES_MAX);
+        let options = Options { states_max: Some(states_max), ..bounds.options() };
+        let mut on = |_: &Progress| meter.poll();
+        let system = &self.observable.system;
+        let report = evc_search::explore_with(
+            system,
+            &mut self.monitor,
+            Reduction::NONE,
+            Strategy::Depth,
+            0,
+            &options,
+            &mut on,
+        );
+        (self.monitor.is_proved && report.verdict == Verdict::Incomplete(Limit::Observer))
+            .then_some(report.coverage)
+    }
+
+    /// Searches once.
+    fn search(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
+        // A known violation refers to marks by their numbers, so these must not change.
+        if self.pending.is_none() {
+            self.monitor.prepare();
+        }
+        let options = round.options(&task.bounds);
+        let Self { observable, monitor, reanalysis, .. } = self;
+        let system = &observable.system;
+        // A restart would forget a known violation.
+        let may_begin_again = round.method == Method::Reduced && self.nearest.is_none();
+        let mut progress = |progress: &Progress| {
+            meter.watch(progress)?;
+            match reanalysis.as_mut().filter(|_| may_begin_again) {
+                Some(reanalysis) => reanalysis.watch(&task.bounds, observable, progress, meter),
+                None => ControlFlow::Continue(()),
+            }
+        };
+        let reduction = self.reductions.of(round.method);
+        let report = match round.method {
+            Method::Strategy(strategy, seed) => evc_search::explore_with(
+                system,
+                monitor,
+                reduction,
+                strategy,
+                seed,
+                &options,
+                &mut progress,
+            ),
+            _ => evc_search::watch(system, monitor, reduction, &options, &mut progress)
+                .map_err(input)?,
+        };
+        if let Some(reanalysis) = self.reanalysis.take_if(|it| it.is_useful(&task.bounds)) {
+            let (monitor, local) = reanalysis.into_parts();
+            *self = Self::analysed(self.observable.clone(), monitor, local);
+            return Ok(Ending::Again(Reason::Analysed));
+        }
+        if let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())? {
+            return Ok(Ending::Without(faulting));
+        }
+        let report = match (&report.verdict, round.method) {
+            (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Corrected)),
+            (Verdict::Incomplete(Limit::Reduced) | Verdict::Unshown(..), Method::Transactions) => {
+                return Ok(Ending::Again(Reason::NoTransactions));
+            }
+            (
+                Verdict::Unshown(_, Limit::Reduced)
+                | Verdict::Violated(Counterexample { is_shortest: false, .. }),
+                Method::Reduced,
+            ) => {
+                self.keep_pending(task, report);
+                return Ok(Ending::Again(Reason::Shorter));
+            }
+            _ => self.with_pending(report)?,
+        };
+        let is_last = matches!(round.method, Method::Strategy(..)) || round.trial.is_some();
+        if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
+        {
+            self.keep_pending(task, report);
+            return Ok(Ending::Again(Reason::AnyRun));
+        }
+        self.conclude(task, report, meter)
+    }
+
+    /// Keeps the report of a violation while the next round looks for a run to it.
+    fn keep_pending(&mut self, task: &Task<'_>, report: Report<Message>) {
+        if let Verdict::Violated(Counterexample { violation, .. })
+        | Verdict::Unshown(violation, _) = &report.verdict
+        {
+            let (number, _) = self.violated(violation);
+            task.suspect(number.map(|number| self.monitor.claims[number].claim));
+        }
+        self.pending = Some(report);
+    }
+
+    /// The index of the claim that a violation is about, unless it is a fault, and how its run
+    /// ends.
+    fn violated(&self, violation: &Violation) -> (Option<usize>, End) {
+        match violation {
+            Violation::BadTransition(bad_transition) => {
+                (Some(self.monitor.claim_of_transition(*bad_transition)), End::Any)
+            }
+            Violation::Due(mark) => (Some(self.monitor.claim_of_mark(*mark)), End::Over),
+            Violation::Fault(_) => (None, End::Any),
+            other => panic!("a search for claims finds no run in which {other}"),
+        }
+    }
+
+    /// Combines the report of a round with the pending report, if the round has looked for a run to
+    /// a known violation.
+    fn with_pending(&mut self, report: Report<Message>) -> Outcome<Report<Message>> {
+        let Some(Report { verdict: known, coverage }) = self.pending.take() else {
+            return Ok(report);
+        };
+        let verdict = match (report.verdict, known) {
+            (verdict @ (Verdict::Violated(_) | Verdict::Incomplete(Limit::Observer)), _) => verdict,
+            (Verdict::Verified, _) => return Err(input(evc_search::Unrepeatable)),
+            (
+                Verdict::Incomplete(limit) | Verdict::Unshown(_, limit),
+                Verdict::Unshown(violation, Limit::Reduced),
+            ) => Verdict::Unshown(violation, limit),
+            (_, known) => known,
+        };
+        Ok(Report { verdict, coverage })
+    }
+
+    /// Confirms the violation of a report, or says whether the search has seen everything.
+    fn conclude(
+        &mut self,
+        task: &Task<'_>,
+        Report { verdict, coverage }: Report<Message>,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        self.monitor.refresh();
+        let limit = match &verdict {
+            Verdict::Violated(run) => return self.confirm(task, run, coverage),
+            Verdict::Unshown(_, limit) | Verdict::Incomplete(limit @ Limit::Stopped) => {
+                Some(*limit)
+            }
+            _ if self.monitor.lacks_marks => return Ok(Ending::Again(Reason::NewResiduals)),
+            Verdict::Incomplete(limit) => Some(*limit),
+            Verdict::Verified => None,
+        };
+        let mut found = self.nearest.take();
+        if let Some(found) = found
+            .as_mut()
+            .filter(|found| (coverage.depth_covered as usize) + 1 < found.choices.len())
+        {
+            found.length = Length::Any;
+        }
+        let mut ending =
+            self.done(task, coverage, limit.map(|limit| meter.reason(limit)), found)?;
+        if let (Verdict::Unshown(violation, _), Ending::Done(searched)) = (verdict, &mut ending) {
+            self.report_unshown(violation, searched);
+        }
+        Ok(ending)
+    }
+
+    /// Adds a violation for which there is no run.
+    fn report_unshown(&self, violation: Violation, searched: &mut Searched) {
+        let fault: Option<Fault> = match violation {
+            Violation::Fault(fault) => Some(fault),
+            Violation::BadTransition(bad_transition) => {
+                let reason = "some run may violate it, and a limit ended the search for that run";
+                searched.claims[self.monitor.claim_of_transition(bad_transition)].1 =
+                    Evidence::Unknown(Refused::new(reason));
+                None
+            }
+            other => panic!("a search for claims knows the run in which {other}"),
+        };
+        if let Role::Safety { remarks, .. } = &mut searched.role {
+            remarks.unshown = fault;
+        }
+    }
+
+    /// Replays a candidate counterexample.
+    fn confirm(
+        &mut self,
+        task: &Task<'_>,
+        run: &Counterexample<Message>,
+        coverage: Coverage,
+    ) -> Outcome<Ending> {
+        let Counterexample { violation, choices, is_shortest } = run;
+        let (number, end) = self.violated(violation);
+        let network = self.observable.system.network();
+        let claim = number.map(|number| self.monitor.claims[number].claim);
+        let found = match task.confirm(&Suspect {
+            network,
+            claim,
+            end,
+            choices,
+            is_shortest: *is_shortest,
+        })? {
+            Ok(found) => found,
+            Err(reason) => {
+                // The search may have taken an earlier event for a cause.
+                let number = number.expect("only claims are refuted");
+                self.monitor.claims[number].obstacle = Some(reason);
+                // The next search ignores the claim, so it shows nothing about shorter runs.
+                self.nearest.iter_mut().for_each(|found| found.length = Length::Any);
+                return Ok(Ending::Again(Reason::Refuted));
+            }
+        };
+        let is_nearer =
+            self.nearest.as_ref().is_none_or(|nearest| found.choices.len() < nearest.choices.len());
+        if *is_shortest && self.monitor.lacks_marks && is_nearer {
+            // This round could not detect all violations, and one of them may be nearer.
+            self.nearest = Some(found);
+            return Ok(Ending::Again(Reason::NewResiduals));
+        }
+        self.done(task, coverage, None, Some(found))
+    }
+
+    /// The result of the last round. With [`Limit::Observer`], it has ended because everything is
+    /// proved.
+    fn done(
+        &self,
+        task: &Task<'_>,
+        coverage: Coverage,
+        limit: Option<Limit>,
+        found: Option<Found>,
+    ) -> Outcome<Ending> {
+        self.observable.check()?;
+        let is_proved = limit == Some(Limit::Observer);
+        assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
+        let network = self.observable.system.network();
+        let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
+        let claims = self.monitor.evidence(|claim| match claim.obstacle {
+            _ if violated == Some(claim.claim) => Evidence::Violated,
+            None if !network.expects && claim.needs_complete_runs() => Evidence::NeedsCompleteRuns,
+            _ => Evidence::unviolated(claim, &self.observable),
+        });
+        let seen = self.monitor.occurring(task);
+        let values = match &self.local {
+            // A proof visits hardly any state.
+            Some(local) if is_proved => {
+                Gathered::reduced(seen, Some(&local.monitor.occurring(task)))
+            }
+            _ => self.reductions.gather(seen),
+        };
+        let schema = &self.monitor.observations.schema;
+        let remarks = Remarks {
+            alone: self.local.as_ref().map(|local| local.reachability.steps()),
+            ..self.reductions.remarks(schema, coverage.states)
+        };
+        let is_unanalysed = self.local.is_none() && Local::is_wanted(&task.bounds);
+        let (environment, role) = if network.expects {
+            (Environment::CompleteRuns, Role::Liveness)
+        } else if is_proved {
+            (Environment::AnyNetwork, Role::Safety { remarks, is_unanalysed })
+        } else {
+            (Environment::Searched, Role::Safety { remarks, is_unanalysed })
+        };
+        // A search along single runs does not cover infinite runs, and ends at the first violation.
+        let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
+        let values = Some(values);
+        let searched = Searched { claims, environment, found, limit, coverage, role, values };
+        Ok(searched.into())
+    }
+}

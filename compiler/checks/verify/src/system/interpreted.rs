@@ -1,0 +1,62 @@
+//! The interpreted processes of a search.
+
+use evc_interp::{Machine, Memoized, Message};
+use evc_runtime::{Effects, Fault, Process, Value};
+
+use crate::system::upgrade::UpgradingNode;
+
+/// An interpreted process, whose steps may be memoized.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Interpreted {
+    /// It computes each step.
+    Machine(Box<Machine>),
+    /// It memoizes the parts of its steps.
+    Memoized(Memoized),
+    /// It is upgraded from one version to another.
+    Upgrading(Box<UpgradingNode>),
+}
+
+impl Interpreted {
+    /// The process of a search. If its steps are compared with those of a generated process, it is
+    /// a plain machine.
+    pub(crate) fn new(machine: Machine, is_compared: bool) -> Self {
+        let memoized = if is_compared { None } else { Memoized::new(&machine) };
+        memoized.map_or_else(|| Self::Machine(machine.into()), Self::Memoized)
+    }
+}
+
+impl Process for Interpreted {
+    type Msg = Message;
+
+    fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        match self {
+            Self::Machine(machine) => machine.step(msg, fx),
+            Self::Memoized(machine) => machine.step(msg, fx),
+            Self::Upgrading(node) => node.step(msg, fx),
+        }
+    }
+
+    fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        match self {
+            Self::Machine(machine) => machine.offer(fx),
+            Self::Memoized(machine) => machine.offer(fx),
+            Self::Upgrading(node) => node.offer(fx),
+        }
+    }
+
+    fn halted(&self) -> bool {
+        match self {
+            Self::Machine(machine) => machine.halted(),
+            Self::Memoized(machine) => machine.halted(),
+            Self::Upgrading(node) => node.halted(),
+        }
+    }
+
+    fn state(&self) -> Vec<(String, Value)> {
+        match self {
+            Self::Machine(machine) => machine.state(),
+            Self::Memoized(machine) => machine.state(),
+            Self::Upgrading(node) => node.state(),
+        }
+    }
+}

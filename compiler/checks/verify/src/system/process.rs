@@ -1,0 +1,443 @@
+//! The processes that a search steps: interpreted ones, optionally together with generated Rust.
+//!
+//! A search computes each step of a process only once, so running both costs little. The properties
+//! need observations of class values. The generated program makes none, so the interpreter provides
+//! them. This is sound because both must behave alike: a step in which they differ is an error, and
+//! no verdict is based on it.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+use std::fmt::{self, Display, Formatter};
+use std::hash::{Hash, Hasher};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use evc_deployment::{MessageFilter, machines};
+use evc_interp::{Machine, Message, Messages, Program};
+use evc_runtime::remote::{self, Remote, RemoteState};
+use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
+
+use crate::confirm::history::History;
+use crate::confirm::sent::{Sent, quoted};
+use crate::confirm::step_log::{Recorder, StepLog};
+use crate::error::{Outcome, input};
+use crate::system::interpreted::Interpreted;
+use crate::system::observed_fault::FaultClassifier;
+
+/// The treatment of messages that no process handles, because the node has no process, or its
+/// process has halted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unhandled {
+    /// They are dropped, because they have no effect.
+    Dropped,
+    /// They are delivered, because claims also apply to these events.
+    Observed,
+}
+
+impl Unhandled {
+    /// The treatment that a search needs, depending on whether there are claims.
+    pub fn with_claims(are_there: bool) -> Self {
+        if are_there { Self::Observed } else { Self::Dropped }
+    }
+}
+
+/// An interpreted process, with a generated one that must behave alike.
+#[derive(Clone)]
+pub struct DifferentialProcess {
+    /// `None` at a node without a process, if its events count nevertheless, and after an observed
+    /// fault.
+    machine: Option<Interpreted>,
+    generated: Option<Box<Generated>>,
+    followed: Option<Arc<MessageFilter>>,
+    unhandled: Unhandled,
+    /// The recorder of its steps, if a verdict depends on them.
+    recorder: Option<Recorder>,
+    /// The classifier of its faults, if it makes observations.
+    classifier: Option<Arc<FaultClassifier>>,
+    /// Its restarts, if it notices them.
+    restarts: Option<Box<Restarts>>,
+}
+
+/// The restarts of a process. A search gives it the boot message after each, as at its first start.
+#[derive(Clone)]
+struct Restarts {
+    /// The message of a restart.
+    msg: Message,
+    /// Whether the process has started, so that a boot message stands for a restart.
+    has_started: bool,
+}
+
+#[derive(Clone)]
+struct Generated {
+    /// `None` where the generated program runs no process.
+    state: Option<RemoteState>,
+    pair: Arc<EnginePair>,
+}
+
+/// A generated program together with an interpreted one.
+pub struct EnginePair {
+    interpreted: Messages,
+    generated: remote::Messages,
+    /// The number of declared messages. Messages with greater numbers are observations, which only
+    /// the interpreter sends.
+    declared: usize,
+    /// Whether the two programs are only compared. The interpreter then makes no observations, so
+    /// both processes must show the same state, and a step in which both fault counts as an
+    /// agreement.
+    is_comparison: bool,
+    known: Mutex<Known>,
+}
+
+/// The results of the comparison so far.
+#[derive(Default)]
+struct Known {
+    /// The messages of the generated program.
+    messages: BTreeMap<Message, remote::Msg>,
+    /// The number of steps in which both did the same.
+    alike: u64,
+    /// The first difference.
+    difference: Option<String>,
+}
+
+impl EnginePair {
+    /// Pairs a generated program with an interpreted one that declares `declared` messages. If
+    /// `is_comparison` is false, the interpreter may make additional observations.
+    pub fn new(
+        remote: &Remote,
+        program: &Program,
+        declared: usize,
+        is_comparison: bool,
+    ) -> Arc<Self> {
+        let interpreted = program.schema();
+        let generated = remote.schema();
+        Arc::new(Self { interpreted, generated, declared, is_comparison, known: Mutex::default() })
+    }
+
+    /// The number of distinct steps in which both did the same, and the first difference.
+    pub fn outcome(&self) -> (u64, Option<String>) {
+        let known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        (known.alike, known.difference.clone())
+    }
+
+    /// The corresponding message of the generated program.
+    fn translated(&self, msg: &Message) -> Result<remote::Msg, String> {
+        if msg.index.is_none() {
+            return Ok(self.generated.boot());
+        }
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(translated) = known.messages.get(msg) {
+            return Ok(translated.clone());
+        }
+        let header = self.interpreted.header(msg);
+        let translated = self.generated.message(header, &msg.body);
+        let translated = translated.map_err(|error| error.to_string())?;
+        let translated = self.generated.mark(translated, msg.authentic);
+        known.messages.insert(msg.clone(), translated.clone());
+        Ok(translated)
+    }
+
+    fn note(&self, difference: Option<String>) -> Result<(), Fault> {
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(difference) = difference else {
+            known.alike += 1;
+            return Ok(());
+        };
+        known.difference.get_or_insert_with(|| difference.clone());
+        Err(Fault::new(FaultKind::Raised(difference), Site::UNKNOWN))
+    }
+}
+
+impl Generated {
+    /// Steps the generated process like the interpreted one. Returns the difference, if there is
+    /// one.
+    fn follow(
+        &mut self,
+        msg: &Message,
+        machine: &Interpreted,
+        done: &Result<(), Fault>,
+        sent: &[Send<Message>],
+    ) -> Option<String> {
+        let pair = self.pair.clone();
+        let mut fx = Effects::new();
+        let generated = match pair.translated(msg) {
+            Ok(msg) => match self.state.as_mut().filter(|state| !state.halted()) {
+                Some(state) => state.step(msg, &mut fx),
+                None => Ok(()),
+            },
+            Err(problem) => return Some(format!("generated Rust has no such message: {problem}")),
+        };
+        let what = |done: &Result<(), Fault>| match done {
+            Ok(()) => "has no fault".to_owned(),
+            Err(fault) => format!("has the fault `{fault}`"),
+        };
+        match (done, &generated) {
+            (Err(_), Err(_)) => return None,
+            (Ok(()), Ok(())) => {}
+            _ => {
+                let generated = what(&generated);
+                let done = what(done);
+                return Some(format!("generated Rust {generated}, but the interpreter {done}"));
+            }
+        }
+        let is_declared = |send: &&Send<Message>| {
+            send.msg.index.is_none_or(|index| (index as usize) < pair.declared)
+        };
+        let sent = sent.iter().filter(is_declared);
+        let sent: Vec<_> = sent.map(|send| Sent::of(&pair.interpreted, send)).collect();
+        let generated = fx.sends().iter().map(|send| Sent::of(&pair.generated, send));
+        let difference = differ("sends", &generated.collect::<Vec<_>>(), &sent);
+        if difference.is_some() || !pair.is_comparison {
+            return difference;
+        }
+        let state = self.state.as_ref().expect("only processes of both programs are compared");
+        let halted = |halted| [if halted { "has halted" } else { "goes on" }];
+        let variable = |(name, value)| Variable(name, value);
+        let [generated, other] = [state.state(), machine.state()]
+            .map(|state| state.into_iter().map(variable).collect::<Vec<_>>());
+        differ("then", &halted(state.halted()), &halted(machine.halted()))
+            .or_else(|| differ("shows the state", &generated, &other))
+    }
+}
+
+/// A state variable with its value.
+#[derive(PartialEq)]
+struct Variable(String, Value);
+
+impl Display for Variable {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{} = {}", self.0, self.1)
+    }
+}
+
+/// Describes the difference between two lists.
+fn differ<T: PartialEq + Display>(
+    what: &str,
+    generated: &[T],
+    interpreted: &[T],
+) -> Option<String> {
+    if generated == interpreted {
+        return None;
+    }
+    let rust = quoted(generated);
+    let other = quoted(interpreted);
+    Some(format!("generated Rust {what} {rust}, but the interpreter {what} {other}"))
+}
+
+/// The processes of some locations, with generated ones if there is a generated program.
+pub fn processes(
+    program: &Program,
+    locs: impl IntoIterator<Item = Loc>,
+    generated: Option<&(&Remote, Arc<EnginePair>)>,
+    unhandled: Unhandled,
+) -> Outcome<Vec<(Loc, Option<DifferentialProcess>)>> {
+    let failed = |loc, fault: &dyn std::fmt::Display| {
+        input(format!("cannot install a generated process at `{loc}`: {fault}"))
+    };
+    let beside = |(loc, machine): (Loc, Option<Machine>)| {
+        let mut follower = None;
+        if let Some((remote, pair)) = generated {
+            let process = remote.at(loc).map_err(|fault| failed(loc, &fault))?;
+            // A machine that observes classes runs everywhere.
+            let runs_alone = machine.is_some() && unhandled == Unhandled::Observed;
+            if machine.is_some() != process.is_some() && !runs_alone {
+                return Err(failed(
+                    loc,
+                    &"only one of the interpreter and generated Rust runs a process there",
+                ));
+            }
+            let state = process.as_ref().map(RemoteState::of).transpose();
+            let state = state.map_err(|fault| failed(loc, &fault))?;
+            follower = Some(Box::new(Generated { state, pair: pair.clone() }));
+        }
+        let is_there = machine.is_some() || unhandled == Unhandled::Observed;
+        let machine = machine.map(|machine| Interpreted::new(machine, follower.is_some()));
+        let process = DifferentialProcess {
+            generated: follower,
+            ..DifferentialProcess::new(machine, unhandled)
+        };
+        Ok((loc, is_there.then_some(process)))
+    };
+    machines(program, locs)?.into_iter().map(beside).collect()
+}
+
+impl Process for DifferentialProcess {
+    type Msg = Message;
+
+    fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        let msg = match self.restarts.as_deref() {
+            Some(Restarts { msg: restart, has_started: true }) if msg.index.is_none() => {
+                restart.clone()
+            }
+            _ => msg,
+        };
+        let pending = self.recorder.as_ref().map(|recorder| recorder.begin(&msg));
+        let done = self.step_both(msg, pending.as_ref().map(|pending| &pending.history), fx);
+        if let (Some(recorder), Some(pending)) = (&mut self.recorder, pending) {
+            recorder.end(pending, !matches!(done, Ok(None)));
+        }
+        self.followed.iter().for_each(|followed| followed.keep(fx));
+        if let Some((loc, report)) = done? {
+            *self = Self::new(None, self.unhandled);
+            fx.send(loc, report);
+        }
+        self.restarts.iter_mut().for_each(|restarts| restarts.has_started = true);
+        Ok(())
+    }
+
+    fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        let mut offer = || self.machine.iter().try_for_each(|machine| machine.offer(fx));
+        match &self.recorder {
+            Some(recorder) => recorder.offer(offer)?,
+            None => offer()?,
+        }
+        self.followed.iter().for_each(|followed| followed.keep(fx));
+        Ok(())
+    }
+
+    fn halted(&self) -> bool {
+        self.unhandled == Unhandled::Dropped && self.is_idle()
+    }
+
+    fn state(&self) -> Vec<(String, Value)> {
+        self.machine.as_ref().map(Process::state).unwrap_or_default()
+    }
+}
+
+impl DifferentialProcess {
+    fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
+        Self {
+            machine,
+            generated: None,
+            followed: None,
+            unhandled,
+            recorder: None,
+            classifier: None,
+            restarts: None,
+        }
+    }
+
+    /// The same process, which handles `restart` in the place of a boot message, except at its
+    /// first start if it `boots`.
+    pub(crate) fn restarting(self, restart: Message, boots: bool) -> Self {
+        Self { restarts: Some(Restarts { msg: restart, has_started: !boots }.into()), ..self }
+    }
+
+    /// An interpreted process on its own. It has this type too, so the checker is compiled once.
+    pub(crate) fn interpreted(machine: Machine) -> Self {
+        Self::new(Some(Interpreted::new(machine, false)), Unhandled::Dropped)
+    }
+
+    /// A node in an upgrade.
+    pub(crate) fn mixed(node: Interpreted, unhandled: Unhandled) -> Self {
+        Self::new(Some(node), unhandled)
+    }
+
+    /// The same process, whose steps at a location are recorded from its initial state on.
+    pub(crate) fn recorded(self, loc: Loc, step_log: &Arc<StepLog>) -> Self {
+        Self { recorder: Some(Recorder::new(loc, step_log)), ..self }
+    }
+
+    /// The same process, which reports observed faults. It has to record its steps for that.
+    pub(crate) fn reporting(self, classifier: Option<&Arc<FaultClassifier>>) -> Self {
+        Self { classifier: classifier.cloned(), ..self }
+    }
+
+    /// The same process, without memoization.
+    pub(crate) fn without_cache(mut self) -> Self {
+        if let Some(Interpreted::Memoized(memoized)) = &self.machine {
+            self.machine = Some(Interpreted::Machine(memoized.machine().into()));
+        }
+        self
+    }
+
+    /// The interpreted process, if there is one.
+    pub(crate) fn machine(&self) -> Option<&Interpreted> {
+        self.machine.as_ref()
+    }
+
+    /// The values of its variables, if it is a plain machine.
+    pub(crate) fn variables(&self) -> &[Value] {
+        match &self.machine {
+            Some(Interpreted::Machine(machine)) => machine.variables(),
+            Some(Interpreted::Memoized(_) | Interpreted::Upgrading(_)) | None => &[],
+        }
+    }
+
+    /// Whether no process handles messages there: there is none, or it has halted.
+    pub fn is_idle(&self) -> bool {
+        self.machine.as_ref().is_none_or(Process::halted)
+    }
+
+    /// The messages that the interpreted process would send after a message.
+    pub(crate) fn sends_after(&self, msg: Message) -> Result<Vec<Send<Message>>, Fault> {
+        let mut fx = Effects::new();
+        let machine = self.machine.clone();
+        machine.map_or(Ok(()), |mut machine| machine.step(msg, &mut fx))?;
+        Ok(fx.drain().collect())
+    }
+
+    /// Restricts it to the messages that the search follows.
+    pub fn within(self, followed: &Option<Arc<MessageFilter>>) -> Self {
+        Self { followed: followed.clone(), ..self }
+    }
+
+    /// Takes the last step of `history`. After an observed fault, returns the location and the
+    /// report.
+    fn step_both(
+        &mut self,
+        msg: Message,
+        history: Option<&History>,
+        fx: &mut Effects<Message>,
+    ) -> Result<Option<(Loc, Message)>, Fault> {
+        let Some(machine) = &mut self.machine else { return Ok(None) };
+        let generated = self.generated.as_mut().map(|generated| (generated, msg.clone()));
+        let done = machine.step(msg, fx);
+        if let (Err(fault), Some(classifier), Some(history)) = (&done, &self.classifier, history)
+            && let Some(report) = classifier.report(history, fault)
+        {
+            fx.clear();
+            return Ok(Some((history.loc, report)));
+        }
+        if let Some((generated, msg)) = generated {
+            let difference = generated.follow(&msg, machine, &done, fx.sends());
+            generated.pair.note(difference)?;
+            if generated.pair.is_comparison && done.is_err() {
+                fx.clear();
+                return Ok(None);
+            }
+        }
+        done.map(|()| None)
+    }
+
+    /// The parts that distinguish it from other processes.
+    fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
+        let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
+        let has_started = self.restarts.as_ref().is_some_and(|restarts| restarts.has_started);
+        (self.machine.as_ref(), generated, has_started)
+    }
+}
+
+impl Ord for DifferentialProcess {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.parts().cmp(&other.parts())
+    }
+}
+
+impl PartialOrd for DifferentialProcess {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for DifferentialProcess {
+    fn eq(&self, other: &Self) -> bool {
+        self.parts() == other.parts()
+    }
+}
+
+impl Eq for DifferentialProcess {}
+
+impl Hash for DifferentialProcess {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.parts().hash(state);
+    }
+}
