@@ -11,6 +11,7 @@ pub mod bare;
 pub mod keyed;
 pub mod leases;
 pub mod reducible;
+pub mod stateful;
 
 /// What `evc verify` is given.
 #[derive(Clone)]

@@ -174,7 +174,9 @@ fn examine(
             claims.judge_in(&replay.run, claims::order(precedence))
         }
     };
-    let verdicts = claims.map(judge).transpose()?;
+    let mut verdicts = claims.map(judge).transpose()?;
+    let omitted = options.omits.iter().map(|kind| model.header(*kind).clone()).collect();
+    verdicts.iter_mut().for_each(|verdicts| verdicts.doubt_states(&omitted));
     replay.marked = verdicts.as_ref().and_then(verdicts::violated);
     let inferred = explanation.inferred(model);
     let mut text = text::explained(&name, &log, replay.trace(), &inferred);

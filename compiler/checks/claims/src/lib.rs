@@ -5,7 +5,8 @@
 //! single steps: `residual` says what is left to be true after one, and `decision` whether the run
 //! violates the claim, with the values that `range` finds. [`Automaton`] puts these together.
 //! Along single runs, [`Joins`] follow a violation faster if it has the form of a `rule`.
-//! [`Linearizable`] and [`GlobalInvariant`] are deterministic automata for claims of these forms.
+//! [`Linearizable`] is a deterministic automaton for claims of that form. A [`GlobalInvariant`]
+//! needs none: it is a [`StatePredicate`].
 //!
 //! | term | is |
 //! |---|---|
@@ -44,6 +45,7 @@ mod residual;
 mod rule;
 mod selection;
 mod statement;
+mod states;
 mod step;
 mod term;
 #[cfg(test)]
@@ -54,10 +56,11 @@ pub use colours::{NEW_COLOUR, Renaming};
 pub use decision::{Samples, Truth};
 pub use form::{Form, Reading};
 pub use formula::Formula;
-pub use global::{Changes, GlobalInvariant};
+pub use global::GlobalInvariant;
 pub use instance::{Arguments, Candidates, instantiate};
 pub use joins::{Effect, Joins};
 pub use linearizable::Linearizable;
 pub use refused::{BOUND_IT, Refused};
 pub use statement::{Statement, never_applying};
+pub use states::StatePredicate;
 pub use step::{Observed, Seen};

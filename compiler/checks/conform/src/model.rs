@@ -121,6 +121,11 @@ impl Model {
         if name == "*" { Ok(self.kinds().collect()) } else { Ok(vec![self.kind(name)?]) }
     }
 
+    /// The header of a kind of message.
+    pub fn header(&self, kind: Kind) -> &Header {
+        &self.declaration(kind).header
+    }
+
     pub(crate) fn kinds(&self) -> impl Iterator<Item = Kind> {
         (0..self.messages.len() as u32).map(Kind)
     }

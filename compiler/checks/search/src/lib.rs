@@ -67,7 +67,7 @@
 //!   these parts.
 //! - `search/spill`: visited states on disk, with their index in memory.
 //! - `walk`: single runs that store no states, for a scheduler.
-//! - `observer`: observer automata.
+//! - `observer`: observer automata. `search/legitimacy` tests the states themselves.
 //! - `reduce/reachability`: thread-modular over-approximation (C. Flanagan, S. Qadeer, 2003).
 //! - `reduce/precedence`: events that must precede others, by data flow analysis (G. Kildall,
 //!   1973).
@@ -122,13 +122,12 @@ pub use flight::{DeliveryConstraint, Flight};
 pub use ids::LabelId;
 pub use lies::{Fact, Learning, Lie, Lies, Permutation, Renaming};
 pub use liveness::check::LivenessCheck;
-pub use liveness::convergence::StateJudge;
 pub use liveness::response::Keeping;
 pub use liveness::runs::{StateGraph, ViolatingRun};
 pub use liveness::zeno::has_zeno_run;
 pub use model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs, Stops};
 pub use observer::Visibility;
-pub use observer::{BadTransition, Monitor, MonitorState, Observer};
+pub use observer::{BadTransition, Monitor, MonitorState, Observer, StateJudge};
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;

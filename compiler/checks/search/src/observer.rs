@@ -37,6 +37,12 @@ pub trait Observer<P: Process> {
     /// transitions and the labels that end marks may be added with every new label.
     fn rules(&self) -> &Monitor;
 
+    /// The judge for which each reachable state has to be legitimate, if there is one. A step that
+    /// changes one of its observations needs a [visible](Monitor::make_visible) label.
+    fn state_judge(&mut self) -> Option<&mut dyn StateJudge<P>> {
+        None
+    }
+
     /// Extends a [lazy](Monitor::lazy) monitor by the step that a label takes from a stage, or
     /// receives the step that a monitor [awaits](Monitor::await_step). Some run has that step.
     fn extend(&mut self, _stage: u32, _label: LabelId) {
@@ -53,6 +59,16 @@ pub trait Observer<P: Process> {
     fn work(&self) -> u64 {
         0
     }
+}
+
+/// Says which states of a system are legitimate.
+pub trait StateJudge<P: Process> {
+    /// A number that identifies the observation of a process at a node: equal observations have the
+    /// same number; `None` if the node does not matter.
+    fn observe(&mut self, loc: Loc, process: &P) -> Option<u32>;
+
+    /// Whether a state with these observations is legitimate.
+    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool;
 }
 
 /// An observer that gives no labels.
@@ -146,6 +162,8 @@ struct LabelRules {
     ends: Vec<usize>,
     /// The marks with which it is a bad transition.
     bad_transitions: Vec<Option<usize>>,
+    /// Whether its steps change what a [`StateJudge`] observes.
+    is_visible: bool,
 }
 
 impl Monitor {
@@ -174,6 +192,23 @@ impl Monitor {
         self.label(bad_transition.at).bad_transitions.push(bad_transition.after);
     }
 
+    /// Declares that the steps with a label change what a [`StateJudge`] observes, so that no
+    /// reduction may skip the states between them.
+    pub fn make_visible(&mut self, label: LabelId) {
+        self.changes += 1;
+        self.label(label).is_visible = true;
+    }
+
+    /// Whether one of these labels was [made visible](Self::make_visible).
+    pub(crate) fn is_visible(&self, labels: &[LabelId]) -> bool {
+        labels.iter().filter_map(|label| self.labels.get(*label)).any(|rules| rules.is_visible)
+    }
+
+    /// Whether labels take steps in a deterministic automaton.
+    pub(crate) fn has_stages(&self) -> bool {
+        self.has_stages
+    }
+
     /// All bad transitions.
     pub fn all_bad_transitions(&self) -> Vec<BadTransition> {
         let of = |(at, label): (LabelId, &LabelRules)| {
@@ -189,7 +224,7 @@ impl Monitor {
     }
 
     /// A monitor without marks and bad transitions, for a system that refines a specification. Only
-    /// [`refine`](crate::refine) checks that.
+    /// [`refine`](crate::refine) and [`explore_with`](crate::explore_with) check that.
     pub fn refining(refined: Automaton) -> Self {
         Self { has_stages: true, refined, ..Self::default() }
     }
@@ -201,8 +236,8 @@ impl Monitor {
     }
 
     /// A monitor for a deterministic automaton whose steps the observer
-    /// [computes](Observer::extend) when [`refine`](crate::refine) needs them. The first stage is
-    /// 0, and a step of the system has at most one label.
+    /// [computes](Observer::extend) when a search needs them. The first stage is 0, and a step of
+    /// the system has at most one label.
     pub fn lazy() -> Self {
         Self { has_stages: true, lazy: Some(BTreeMap::new()), ..Self::default() }
     }
@@ -329,6 +364,7 @@ impl Monitor {
         let ignores = |label: &LabelId| {
             self.labels.get(*label).is_none_or(|rules| {
                 rules.ends.is_empty()
+                    && !rules.is_visible
                     && !rules.bad_transitions.iter().any(is_set)
                     && rules.sets.iter().all(|(after, mark)| has(marks, *mark) || !is_set(after))
             })
@@ -382,6 +418,9 @@ impl Monitor {
     pub(crate) fn mark_images(&self, label_images: &LabelImages) -> Option<Vec<usize>> {
         // The image of a state keeps its stage, so the image of a step has to keep its labels.
         if self.has_stages && label_images.iter().any(|(labels, image)| labels != image) {
+            return None;
+        }
+        if label_images.iter().any(|(one, image)| self.is_visible(one) != self.is_visible(image)) {
             return None;
         }
         let matters = |label: &&LabelId| self.labels.get(**label).is_some_and(LabelRules::matters);

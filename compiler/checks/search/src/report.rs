@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use evc_runtime::Fault;
+use evc_runtime::{Fault, Loc};
 
 use crate::observer::BadTransition;
 use crate::system::Choice;
@@ -47,6 +47,8 @@ pub struct Counterexample<M> {
 pub enum Violation {
     /// The invariant with that name does not hold in the last state.
     Invariant(String),
+    /// The [judge](crate::Observer::state_judge) refuses the last state, with these observations.
+    Illegitimate(Vec<(Loc, u32)>),
     /// The process step of the last choice faults.
     Fault(Fault),
     /// The step of the last choice has a label that is a bad transition of the observer's monitor.
@@ -182,6 +184,7 @@ impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Invariant(name) => write!(f, "invariant `{name}` does not hold"),
+            Self::Illegitimate(_) => f.write_str("the last state is illegitimate"),
             Self::Fault(fault) => write!(f, "a step faults: {fault}"),
             Self::BadTransition(bad_transition) => {
                 write!(

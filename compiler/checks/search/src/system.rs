@@ -169,6 +169,13 @@ impl<P: Process> System<P> {
         Ok(system)
     }
 
+    /// Changes the initial process of each node.
+    pub fn prepare(&mut self, prepare: impl Fn(Loc, &mut P)) {
+        for Node { loc, process, .. } in self.initial.nodes.iter_mut() {
+            process.iter_mut().for_each(|process| prepare(*loc, Arc::make_mut(process)));
+        }
+    }
+
     /// The same system, in which these nodes and links fail.
     #[must_use]
     pub fn with_failures(mut self, mut failures: Failures) -> Self {

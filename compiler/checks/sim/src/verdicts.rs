@@ -1,5 +1,6 @@
 //! Checks the properties of a specification on a finished run.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_base::joined;
@@ -7,7 +8,7 @@ use evc_deployment::Deployment;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::PartialOrder;
 use evc_reference::{Claim, Reference, Run, Verdict};
-use evc_runtime::Loc;
+use evc_runtime::{Header, Loc};
 
 use crate::error::{Outcome, invalid};
 use crate::simulation;
@@ -121,6 +122,24 @@ impl Verdicts {
     /// The claims with their verdicts.
     pub fn iter(&self) -> impl Iterator<Item = (Claim, &Verdict)> {
         self.claims.claims.iter().copied().zip(&self.verdicts)
+    }
+
+    /// Takes back the violation of each global invariant that depends on events which a log may
+    /// omit. Such an event may have changed a state before the other nodes got there.
+    pub fn doubt_states(&mut self, omitted: &BTreeSet<Header>) {
+        let Claims { reference, claims, .. } = &self.claims;
+        for (claim, verdict) in claims.iter().zip(&mut self.verdicts) {
+            if matches!(verdict, Verdict::Violated(_))
+                && reference.is_global_invariant(*claim)
+                && let Some(header) =
+                    reference.observed_headers(*claim).intersection(omitted).next()
+            {
+                *verdict = Verdict::NotEvaluated(Obstacle::Refined(format!(
+                    "it is false for the events that are known, but the log may omit a \
+                     `{header}`, which changes what it reads: log that event"
+                )));
+            }
+        }
     }
 
     /// The verdicts, in the order of the claims.

@@ -8,12 +8,12 @@
 //! `settings` resolves options and configuration into a [`Scope`], which says what verdicts cover.
 //!
 //! `plan` has the only loop. It takes one `round` after the other, and `findings` turns their
-//! evidence into verdicts. Each kind of round has a module:
+//! evidence into verdicts. Each kind of round has a module in `rounds`:
 //!
 //! | module | looks for |
 //! |---|---|
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
-//! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
+//! | `safety` | a step that faults or violates a claim, or a state against a global invariant |
 //! | `liveness` | a complete run that violates a claim |
 //! | `convergence` | a complete run that ends in an illegitimate state, or keeps returning to one |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
@@ -48,6 +48,7 @@
 //! | round | one search for some claims; with `[verify.forget]`, also a round of the protocol |
 //! | trial | a short first round, which is repeated with more reductions if the system is large |
 //! | observation | a value of a class, which a process sends as a further message for a monitor |
+//! | valuation | the values of a process that global invariants read |
 //! | complete run | a fair run: an infinite one, or one that ends with no choice due |
 //! | application | a run that satisfies the hypotheses of a claim, so that it is not vacuous |
 //! | obstacle | a reason why a round cannot decide a claim |

@@ -3,13 +3,17 @@
 //! Each distinct step that makes a difference to a claim gets a label. `evc_claims` computes the
 //! residual after the step: the formula that the rest of a run has to satisfy to violate the claim.
 //! Each residual from which a violation can follow is a mark of the search, and each violation is a
-//! bad transition.
+//! bad transition. Global `invariants` need no marks: they test each state.
 
-use evc_claims::Refused;
+use std::slice::from_ref;
+
+use evc_claims::{Observed, Refused, StatePredicate};
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
-use evc_search::{BadTransition, LabelId, Monitor, Network, Observer, Stops, Visibility};
+use evc_search::{
+    BadTransition, LabelId, Monitor, Network, Observer, StateJudge, Stops, Visibility,
+};
 
 use crate::error::{Outcome, input};
 use crate::system::observations::Observations;
@@ -18,10 +22,12 @@ use crate::system::occurring::Occurring;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
 pub(crate) use claim::{Application, MonitoredClaim};
+use invariants::{Invariants, MonitoredInvariant};
 pub(crate) use residuals::Goal;
 use restart::RestartSchedule;
 
 mod claim;
+mod invariants;
 mod residuals;
 mod restart;
 
@@ -33,12 +39,14 @@ const STATES_FOR_STEP: u64 = 4;
 pub(crate) struct ClaimMonitor {
     pub(crate) observations: Observations,
     pub(crate) claims: Vec<MonitoredClaim>,
+    pub(crate) invariants: Invariants,
     /// The claims that cannot be observed, each with the reason.
     pub(crate) refused: Vec<(Claim, Refused)>,
     /// The claims that a search for bad transitions leaves out, because only complete runs violate
     /// them.
     pub(crate) postponed: Vec<Claim>,
-    /// For each label, the index of its claim; `None` for the label of observed faults.
+    /// For each label, the index of its claim; `None` for the label of observed faults, and of
+    /// changes of a valuation.
     labels: Vec<Option<usize>>,
     rules: Monitor,
     /// The marks that complete runs must not have, each with the index of its claim.
@@ -66,30 +74,50 @@ impl ClaimMonitor {
         let mut open = Vec::new();
         let mut refused = Vec::new();
         let mut postponed = Vec::new();
+        let mut invariants = Vec::new();
         for claim in claims {
+            if task.reference.is_global_invariant(*claim) {
+                let predicate = StatePredicate::new(&task.reference, *claim, task.messages()?);
+                match task.global_invariant(*claim) {
+                    Ok(invariant) => {
+                        invariants.push(MonitoredInvariant {
+                            invariant,
+                            predicate,
+                            is_given_up: false,
+                        });
+                    }
+                    Err(reason) => refused.push((*claim, reason)),
+                }
+                continue;
+            }
             match MonitoredClaim::new(task, *claim, goal)? {
                 Ok(monitored) if monitored.is_postponed => postponed.push(*claim),
                 Ok(monitored) => open.push(monitored),
                 Err(reason) => refused.push((*claim, reason)),
             }
         }
-        let observe = |claims: &[MonitoredClaim]| {
+        let observe = |claims: &[MonitoredClaim], invariants: &[MonitoredInvariant]| {
             let observed = claims.iter().flat_map(|claim| &claim.observed).chain(&task.compared);
+            let observed = observed.chain(invariants.iter().map(|it| &it.invariant.observed));
             task.observe(&observed.cloned().collect::<Vec<_>>(), network)
         };
-        let observable = match observe(&open)? {
+        let mut observable = match observe(&open, &invariants)? {
             Ok(observable) => observable,
             Err(_) => {
-                for claim in std::mem::take(&mut open) {
-                    match task.observe(&claim.observed, network)? {
-                        Ok(_) => open.push(claim),
-                        Err(reason) => refused.push((claim.claim, reason)),
-                    }
+                for (claim, observed) in classes(&open, &invariants) {
+                    refused.extend(task.observe(observed, network)?.err().map(|why| (claim, why)));
                 }
-                observe(&open)?
+                let is_open = |claim| refused.iter().all(|(other, _)| *other != claim);
+                open.retain(|it| is_open(it.claim));
+                invariants.retain(|it| is_open(it.invariant.claim));
+                observe(&open, &invariants)?
                     .map_err(|_| input("the properties cannot be checked in one search"))?
             }
         };
+        let Observations { declared, classes, .. } = observable.observations;
+        let numbers = (declared + classes - invariants.len()) as u32..;
+        let numbered = invariants.iter().map(|it| it.invariant.clone()).zip(numbers).collect();
+        observable.system.prepare(|loc, process| process.observe(&numbered, loc));
         let mut count = 0;
         for claim in &mut open {
             claim.first = count;
@@ -98,6 +126,7 @@ impl ClaimMonitor {
         let monitor = Self {
             observations: observable.observations.clone(),
             claims: open,
+            invariants: Invariants::new(invariants),
             refused,
             postponed,
             labels: Vec::new(),
@@ -133,17 +162,17 @@ impl ClaimMonitor {
     ) -> Outcome<Option<Vec<(Claim, Refused)>>> {
         let Some(found) = &self.observations.fault else { return Ok(None) };
         let mut faulting = Vec::new();
-        for claim in &self.claims {
-            let alone = task.observe(&claim.observed, network)?.map_err(input)?;
+        let all = || classes(&self.claims, &self.invariants.all);
+        for (claim, observed) in all() {
+            let alone = task.observe(observed, network)?.map_err(input)?;
             let process = alone.system.initial().process(found.history.loc);
             let process = process.and_then(|process| process.machine().cloned());
             let fault = first_fault(process, &found.history);
-            faulting.extend(fault.map(|fault| (claim.claim, Refused::new(fault))));
+            faulting.extend(fault.map(|fault| (claim, Refused::new(fault))));
         }
         if faulting.is_empty() {
             // The classes exceed a limit only together.
-            let all = self.claims.iter().map(|claim| (claim.claim, Refused::new(&found.fault)));
-            faulting.extend(all);
+            faulting.extend(all().map(|(claim, _)| (claim, Refused::new(&found.fault))));
         }
         Ok(Some(faulting))
     }
@@ -172,6 +201,17 @@ impl ClaimMonitor {
             }
         }
         occurring
+    }
+
+    /// Stops looking for violations of a claim, because the definition has refuted one.
+    pub(crate) fn give_up(&mut self, claim: Claim, reason: &Refused) {
+        for monitored in self.claims.iter_mut().filter(|it| it.claim == claim) {
+            monitored.obstacle = Some(reason.clone());
+        }
+        for monitored in self.invariants.all.iter_mut().filter(|it| it.invariant.claim == claim) {
+            monitored.predicate.obstacle = Some(reason.clone());
+            monitored.is_given_up = true;
+        }
     }
 
     /// The index of the claim that a bad transition belongs to.
@@ -231,8 +271,21 @@ impl ClaimMonitor {
         assert!(!self.lacks_marks, "there are marks for all that is known");
     }
 
+    /// The label that keeps reductions from leaving a step out.
+    fn visible_label(&mut self) -> LabelId {
+        let known = self.labels.iter().position(Option::is_none);
+        let label = LabelId::new(known.unwrap_or(self.labels.len()) as u32);
+        if known.is_none() {
+            self.labels.push(None);
+            self.add_rules(label);
+        }
+        label
+    }
+
     fn add_rules(&mut self, label: LabelId) {
-        let Some(number) = self.labels[label.index()] else { return };
+        let Some(number) = self.labels[label.index()] else {
+            return self.rules.make_visible(label);
+        };
         let claim = &self.claims[number];
         if claim.is_open() && !claim.violation.add_rules(label, &mut self.rules) {
             self.lacks_marks = true;
@@ -242,15 +295,21 @@ impl ClaimMonitor {
     }
 }
 
+/// Each claim with the classes that it observes.
+fn classes<'c>(
+    claims: &'c [MonitoredClaim],
+    invariants: &'c [MonitoredInvariant],
+) -> impl Iterator<Item = (Claim, &'c [Observed])> {
+    let global = invariants.iter().map(|it| (it.invariant.claim, from_ref(&it.invariant.observed)));
+    claims.iter().map(|it| (it.claim, &it.observed[..])).chain(global)
+}
+
 impl Observer<DifferentialProcess> for ClaimMonitor {
     fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
         let is_reported = has_report(sends);
         let seen = self.observations.take(loc, msg, sends);
         if is_reported {
-            // The label keeps reductions from leaving the step out.
-            let known = self.labels.iter().position(Option::is_none);
-            self.labels.extend(known.is_none().then_some(None));
-            return vec![LabelId::new(known.unwrap_or(self.labels.len() - 1) as u32)];
+            return vec![self.visible_label()];
         }
         let mut labels = Vec::new();
         for number in 0..self.claims.len() {
@@ -262,6 +321,9 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
             }
             labels.push(label);
         }
+        if !seen.values.iter().rev().take(self.invariants.all.len()).all(Vec::is_empty) {
+            labels.push(self.visible_label());
+        }
         labels
     }
 
@@ -271,6 +333,10 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
 
     fn rules(&self) -> &Monitor {
         &self.rules
+    }
+
+    fn state_judge(&mut self) -> Option<&mut dyn StateJudge<DifferentialProcess>> {
+        if self.invariants.all.is_empty() { None } else { Some(&mut self.invariants) }
     }
 
     fn has_enough(&self, states: u64) -> bool {

@@ -55,10 +55,14 @@ const TRIAL_WITH_LIARS: u64 = 100_000;
 /// exploring large processes alone.
 const TRIAL_OF_REFINEMENT: u64 = 10_000;
 
+/// The number of states of a trial for global invariants beside other claims. If the system has
+/// more, the invariants get a trial of their own: the classes of the other claims may be endless.
+const TRIAL_OF_INVARIANTS: u64 = 10_000;
+
 /// How often a search in transactions is corrected before it gives way to one in single steps.
 const CORRECTIONS_MAX: usize = 8;
 
-/// Why refinements and convergences are not judged with `[verify.forget]`.
+/// Why refinements and claims about states are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
 
 /// Why liveness properties are not judged if a deadline faults.
@@ -120,9 +124,7 @@ fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
 
 /// Whether a deterministic automaton decides a claim.
 fn is_refinement(reference: &Reference, claim: Claim) -> bool {
-    matches!(claim, Claim::Refinement(_))
-        || Linearizable::is(reference, claim)
-        || reference.is_global_invariant(claim)
+    matches!(claim, Claim::Refinement(_)) || Linearizable::is(reference, claim)
 }
 
 /// The state of a verification.
@@ -250,8 +252,11 @@ impl<'a> Plan<'a> {
         let reference = self.task().reference.clone();
         let (refinements, others): (Vec<_>, Vec<_>) =
             claims.iter().partition(|claim| is_refinement(&reference, **claim));
-        let (convergences, others) =
-            others.into_iter().partition(|claim| reference.is_convergence(*claim));
+        // With `[verify.forget]`, the round for convergences refuses all claims about states.
+        let (convergences, others) = others.into_iter().partition(|claim| {
+            reference.is_convergence(*claim)
+                || self.whole.forgets() && reference.is_global_invariant(*claim)
+        });
         let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
         let questions = questions.chain([
             (if self.whole.forgets() { Question::Forgetting } else { Question::Safety }, others),
@@ -274,15 +279,26 @@ impl<'a> Plan<'a> {
             .route
             .map_or(Method::Reduced, |(strategy, seed)| Method::Strategy(strategy, seed));
         let trial = match question {
-            Question::Safety if bounds.route.is_some() => None,
+            _ if bounds.route.is_some() => None,
             Question::Safety | Question::Refinement if self.liars.is_some() => {
                 Some(TRIAL_WITH_LIARS)
             }
             Question::Refinement if Refinement::analyses(self.task()) => Some(TRIAL_OF_REFINEMENT),
+            Question::Safety if self.invariants_among(&claims).is_some() => {
+                Some(TRIAL_OF_INVARIANTS)
+            }
             _ => None,
         };
         let trial = trial.filter(|states| bounds.states_max.is_none_or(|max| max > *states));
         Round { question, claims, reason: Reason::First, method, trial, due: 1 }
+    }
+
+    /// The global invariants among some claims, if there are other claims too, and no liars.
+    fn invariants_among(&self, claims: &[Claim]) -> Option<Vec<Claim>> {
+        let mut invariants = claims.to_vec();
+        invariants.retain(|claim| self.task().reference.is_global_invariant(*claim));
+        (self.liars.is_none() && (1..claims.len()).contains(&invariants.len()))
+            .then_some(invariants)
     }
 
     /// Whether a round can still change the findings.
@@ -384,8 +400,18 @@ impl<'a> Plan<'a> {
             if self.has_new_lies(true)? {
                 return self.begin(Reason::NewValues);
             }
+            let is_again = |next: &Round| round.claims.iter().any(|it| next.claims.contains(it));
+            if self.rounds.front().is_some_and(is_again) {
+                // This was the trial of the invariants alone.
+                self.shared = Shared::default();
+            } else {
+                self.repeat(Round { trial: None, ..round.clone() }, Reason::ManyStates);
+            }
+            if let Some(claims) = self.invariants_among(&round.claims) {
+                self.shared = Shared::default();
+                self.repeat(Round { claims, ..round }, Reason::ManyStates);
+            }
             self.shared.trial = Some(searched.coverage);
-            self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
             return Ok(());
         }
         let needs_copies =
@@ -413,20 +439,23 @@ impl<'a> Plan<'a> {
     /// Records the last round for a question.
     fn record(&mut self, searched: Searched) {
         self.shared = Shared::default();
-        self.pass_on(&searched);
         for (claim, _) in &searched.claims {
             self.applications.remove(claim);
+            self.rounds.iter_mut().for_each(|later| later.claims.retain(|other| other != claim));
         }
+        self.pass_on(&searched);
         let open = self.findings.record(searched);
         self.applications.extend(open.into_iter().map(|open| (open.claim.claim, open)));
     }
 
     /// Repeats a round without the claims that read a class with a fault. A run without that fault
-    /// may still violate them, so each gets a search of its own.
+    /// may still violate them, so each claim about events gets a search of its own.
     fn leave_out(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
         round.claims.retain(|claim| faulting.iter().all(|(other, _)| other != claim));
+        let reference = &self.task().reference;
         let evidence = |(claim, fault)| match round.question {
             Question::Forgetting => (claim, Evidence::Unknown(fault)),
+            _ if reference.is_global_invariant(claim) => (claim, Evidence::Unknown(fault)),
             _ => (claim, Evidence::NeedsCauses(Some(fault))),
         };
         let searched = Searched {

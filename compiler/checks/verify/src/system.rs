@@ -10,3 +10,4 @@ pub(crate) mod program_cache;
 pub(crate) mod setup;
 pub(crate) mod task;
 pub(crate) mod upgrade;
+pub(crate) mod valuation;

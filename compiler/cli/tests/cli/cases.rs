@@ -57,6 +57,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     copies,
     coverage,
+    current_states,
     cut_connections,
     deadlines,
     delayed_answers,

@@ -54,11 +54,10 @@ impl Here<'_> {
             Form::ComposeBags(function, inputs) => {
                 self.compose_bags(function, inputs, class, o, e)?
             }
+            Form::State(_, state) if !self.has_happened(e) => self.before(state, class, o, e)?,
             Form::State(StateKind::State, state) => self.after(state, class, o, e)?,
             Form::State(StateKind::Memory, state) => {
-                if self.has_happened(e) {
-                    self.after(state, class, o, e)?;
-                }
+                self.after(state, class, o, e)?;
                 self.before(state, class, o, e)?
             }
             Form::Parallel(x, y) => self.parallel(x, y, o, e)?,
@@ -90,8 +89,8 @@ impl Here<'_> {
         !self.past.is_outside || self.past.info(o, e).is_none_or(hears)
     }
 
-    /// Whether the event is one of the past, rather than the next one, for which only offers are
-    /// computed.
+    /// Whether the event is one of the past, rather than the next one. There, offers and global
+    /// invariants read the states as they are.
     fn has_happened(&self, e: usize) -> bool {
         e < self.past.len()
     }

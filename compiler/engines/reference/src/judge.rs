@@ -247,7 +247,7 @@ impl Reference {
         self.program.hir[id].kind.is_global_invariant()
     }
 
-    /// Whether a convergence relates the values at two locations.
+    /// Whether a convergence or a global invariant relates the values at two locations.
     pub fn relates_two(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
         self.program.hir[id].second.is_some()
@@ -388,6 +388,8 @@ enum Trouble {
     Delayed,
     Open(Gap),
     Unfinished(u64),
+    /// A global invariant reads a state that a location does not have.
+    Unplaced(String),
 }
 
 impl From<Fault> for Trouble {
@@ -413,6 +415,7 @@ impl From<Trouble> for Obstacle {
             Trouble::Delayed => Self::Delayed,
             Trouble::Open(gap) => Self::Open(gap),
             Trouble::Unfinished(pending) => Self::Unfinished(pending),
+            Trouble::Unplaced(reason) => Self::Refined(reason),
         }
     }
 }

@@ -58,6 +58,7 @@ pub mod ordering;
 pub mod partial;
 mod past;
 mod pattern;
+mod placement;
 pub mod probing;
 pub mod process;
 pub mod records;

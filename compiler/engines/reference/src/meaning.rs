@@ -283,6 +283,11 @@ impl Env {
         None
     }
 
+    /// Its variables.
+    pub fn locals(&self) -> impl Iterator<Item = LocalId> {
+        std::iter::successors(self.0.as_ref(), |it| it.outer.0.as_ref()).map(|it| it.local)
+    }
+
     /// Identifies an environment while it exists.
     pub fn address(&self) -> usize {
         self.0.as_ref().map_or(0, |binding| Arc::as_ptr(binding).addr())

@@ -29,6 +29,8 @@ pub struct Run {
     /// The events of each location.
     places: BTreeMap<Loc, Vec<usize>>,
     lives: Vec<Life>,
+    /// The steps at which each node has restarted without its state.
+    fresh_starts: BTreeMap<Loc, Vec<u64>>,
     /// The outputs.
     outputs: Vec<(Sent, Output)>,
     /// Further messages whose values count as occurring.
@@ -155,7 +157,8 @@ impl Run {
             }
         }
         incidents.for_each(|incident| present.suffer(incident));
-        let Present { crashed: stopped, lives, .. } = present;
+        let Present { crashed: stopped, lives, fresh_starts, .. } = present;
+        run.fresh_starts = fresh_starts;
         run.end = End { pending: trace.summary().pending, stopped, lives, ..End::default() };
         Ok(run)
     }
@@ -249,6 +252,11 @@ impl Run {
         all.filter(|at| self.event(*at).send.is_none())
     }
 
+    /// The steps at which a node has restarted without its state, in order.
+    pub(crate) fn fresh_starts(&self, node: Loc) -> impl Iterator<Item = u64> {
+        self.fresh_starts.get(&node).into_iter().flatten().copied()
+    }
+
     /// The last event since the process of a location started or restarted, by index.
     pub(crate) fn last_at(&self, loc: Loc) -> Option<usize> {
         let last = self.places.get(&loc)?.last()?;
@@ -293,6 +301,7 @@ impl Run {
             self.outputs.iter().filter(|(_, output)| headers.contains(&output.msg.header));
         let mut outputs = outputs.peekable();
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
+        run.fresh_starts.clone_from(&self.fresh_starts);
         run.others.clone_from(&self.others);
         run.liars.clone_from(&self.liars);
         run.changed.clone_from(&self.changed);
@@ -481,6 +490,7 @@ struct Present {
     crashed: BTreeSet<Loc>,
     /// The current life of each location.
     lives: BTreeMap<Loc, usize>,
+    fresh_starts: BTreeMap<Loc, Vec<u64>>,
     /// The indexes of events by their numbers in the trace.
     numbers: BTreeMap<u64, u64>,
 }
@@ -495,6 +505,7 @@ impl Present {
                 self.crashed.remove(&loc);
                 if recovery == Recovery::Fresh {
                     self.lives.remove(&loc);
+                    self.fresh_starts.entry(loc).or_default().push(incident.step);
                 }
             }
             Happening::Lost { .. } | Happening::Duplicated { .. } => {}

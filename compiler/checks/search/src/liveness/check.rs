@@ -12,11 +12,11 @@ use std::ops::ControlFlow;
 use evc_runtime::Process;
 
 use crate::ids::{EventId, Id as _, NodeId, NodeState, component_at};
-use crate::liveness::convergence::{self, StateJudge, StateObservations};
+use crate::liveness::convergence::{self, StateObservations};
 use crate::liveness::response::Keeping;
 use crate::liveness::runs::{StateGraph, ViolatingRun};
 use crate::model::{Links, Network, Stops};
-use crate::observer::Observer;
+use crate::observer::{Observer, StateJudge};
 use crate::reduce::ample::Ample;
 use crate::report::{Coverage, Limit, Progress};
 use crate::search::breadth_first::Options;

@@ -13,20 +13,10 @@ use crate::liveness::product::Product;
 use crate::liveness::response::fairness::SccMap;
 use crate::liveness::response::{Keeping, Unfulfilled, ViolatingPath};
 use crate::liveness::state_graph::Graph;
-use crate::observer::Monitor;
+use crate::observer::{Monitor, StateJudge};
 
 #[cfg(test)]
 mod tests;
-
-/// Says which states of a system are legitimate.
-pub trait StateJudge<P: Process> {
-    /// A number that identifies the observation of a process at a node: equal observations have the
-    /// same number; `None` if the node does not matter.
-    fn observe(&mut self, loc: Loc, process: &P) -> Option<u32>;
-
-    /// Whether a state with these observations is legitimate.
-    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool;
-}
 
 /// The observations in each state.
 pub(super) struct StateObservations {

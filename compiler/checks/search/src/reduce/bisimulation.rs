@@ -52,10 +52,19 @@ impl<P: Process> Bisimulation<P> {
     /// Computes the quotient. `visibility` gives the visibility of each label of the local
     /// analysis.
     pub fn new(reachability: &Rc<LocalReachability<P>>, visibility: &[Visibility]) -> Self {
+        Self::observing(reachability, visibility, |_| ())
+    }
+
+    /// The quotient that also keeps processes apart whose observations differ.
+    pub fn observing<O: Ord>(
+        reachability: &Rc<LocalReachability<P>>,
+        visibility: &[Visibility],
+        observe: fn(&P) -> O,
+    ) -> Self {
         let visibility = visibility.iter().copied().collect();
         let mut behaviours = BTreeMap::new();
         let node = |node| {
-            let table = Table::new(reachability, node, &visibility, &mut behaviours);
+            let table = Table::new(reachability, node, &visibility, observe, &mut behaviours);
             let same = table.classes();
             Classes { idle: table.idle(&same), same }
         };
@@ -109,7 +118,8 @@ struct Table {
     /// For each process and each message, the step.
     steps: Vec<Step>,
     /// For each process, the index of the first process that agrees with it on whether it handles
-    /// messages, on the fault, if any, of determining its actions, and on its deadlines and timers.
+    /// messages, on the fault, if any, of determining its actions, on its deadlines and timers, and
+    /// on its observation.
     firsts: Vec<usize>,
 }
 
@@ -129,10 +139,11 @@ struct Step {
 type Behaviour = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<LabelId>);
 
 impl Table {
-    fn new<P: Process>(
+    fn new<P: Process, O: Ord>(
         reachability: &LocalReachability<P>,
         node: NodeId,
         visibility: &IdVec<LabelId, Visibility>,
+        observe: fn(&P) -> O,
         behaviours: &mut BTreeMap<Behaviour, u32>,
     ) -> Self {
         let processes = &reachability.processes[node].all;
@@ -165,7 +176,8 @@ impl Table {
         // The actions of a process that has still to boot may not have been determined.
         let kind = |(process, paced): (&ProcessId, _)| {
             let fault = reachability.offer_fault(*process).map(ToString::to_string);
-            (reachability.cache.listens(*process), fault, paced)
+            let observation = reachability.cache.known_process(*process).map(observe);
+            (reachability.cache.listens(*process), fault, paced, observation)
         };
         let mut kinds = BTreeMap::new();
         let first = |(at, kind)| *kinds.entry(kind).or_insert(at);

@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, MessageId};
+use crate::ids::{EventId, MessageId, NodeId};
 use crate::observer::{Monitor, NullObserver, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
@@ -17,6 +17,7 @@ use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
 use crate::search::batches::SuccessorBatches;
+use crate::search::legitimacy::Legitimacy;
 pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
@@ -173,6 +174,7 @@ pub(super) struct Search<'a, P: Process> {
     pub(super) visited: Visited,
     first: StateId,
     invariants: &'a [Invariant<P>],
+    legitimacy: Legitimacy,
     options: &'a Options,
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
@@ -220,6 +222,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             collapsed,
             first: 0,
             invariants,
+            legitimacy: Legitimacy::default(),
             options,
             observer,
             ample: None,
@@ -299,9 +302,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return;
         }
         let mut row = self.visited.row(self.first).to_vec();
-        // If states have no component for the environment, this one is always 0.
-        row.resize(self.collapsed.witness_width() - 1, 0);
-        row.push(WitnessSearch::FIRST);
+        WitnessSearch::add_first_stage(&mut row, &self.collapsed);
         self.visited = Visited::new(row.len(), 0);
         self.ample = None;
         self.symmetry = None;
@@ -588,22 +589,39 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Checks the invariants in the new states.
     fn check_invariants(&mut self, sizes: &[u32; SHARDS]) -> ControlFlow<End> {
-        if self.invariants.is_empty() {
+        if self.invariants.is_empty() && self.observer.state_judge().is_none() {
             return ControlFlow::Continue(());
         }
-        let mut packed = PackedState::default();
         for (shard, (from, to)) in sizes.iter().zip(&self.visited.sizes()).enumerate() {
             for at in (*from..*to).map(|number| visited::id(shard, number)) {
-                self.collapsed.unfold(&self.visited.row(at), &mut packed);
-                let state = self.cache.state(&packed);
-                let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state));
-                if let Some(broken) = broken {
-                    let violation = Violation::Invariant(broken.name.clone());
+                if let Some(violation) = self.violation_in(at) {
                     return ControlFlow::Break(End::Violated { violation, at, last: None });
                 }
             }
         }
         ControlFlow::Continue(())
+    }
+
+    /// The violation in a state, or in one of the images that it stands for. A judge may treat
+    /// interchangeable nodes differently.
+    fn violation_in(&mut self, at: StateId) -> Option<Violation> {
+        let Self { cache, collapsed, legitimacy, .. } = self;
+        let row = &*self.visited.row(at);
+        let Some(judge) = self.observer.state_judge() else {
+            let mut packed = PackedState::default();
+            collapsed.unfold(row, &mut packed);
+            let state = cache.state(&packed);
+            let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state))?;
+            return Some(Violation::Invariant(broken.name.clone()));
+        };
+        legitimacy.test(collapsed.nodes_of(row), cache, collapsed, judge).or_else(|| {
+            let orbits = &self.symmetry.as_ref()?.orbits;
+            (0..orbits.automorphisms.len()).find_map(|automorphism| {
+                let image = |node: NodeId| orbits.images.image(row, automorphism, node.column());
+                let components = collapsed.nodes_of(row).map(|(node, _)| (node, image(node)));
+                legitimacy.test(components, cache, collapsed, judge)
+            })
+        })
     }
 
     /// Ends the search at the maximum depth. It is incomplete if any state there has successors.
@@ -652,6 +670,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         successor_batches
             + level as u64
             + orbits
+            + self.legitimacy.bytes()
             + transactions
             + self.collapsed.bytes()
             + self.cache.bytes()

@@ -27,6 +27,8 @@ use crate::property::Faults;
 use crate::reduce::ample::Ample;
 use crate::report::{Counterexample, Coverage, Limit, Progress, Report, Verdict, Violation};
 use crate::search::breadth_first::{Options, Orders, Reduction};
+use crate::search::legitimacy::Legitimacy;
+use crate::search::witness::WitnessSearch;
 use crate::space::collapse::Successors;
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
@@ -39,7 +41,7 @@ mod tests;
 /// How a search selects the next state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strategy {
-    /// Depth first.
+    /// Depth first. With another seed than 0, it tries the successors in a random order.
     Depth,
     /// A random successor, until the run ends.
     Random,
@@ -81,7 +83,10 @@ pub fn explore_with<P: Process>(
     let (mut cache, initial) = TransitionCache::new(system);
     quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
     cache.keep_idle_messages();
-    let (expander, row) = StateExpander::of(cache, &initial);
+    let (mut expander, mut row) = StateExpander::of(cache, &initial);
+    if observer.rules().has_stages() {
+        WitnessSearch::add_first_stage(&mut row, expander.parts().1);
+    }
     // Without cycles, no choice is postponed for ever.
     let ends =
         |ample: &&mut Ample<P>| ample.is_finite() && system.network.duplicate != Network::ANY;
@@ -96,6 +101,7 @@ pub fn explore_with<P: Process>(
     let mut walker = Walker {
         expander,
         ample,
+        legitimacy: Legitimacy::default(),
         rows: StateTable::new(row.len()),
         words: marks.len(),
         needed: Vec::new(),
@@ -116,7 +122,7 @@ pub fn explore_with<P: Process>(
     };
     let first = Step { state: 0, event: None, marks, next: 0, offset: 0, run: Some(0) };
     walker.reach(&row, None, &first.marks);
-    let verdict = match walker.go(strategy, &first) {
+    let verdict = match walker.go(strategy, seed, &first) {
         ControlFlow::Continue(()) if !walker.observer.rules().all_due().is_empty() => {
             Verdict::Incomplete(Limit::Endless)
         }
@@ -159,6 +165,7 @@ struct Step {
 struct Walker<'a, 's, P: Process> {
     expander: StateExpander<'s, P>,
     ample: Option<&'s mut Ample<P>>,
+    legitimacy: Legitimacy,
     rows: StateTable,
     /// The number of words that the marks of a state take.
     words: usize,
@@ -190,7 +197,9 @@ struct Walker<'a, 's, P: Process> {
 }
 
 impl<P: Process> Walker<'_, '_, P> {
-    fn go(&mut self, strategy: Strategy, first: &Step) -> ControlFlow<End> {
+    fn go(&mut self, strategy: Strategy, seed: u64, first: &Step) -> ControlFlow<End> {
+        let row = self.rows.get(first.state).to_vec();
+        self.test(&row, None)?;
         let longest = self.options.depth_max.unwrap_or(WALK_MAX);
         for round in 0_u64.. {
             self.path.clear();
@@ -199,7 +208,7 @@ impl<P: Process> Walker<'_, '_, P> {
                 self.return_to_open()?;
             }
             match strategy {
-                Strategy::Depth => self.depth_first(u64::MAX, false)?,
+                Strategy::Depth => self.depth_first(u64::MAX, seed != 0)?,
                 Strategy::Random => self.walk(longest)?,
                 Strategy::Swarm => {
                     let depth = self.coverage.depth.min(longest);
@@ -341,6 +350,9 @@ impl<P: Process> Walker<'_, '_, P> {
         if let Some(ample) = &mut self.ample {
             ample.reduce(&mut self.expander, &row, self.observer, &mut self.found);
         }
+        if self.observer.rules().has_stages() {
+            self.advance_stages()?;
+        }
         if self.is_explored(&last) {
             self.fruitless_steps += u64::from(last.next == 0);
             return ControlFlow::Continue(());
@@ -381,10 +393,40 @@ impl<P: Process> Walker<'_, '_, P> {
                 }
                 rules.follow(*label, &mut marks);
             }
+            self.test(row, Some(*event))?;
             self.reach(row, Some(*event), &marks);
         }
         self.note(last.state, &last.marks, true);
         ControlFlow::Continue(())
+    }
+
+    /// Gives each successor the stage after its event, unless the automaton refuses that event.
+    fn advance_stages(&mut self) -> ControlFlow<End> {
+        let Successors { rows, events, .. } = &mut self.found;
+        for (row, event) in rows.chunks_exact_mut(self.rows.width()).zip(events) {
+            let stage = row.last_mut().expect("a row ends with its stage");
+            let labels = self.expander.labels(*event);
+            for label in labels {
+                if !self.observer.rules().knows_step(*stage, *label) {
+                    self.observer.extend(*stage, *label);
+                }
+            }
+            match self.observer.rules().refined(*stage, labels) {
+                Some(after) => *stage = after,
+                None => return ControlFlow::Break(End::Violated(Violation::Refusal, Some(*event))),
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Ends the search if the state after the path and an event is illegitimate.
+    fn test(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
+        let Some(judge) = self.observer.state_judge() else { return ControlFlow::Continue(()) };
+        let (cache, collapsed) = self.expander.parts();
+        match self.legitimacy.test(collapsed.nodes_of(row), cache, collapsed, judge) {
+            Some(violation) => ControlFlow::Break(End::Violated(violation, event)),
+            None => ControlFlow::Continue(()),
+        }
     }
 
     /// Records that the path reaches a state with those marks by an event; no event leads to the
@@ -487,6 +529,7 @@ impl<P: Process> Walker<'_, '_, P> {
         let marks = (self.needed.capacity() + self.explored.capacity()) * size_of::<u64>();
         let path = self.path.capacity() * (size_of::<Step>() + self.words * size_of::<u64>());
         let runs = (self.runs.capacity() + self.frontier.capacity()) * size_of::<(u32, u32)>();
-        self.rows.bytes() + self.expander.bytes() + (marks + path + runs) as u64
+        let caches = self.expander.bytes() + self.legitimacy.bytes();
+        self.rows.bytes() + caches + (marks + path + runs) as u64
     }
 }

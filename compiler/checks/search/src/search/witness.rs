@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use crate::ids::LabelId;
 use crate::observer::{BadTransition, Monitor};
+use crate::space::collapse::CollapsedStates;
 
 /// The violation to be reached.
 #[derive(Clone, Copy, Debug)]
@@ -18,7 +19,9 @@ pub(crate) enum Goal {
     BadTransition(BadTransition),
     /// A step that faults.
     Fault,
-    /// A step that the refined specification does not allow.
+    /// An illegitimate state.
+    Illegitimate,
+    /// A step that the refined specification does not allow, or that faults if that is a violation.
     Refusal,
 }
 
@@ -41,10 +44,19 @@ impl WitnessSearch {
     pub(crate) fn new(goal: Goal, rules: &Monitor) -> Self {
         let marks = match goal {
             Goal::BadTransition(BadTransition { after: Some(mark), .. }) => rules.leading_to(mark),
-            Goal::BadTransition(_) | Goal::Fault | Goal::Refusal => BTreeSet::new(),
+            Goal::BadTransition(_) | Goal::Fault | Goal::Illegitimate | Goal::Refusal => {
+                BTreeSet::new()
+            }
         };
         let first = marks.iter().copied().filter(|mark| rules.marks()[*mark].is_first).collect();
         Self { goal, marks, first }
+    }
+
+    /// Appends the first stage to the row of the initial state.
+    pub(crate) fn add_first_stage(row: &mut Vec<u32>, collapsed: &CollapsedStates) {
+        // If states have no component for the environment, this one is always 0.
+        row.resize(collapsed.witness_width() - 1, 0);
+        row.push(Self::FIRST);
     }
 
     /// The marks that a stage follows; `None` stands for the condition that always holds.
@@ -70,6 +82,7 @@ impl WitnessSearch {
                     && self.followed(stage).contains(&bad_transition.after)
             }
             Goal::Fault => faults,
+            Goal::Illegitimate => false,
             Goal::Refusal => rules.refined(stage, labels).is_none(),
         }
     }
@@ -78,6 +91,9 @@ impl WitnessSearch {
     pub(crate) fn ignores(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
         if let Goal::Refusal = self.goal {
             return labels.is_empty();
+        }
+        if rules.is_visible(labels) {
+            return false;
         }
         let mut marks = self.marks.iter().map(|mark| &rules.marks()[*mark]);
         let ends = marks.any(|mark| labels.iter().any(|at| mark.until.contains(at)));

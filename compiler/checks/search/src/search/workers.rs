@@ -273,7 +273,7 @@ impl SuccessorBatch {
         &mut self,
         source: StateId,
         start: usize,
-        ExpansionContext { collapsed, rules, orbits, .. }: ExpansionContext<'_>,
+        ExpansionContext { collapsed, rules, orbits, faults, .. }: ExpansionContext<'_>,
         witness_search: &WitnessSearch,
     ) {
         let width = collapsed.witness_width();
@@ -292,11 +292,13 @@ impl SuccessorBatch {
             let labels = collapsed.labels(event);
             self.tally.transitions += 1;
             self.tally.faults += u64::from(event.faults);
-            if witness_search.is_over(stage, labels, event.faults, rules) {
+            let is_fault = event.faults && faults == Faults::Violations && rules.has_stages();
+            if is_fault || witness_search.is_over(stage, labels, event.faults, rules) {
                 let bad_step = match witness_search.goal {
                     Goal::BadTransition(bad_transition) => BadStep::BadTransition(bad_transition),
-                    Goal::Fault => BadStep::Fault,
-                    Goal::Refusal => BadStep::Refusal,
+                    Goal::Refusal if !is_fault => BadStep::Refusal,
+                    Goal::Fault | Goal::Refusal => BadStep::Fault,
+                    Goal::Illegitimate => unreachable!("that goal is no step"),
                 };
                 self.bad_step = Some((source, number, bad_step));
                 return;

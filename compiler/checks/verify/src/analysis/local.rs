@@ -175,7 +175,9 @@ impl Local {
 
     /// The processes with the same future behaviour, as far as the claims of a monitor can tell.
     pub(crate) fn quotient(&self, monitor: &ClaimMonitor) -> Rc<Bisimulation<DifferentialProcess>> {
-        Bisimulation::new(&self.reachability, &self.monitor.visibility(&monitor.claims)).into()
+        let visibility = self.monitor.visibility(&monitor.claims);
+        Bisimulation::observing(&self.reachability, &visibility, |it| it.valuation().cloned())
+            .into()
     }
 
     /// Partial-order reduction, if it is enabled and sound.
@@ -194,6 +196,7 @@ impl Local {
 fn proves_all(bounds: &Bounds, monitor: &ClaimMonitor) -> bool {
     bounds.reductions.contains(&ReductionKind::Proof)
         && monitor.claims.iter().all(|claim| claim.is_proved)
+        && monitor.invariants.all.is_empty()
 }
 
 /// Whether a system has at most [`FEW_STATES`] states.

@@ -22,14 +22,12 @@ pub(super) struct Instrumented {
 impl Instrumented {
     /// Instruments the specification for as many claims as possible.
     pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
-        let universe = task.universe()?;
+        let messages = task.messages()?;
         let mut claims = claims.to_vec();
         claims.retain(|claim| !task.reference.is_convergence(*claim));
-        let has_automaton = |claim: &&Claim| {
-            !matches!(claim, Claim::Refinement(_)) && !task.reference.is_global_invariant(**claim)
-        };
+        let has_automaton = |claim: &&Claim| !matches!(claim, Claim::Refinement(_));
         let monitor = |claim: &Claim| {
-            Some((*claim, Monitor::new(&task.reference, universe.clone(), *claim).ok()?))
+            Some((*claim, Monitor::new(task, &task.reference, &messages, *claim).ok()?))
         };
         let mut all: Vec<_> = claims.iter().filter(has_automaton).filter_map(monitor).collect();
         let lower = |all: &[(Claim, Monitor)]| {

@@ -7,15 +7,19 @@
 use std::collections::BTreeSet;
 
 use evc_claims::{
-    Automaton, Effect, Formula, Joins, Linearizable, Observed, Reading, Refused, Seen, Statement,
+    Automaton, Effect, Formula, GlobalInvariant, Joins, Linearizable, Observed, Reading, Refused,
+    Seen, StatePredicate, Statement,
 };
 use evc_interp::{Message, Messages};
 use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
+use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send};
 
 use super::residual_monitor::ResidualMonitor;
 use crate::system::observations::output;
+use crate::system::task::Task;
+use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
 const FIRST_WORK: u64 = 500_000;
@@ -43,18 +47,25 @@ enum Kind {
     Residuals(Box<ResidualMonitor>),
     /// The automaton of the histories of calls, and its current state.
     Calls(Box<Linearizable>, u32),
+    /// A global invariant, its body, and the numbers of the current values of the nodes.
+    States(GlobalInvariant, Box<StatePredicate>, Vec<(Loc, u32)>),
 }
 
 impl Monitor {
-    /// The monitor of a claim, or why there is none. `universe` has the values before any step.
+    /// The monitor of a claim, or why there is none. `messages` occur before any step.
     pub(super) fn new(
+        task: &Task<'_>,
         reference: &Reference,
-        universe: Universe,
+        messages: &[Msg],
         claim: Claim,
     ) -> Result<Self, Refused> {
         let automaton = if Linearizable::is(reference, claim) {
             Kind::Calls(Linearizable::new(reference, claim)?.into(), 0)
+        } else if reference.is_global_invariant(claim) {
+            let predicate = StatePredicate::new(reference, claim, messages.to_vec());
+            Kind::States(task.global_invariant(claim)?, predicate.into(), Vec::new())
         } else {
+            let universe = Universe::new(reference, messages);
             let automaton = Automaton::new(reference, universe, claim, Statement::Violation, &[])?;
             match Joins::new(&automaton) {
                 Some(joins) => Kind::Rules(joins.into(), Vec::new()),
@@ -82,6 +93,7 @@ impl Monitor {
             Kind::Rules(joins, _) => &joins.observed,
             Kind::Residuals(residuals) => residuals.observed(),
             Kind::Calls(calls, _) => &calls.observed,
+            Kind::States(invariant, ..) => std::slice::from_ref(&invariant.observed),
         }
     }
 
@@ -98,14 +110,15 @@ impl Monitor {
                 Kind::Rules(joins, _) => joins.samples.is_empty(),
                 Kind::Residuals(it) => !it.is_sampled() && it.form().reading != Reading::Incomplete,
                 Kind::Calls(..) => true,
+                Kind::States(_, predicate, _) => predicate.samples.is_empty(),
             }
     }
 
-    fn begin(&mut self, nodes: usize) -> Result<Effect, Refused> {
+    fn begin(&mut self, nodes: &[Loc]) -> Result<Effect, Refused> {
         match &mut self.automaton {
             Kind::Rules(joins, last) => {
                 joins.begin();
-                *last = vec![None; nodes];
+                *last = vec![None; nodes.len()];
                 Ok(Effect::Nothing)
             }
             Kind::Residuals(residuals) => residuals.begin().map(effect),
@@ -113,13 +126,30 @@ impl Monitor {
                 *state = 0;
                 Ok(Effect::Nothing)
             }
+            Kind::States(invariant, predicate, state) => {
+                let first = |node: &Loc| (*node, predicate.number(&invariant.first(*node)));
+                *state = nodes.iter().map(first).collect();
+                test(predicate, state, None)
+            }
         }
+    }
+
+    fn read(&mut self, node: usize, valuation: &Valuation) -> Result<Effect, Refused> {
+        let Kind::States(_, predicate, state) = &mut self.automaton else {
+            return Ok(Effect::Nothing);
+        };
+        let number = predicate.number(valuation.of(self.claim));
+        if std::mem::replace(&mut state[node].1, number) == number {
+            return Ok(Effect::Nothing);
+        }
+        test(predicate, state, Some(node))
     }
 
     fn see(&mut self, node: usize, step: usize) -> Result<Effect, Refused> {
         let Self { automaton, seen, .. } = self;
         match automaton {
             Kind::Residuals(residuals) => residuals.see(seen, step).map(effect),
+            Kind::States(..) => Ok(Effect::Nothing),
             _ if seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) => {
                 Ok(Effect::Nothing)
             }
@@ -138,6 +168,19 @@ impl Monitor {
     }
 }
 
+/// The effect of a new state on a global invariant.
+fn test(
+    predicate: &mut StatePredicate,
+    state: &[(Loc, u32)],
+    changed: Option<usize>,
+) -> Result<Effect, Refused> {
+    match predicate.holds(state, changed) {
+        Some(true) => Ok(Effect::Facts),
+        Some(false) => Ok(Effect::Violation),
+        None => Err(predicate.obstacle.clone().expect("an unknown truth has a reason")),
+    }
+}
+
 fn effect(is_violated: bool) -> Effect {
     if is_violated { Effect::Violation } else { Effect::Nothing }
 }
@@ -147,7 +190,7 @@ fn effect(is_violated: bool) -> Effect {
 pub(super) struct Effects {
     /// The first claim that the run seems to violate.
     pub(super) violated: Option<Claim>,
-    /// Whether the rules of some claim have a new fact.
+    /// Whether the rules of some claim have a new fact, or a global invariant a new state.
     pub(super) has_facts: bool,
 }
 
@@ -175,6 +218,15 @@ impl Monitors {
             (0..monitor.observed().len()).map(move |class| (index, class))
         });
         Self { classes: classes.collect(), all, schema, declared, external }
+    }
+
+    /// The global invariants, with the numbers of their observations.
+    pub(super) fn invariants(&self) -> ObservedInvariants {
+        let invariant = |((index, _), number): (&(usize, usize), u32)| {
+            let Kind::States(invariant, ..) = &self.all[*index].automaton else { return None };
+            Some((invariant.clone(), number))
+        };
+        self.classes.iter().zip(self.declared as u32..).filter_map(invariant).collect()
     }
 
     /// Whether there are none.
@@ -237,7 +289,7 @@ impl Monitors {
     }
 
     /// Begins a run of some nodes.
-    pub(super) fn begin(&mut self, nodes: usize) -> Effects {
+    pub(super) fn begin(&mut self, nodes: &[Loc]) -> Effects {
         for monitor in &mut self.all {
             monitor.follows = !monitor.is_given_up && !monitor.pauses;
         }
@@ -270,6 +322,11 @@ impl Monitors {
             }
         }
         self.each(|monitor| monitor.see(node, step))
+    }
+
+    /// Tests the global invariants after a step or a restart of a node.
+    pub(super) fn read(&mut self, node: usize, valuation: &Valuation) -> Effects {
+        self.each(|monitor| monitor.read(node, valuation))
     }
 
     fn followed(&self) -> impl Iterator<Item = (Claim, &ResidualMonitor)> {

@@ -113,7 +113,7 @@ impl<'a> Runner<'a> {
 
     /// Begins the run for the monitors.
     pub(super) fn begin(&mut self) -> Result<(), Alarm> {
-        self.monitors.begin(self.locs.len()).violated.map(Alarm::Violation).map_or(Ok(()), Err)
+        self.monitors.begin(&self.locs).violated.map(Alarm::Violation).map_or(Ok(()), Err)
     }
 
     /// The locations of the nodes, by index.
@@ -145,8 +145,11 @@ impl<'a> Runner<'a> {
             extractor.read(node, walk.process(node).map_or(&[], DifferentialProcess::variables));
             extractor.extract(header, operations.len() as u32);
         }
-        self.has_facts = effects.is_some_and(|effects| effects.has_facts);
-        match effects.and_then(|effects| effects.violated) {
+        let changed = if let Transition::Crash(node) = transition { Some(node) } else { stepped };
+        let read = |node| Some(monitors.read(node, walk.process(node)?.valuation()?));
+        let effects = [effects, changed.and_then(read)];
+        self.has_facts = effects.iter().flatten().any(|effects| effects.has_facts);
+        match effects.iter().flatten().find_map(|effects| effects.violated) {
             Some(claim) => Err(Alarm::Violation(claim)),
             None if done.is_err() && self.faults == Faults::Violations => Err(Alarm::Fault),
             None => Ok(()),

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use evc_deployment::MessageFilter;
 use evc_interp::{Branches, Message, Messages};
-use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Schema};
@@ -76,13 +75,13 @@ impl<'a> Worker<'a> {
     ) -> Outcome<Self> {
         let Task { deployment, bounds, .. } = task;
         let reference: Reference = deployment.reference().map_err(input)?;
-        let universe = Universe::new(&reference, &task.messages()?);
+        let messages = task.messages()?;
         let monitor = |claim: &Claim| {
-            Monitor::new(&reference, universe.clone(), *claim).expect("it has had a monitor before")
+            Monitor::new(task, &reference, &messages, *claim).expect("it has had a monitor before")
         };
         let monitors = instrumented.monitored.iter().map(monitor).collect();
         let mut branches = None;
-        let (system, filter) = match &instrumented.lowered {
+        let (mut system, filter) = match &instrumented.lowered {
             Some(lowered) => {
                 let program = deployment.counting_program(&lowered.system)?;
                 branches = program.branches().cloned();
@@ -94,6 +93,8 @@ impl<'a> Worker<'a> {
         let declared = deployment.analysis.hir.messages.len();
         let external = deployment.config.external().filter(|it| !deployment.liars.contains(it));
         let monitors = Monitors::new(monitors, schema.clone(), declared, external.collect());
+        let invariants = monitors.invariants();
+        system.prepare(|loc, process| process.observe(&invariants, loc));
         // One run cannot show that no continuation fulfils a property.
         let has_calm_runs = bounds.keeping == Keeping::Always
             && bounds.mixing.calm_steps > 0

@@ -1,6 +1,6 @@
 //! Evidence: the result of a round for one claim.
 
-use evc_claims::{Refused, Samples};
+use evc_claims::{Refused, Samples, StatePredicate};
 use evc_reference::Claim;
 
 use crate::monitor::{Application, ClaimMonitor, MonitoredClaim};
@@ -52,6 +52,17 @@ impl Applies {
 }
 
 impl Evidence {
+    /// The evidence about a claim on states after a search has found no violation.
+    pub(crate) fn of_states(predicate: &StatePredicate) -> Self {
+        match &predicate.obstacle {
+            Some(obstacle) => Self::Unknown(obstacle.clone()),
+            None => Self::Unviolated {
+                applies: Applies::known(predicate.applies),
+                samples: predicate.samples.clone(),
+            },
+        }
+    }
+
     /// The evidence about a claim after a search of `observable` has found no violation.
     pub(crate) fn unviolated(claim: &MonitoredClaim, observable: &Observable) -> Self {
         match &claim.obstacle {
@@ -69,7 +80,7 @@ impl Evidence {
 }
 
 impl ClaimMonitor {
-    /// The evidence about each claim: `judge` returns it for those that are observed.
+    /// The evidence about each claim: `judge` returns it for those that have residuals.
     pub(crate) fn evidence(
         &self,
         judge: impl Fn(&MonitoredClaim) -> Evidence,
@@ -78,6 +89,9 @@ impl ClaimMonitor {
         let refused =
             self.refused.iter().map(|(claim, why)| (*claim, Evidence::Unknown(why.clone())));
         let postponed = self.postponed.iter().map(|claim| (*claim, Evidence::NeedsCompleteRuns));
-        observed.chain(refused).chain(postponed).collect()
+        let invariants = self.invariants.all.iter().map(|monitored| {
+            (monitored.invariant.claim, Evidence::of_states(&monitored.predicate))
+        });
+        observed.chain(invariants).chain(refused).chain(postponed).collect()
     }
 }

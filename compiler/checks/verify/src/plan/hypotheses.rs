@@ -43,8 +43,10 @@ fn are_ignored(reference: &Reference, claim: Claim) -> bool {
         Claim::Property(id)
             if reference.is_convergence(claim) || reference.is_global_invariant(claim) =>
         {
-            let (constrained, single) = suppositions(reference.hir(), &reference.hir()[id]);
-            has_assumptions || !constrained.is_empty() || !single.is_empty()
+            let hir = reference.hir();
+            let (parameters, single) = suppositions(hir, &hir[id]);
+            let has_constraints = parameters.iter().any(|id| hir[*id].constraint.is_some());
+            has_assumptions || has_constraints || !single.is_empty()
         }
         Claim::Guarantee(_) if has_assumptions => {
             !Automaton::of_violation(reference, claim).is_ok_and(|it| !it.omits_assumptions)
@@ -58,7 +60,8 @@ fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
     let network = repeating_less(task.bounds.lossy());
     let mut work = 0;
     for seed in 0..RUNS_MAX {
-        if work > WORK_MAX || task.supervisor.is_over() {
+        // Any run satisfies the constraints of parameters, so the first one is always tried.
+        if work > WORK_MAX || seed > 0 && task.supervisor.is_over() {
             break;
         }
         let rng = &mut Rng::new(seed);

@@ -1,11 +1,11 @@
 //! The rounds for a claim that a deterministic automaton decides: that every run is also a run of
-//! another specification, is linearizable, or keeps a global invariant.
+//! another specification, or is linearizable.
 //!
 //! A search visits the pairs of a state of the system and one of the automaton. A step that the
 //! automaton refuses is a violation. Usually the other specification is one process, whose steps
 //! are the values of classes of the refining specification. That process is explored on its own
-//! first. The states of a distributed specification, the histories of calls, and the values of the
-//! nodes are computed when the search reaches them.
+//! first. The states of a distributed specification and the histories of calls are computed when
+//! the search reaches them.
 //!
 //! The order of all observed steps matters to the automaton, and so do their locations. So partial
 //! order and symmetry reduce only the steps that it does not see, such as those of replicas.
@@ -14,14 +14,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
-use evc_claims::{Changes, GlobalInvariant, Linearizable, Observed, Refused, Samples, Seen};
+use evc_claims::{Linearizable, Observed, Refused, Samples, Seen};
 use evc_hir as hir;
 use evc_interp::Message;
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Send};
 use evc_search::{
-    Ample, Automaton, Bisimulation, Coverage, Faults, LabelId, Limit, LocalReachability, Monitor,
-    NoAutomaton, Observer, Options, Progress, Report, Symmetry, Verdict, Visibility,
+    Ample, Automaton, Bisimulation, Faults, LabelId, Limit, LocalReachability, Monitor,
+    NoAutomaton, Observer, Options, Progress, Report, Symmetry, Verdict, Violation, Visibility,
+    explore_with, refine,
 };
 
 use crate::analysis::exploration::within;
@@ -94,8 +95,6 @@ struct Steps {
     labels: BTreeMap<Seen, LabelId>,
     /// For each label, the steps that it takes in a refined specification, or why they are unknown.
     taken: Vec<Result<Vec<RefinedStep>, Refused>>,
-    /// For a global invariant, the part of each step that matters.
-    changes: Option<Changes>,
     /// `None` if the steps are only numbered.
     specification: Option<Specification>,
     rules: Monitor,
@@ -114,15 +113,11 @@ enum Specification {
     /// The index of the refinement, and its processes.
     Distributed(usize, Box<Distributed>),
     Linearizable(Box<Linearizable>),
-    Global(Box<GlobalInvariant>),
 }
 
 impl Refinement {
     /// The classes that a claim observes.
     pub(crate) fn observed(reference: &Reference, claim: Claim) -> Result<Vec<Observed>, Refused> {
-        if reference.is_global_invariant(claim) {
-            return GlobalInvariant::observed(reference, claim);
-        }
         let Claim::Refinement(at) = claim else {
             return Ok(Linearizable::new(reference, claim)?.observed.into());
         };
@@ -155,9 +150,6 @@ impl Refinement {
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
-        if let Some(searched) = search.false_initially(task, claim)? {
-            return Ok(searched.into());
-        }
         if !matches!(round.reason, Reason::Corrected | Reason::Analysed) {
             let first = Self::analyses(task).then(|| Attempt::first(&task.bounds, round));
             let mut analysis = search.empty_analysis(task, claim);
@@ -171,6 +163,8 @@ impl Refinement {
         let values = Some(reductions.gather(steps.observations.occurring()));
         let mut searched = Searched { coverage, values, ..Searched::default() };
         let fault = steps.observations.obstacle();
+        let is_complete = verdict == Verdict::Verified;
+        let unviolated = Evidence::Unviolated { applies: steps.applies(), samples: Samples::new() };
         let evidence = match verdict {
             Verdict::Incomplete(Limit::Misled) => {
                 steps.forget();
@@ -185,37 +179,36 @@ impl Refinement {
                 Evidence::Unknown(fault.clone())
             }
             Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
-            Verdict::Verified => {
-                Evidence::Unviolated { applies: steps.applies(), samples: steps.samples() }
-            }
+            Verdict::Verified => unviolated,
             Verdict::Incomplete(Limit::Reduced) => {
                 return Ok(Ending::Again(Reason::NoTransactions));
+            }
+            // The round for safety reports a fault without a run.
+            Verdict::Incomplete(limit) | Verdict::Unshown(Violation::Fault(_), limit) => {
+                searched.limit = Some(meter.reason(limit));
+                fault.or_else(|| steps.doubt()).map_or(unviolated, Evidence::Unknown)
             }
             Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
                 let reason = "some run may violate it, and a limit ended the search for that run";
                 Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(reason)))
             }
-            Verdict::Incomplete(limit) => {
-                searched.limit = Some(meter.reason(limit));
-                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new("a limit ended its search")))
-            }
             Verdict::Violated(run) => {
+                let is_refusal = run.violation == Violation::Refusal;
                 let suspect = Suspect {
                     network: task.bounds.network,
-                    claim: Some(claim),
+                    claim: is_refusal.then_some(claim),
                     end: End::Any,
                     choices: &run.choices,
                     is_shortest: run.is_shortest,
                 };
                 task.confirm(&suspect)?.map_or_else(Evidence::Unknown, |found| {
                     searched.found = Some(found);
-                    Evidence::Violated
+                    if is_refusal { Evidence::Violated } else { unviolated }
                 })
             }
         };
-        let has_all =
-            matches!(evidence, Evidence::Unviolated { .. }) && task.bounds.route.is_none();
+        let has_all = is_complete && matches!(evidence, Evidence::Unviolated { .. });
         searched.role = Role::Refinement {
             is_free_of_faults: has_all && coverage.faults == 0,
             remarks: reductions.remarks(&observable.observations.schema, coverage.states),
@@ -243,9 +236,13 @@ impl Refinement {
             }
             analysis.reachability.iter().try_for_each(|_| ControlFlow::Break(()))
         };
-        let report =
-            evc_search::refine(&observable.system, steps, reduction, &options, &mut progress);
-        let report = report.map_err(input)?;
+        let system = &observable.system;
+        let report = match round.method {
+            Method::Strategy(strategy, seed) => {
+                explore_with(system, steps, reduction, strategy, seed, &options, &mut progress)
+            }
+            _ => refine(system, steps, reduction, &options, &mut progress).map_err(input)?,
+        };
         observable.check()?;
         if let Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) = report.verdict
             && matches!(limit, Limit::States(_) | Limit::Memory(_) | Limit::Depth(_))
@@ -261,8 +258,7 @@ impl Refinement {
     }
 
     fn empty_analysis(&self, task: &Task<'_>, claim: Claim) -> Analysis {
-        let mut steps = Steps::new(task, claim, self.observable.observations.clone());
-        steps.changes.clone_from(&self.steps.changes);
+        let steps = Steps::new(task, claim, self.observable.observations.clone());
         Analysis { steps, reachability: None }
     }
 
@@ -291,12 +287,6 @@ impl Refinement {
                     })
                 }
             }
-            _ if task.reference.is_global_invariant(claim) => {
-                global_invariant(task, claim)?.map(|invariant| {
-                    steps.changes = Some(invariant.changes.clone());
-                    Specification::Global(invariant.into())
-                })
-            }
             _ => Linearizable::new(&task.reference, claim)
                 .map(|spec| Specification::Linearizable(spec.into())),
         };
@@ -305,30 +295,6 @@ impl Refinement {
             steps: Steps { specification: Some(spec), ..steps },
             reductions: Reductions::default(),
             attempt: None,
-        }))
-    }
-
-    /// The result for a global invariant that the first state does not satisfy.
-    fn false_initially(&mut self, task: &Task<'_>, claim: Claim) -> Outcome<Option<Searched>> {
-        let Some(Specification::Global(invariant)) = &mut self.steps.specification else {
-            return Ok(None);
-        };
-        let network = task.bounds.network;
-        let suspect =
-            Suspect { network, claim: Some(claim), end: End::Any, choices: &[], is_shortest: true };
-        let confirmed = match invariant.holds_initially() {
-            Ok(true) => return Ok(None),
-            Ok(false) => task.confirm(&suspect)?,
-            Err(reason) => Err(reason),
-        };
-        Ok(Some(match confirmed {
-            Ok(found) => Searched {
-                claims: vec![(claim, Evidence::Violated)],
-                found: Some(found),
-                coverage: Coverage { states: 1, ..Coverage::default() },
-                ..Searched::default()
-            },
-            Err(reason) => Searched::refused(&[claim], &reason),
         }))
     }
 
@@ -381,7 +347,6 @@ impl Steps {
             taken: Vec::new(),
             seen: Vec::new(),
             labels: BTreeMap::new(),
-            changes: None,
             specification: None,
             rules: Monitor::default(),
             obstacle: None,
@@ -425,17 +390,8 @@ impl Steps {
     fn applies(&self) -> Applies {
         Applies::known(match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
-            Some(Specification::Global(invariant)) => invariant.applies,
             _ => self.has_step,
         })
-    }
-
-    /// The types of which the automaton has tried only the values that occur.
-    fn samples(&self) -> Samples {
-        match &self.specification {
-            Some(Specification::Global(invariant)) => invariant.samples.clone(),
-            _ => Samples::new(),
-        }
     }
 
     /// The label of a step that has none yet.
@@ -466,18 +422,7 @@ impl Observer<DifferentialProcess> for Steps {
         let is_reported = has_report(sends);
         let mut seen = self.observations.take(loc, msg, sends);
         seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
-        let is_seen = match &self.changes {
-            // The values of a node that has reported a fault are unknown.
-            Some(_) if is_reported => {
-                seen.values.clear();
-                true
-            }
-            Some(changes) => changes.reduce(&mut seen, msg.index.is_none()),
-            None => {
-                is_reported || !seen.outputs.is_empty() || !seen.values.iter().all(Vec::is_empty)
-            }
-        };
-        if !is_seen {
+        if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
         let label = self.labels.get(&seen).copied().unwrap_or_else(|| self.add(seen));
@@ -497,7 +442,6 @@ impl Observer<DifferentialProcess> for Steps {
                 taken.and_then(|steps| processes.after(stage, steps))
             }
             Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
-            Some(Specification::Global(invariant)) => invariant.after(stage, seen),
             Some(Specification::Single(..)) => {
                 self.has_step = true;
                 return self.rules.await_step(false);
@@ -516,20 +460,6 @@ impl Observer<DifferentialProcess> for Steps {
     fn rules(&self) -> &Monitor {
         &self.rules
     }
-}
-
-/// The automaton of a global invariant, or why there is none.
-fn global_invariant(task: &Task<'_>, claim: Claim) -> Outcome<Result<GlobalInvariant, Refused>> {
-    let Task { deployment, reference, bounds, .. } = task;
-    let resets = bounds.network.forgets();
-    if resets && !deployment.config.boot {
-        let reason = "with `boot = false`, no event shows that a node has lost its state";
-        return Ok(Err(Refused::new(reason)));
-    }
-    let nodes = deployment.config.internal();
-    let first = reference.first_values(claim, nodes, &deployment.liars).map_err(Refused::new);
-    let messages = task.messages()?;
-    Ok(first.map(|first| GlobalInvariant::new(reference, claim, first, messages, resets)))
 }
 
 /// The automaton of a refined specification that is one process, and the numbers of its actions; or

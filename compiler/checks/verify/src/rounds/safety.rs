@@ -1,4 +1,5 @@
-//! The rounds that look for a step that faults, or violates a claim whatever follows.
+//! The rounds that look for a step that faults, or violates a claim whatever follows, and for a
+//! state that violates a global invariant.
 //!
 //! Most specifications need only one round. If a new sequence of labels violates a claim, the
 //! search may lack the marks to detect it; then it ends early, so that the next round finds the
@@ -8,7 +9,7 @@ use std::ops::ControlFlow;
 
 use evc_claims::{Refused, Truth};
 use evc_interp::Message;
-use evc_runtime::Fault;
+use evc_reference::Claim;
 use evc_search::{
     Counterexample, Coverage, Limit, Options, Progress, Reduction, Report, Strategy, Symmetry,
     Verdict, Violation,
@@ -239,23 +240,25 @@ impl Safety {
         if let Verdict::Violated(Counterexample { violation, .. })
         | Verdict::Unshown(violation, _) = &report.verdict
         {
-            let (number, _) = self.violated(violation);
-            task.suspect(number.map(|number| self.monitor.claims[number].claim));
+            task.suspect(self.violated(violation));
         }
         self.pending = Some(report);
     }
 
-    /// The index of the claim that a violation is about, unless it is a fault, and how its run
-    /// ends.
-    fn violated(&self, violation: &Violation) -> (Option<usize>, End) {
-        match violation {
-            Violation::BadTransition(bad_transition) => {
-                (Some(self.monitor.claim_of_transition(*bad_transition)), End::Any)
+    /// The claim that a violation is about, unless it is a fault.
+    fn violated(&mut self, violation: &Violation) -> Option<Claim> {
+        let monitor = &mut self.monitor;
+        Some(match violation {
+            Violation::BadTransition(bad) => {
+                monitor.claims[monitor.claim_of_transition(*bad)].claim
             }
-            Violation::Due(mark) => (Some(self.monitor.claim_of_mark(*mark)), End::Over),
-            Violation::Fault(_) => (None, End::Any),
+            Violation::Due(mark) => monitor.claims[monitor.claim_of_mark(*mark)].claim,
+            Violation::Illegitimate(observed) => {
+                monitor.invariants.violated(observed).expect("an invariant has refused the state")
+            }
+            Violation::Fault(_) => return None,
             other => panic!("a search for claims finds no run in which {other}"),
-        }
+        })
     }
 
     /// Combines the report of a round with the pending report, if the round has looked for a run to
@@ -309,19 +312,16 @@ impl Safety {
     }
 
     /// Adds a violation for which there is no run.
-    fn report_unshown(&self, violation: Violation, searched: &mut Searched) {
-        let fault: Option<Fault> = match violation {
-            Violation::Fault(fault) => Some(fault),
-            Violation::BadTransition(bad_transition) => {
-                let reason = "some run may violate it, and a limit ended the search for that run";
-                searched.claims[self.monitor.claim_of_transition(bad_transition)].1 =
-                    Evidence::Unknown(Refused::new(reason));
-                None
-            }
-            other => panic!("a search for claims knows the run in which {other}"),
-        };
-        if let Role::Safety { remarks, .. } = &mut searched.role {
-            remarks.unshown = fault;
+    fn report_unshown(&mut self, violation: Violation, searched: &mut Searched) {
+        let claim = self.violated(&violation);
+        if let Some((_, evidence)) = searched.claims.iter_mut().find(|(it, _)| Some(*it) == claim) {
+            let reason = "some run may violate it, and a limit ended the search for that run";
+            *evidence = Evidence::Unknown(Refused::new(reason));
+        }
+        if let (Violation::Fault(fault), Role::Safety { remarks, .. }) =
+            (violation, &mut searched.role)
+        {
+            remarks.unshown = Some(fault);
         }
     }
 
@@ -333,9 +333,9 @@ impl Safety {
         coverage: Coverage,
     ) -> Outcome<Ending> {
         let Counterexample { violation, choices, is_shortest } = run;
-        let (number, end) = self.violated(violation);
+        let claim = self.violated(violation);
+        let end = if matches!(violation, Violation::Due(_)) { End::Over } else { End::Any };
         let network = self.observable.system.network();
-        let claim = number.map(|number| self.monitor.claims[number].claim);
         let found = match task.confirm(&Suspect {
             network,
             claim,
@@ -346,8 +346,7 @@ impl Safety {
             Ok(found) => found,
             Err(reason) => {
                 // The search may have taken an earlier event for a cause.
-                let number = number.expect("only claims are refuted");
-                self.monitor.claims[number].obstacle = Some(reason);
+                self.monitor.give_up(claim.expect("only claims are refuted"), &reason);
                 // The next search ignores the claim, so it shows nothing about shorter runs.
                 self.nearest.iter_mut().for_each(|found| found.length = Length::Any);
                 return Ok(Ending::Again(Reason::Refuted));
@@ -377,11 +376,13 @@ impl Safety {
         assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
         let network = self.observable.system.network();
         let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
-        let claims = self.monitor.evidence(|claim| match claim.obstacle {
-            _ if violated == Some(claim.claim) => Evidence::Violated,
+        let mut claims = self.monitor.evidence(|claim| match claim.obstacle {
             None if !network.expects && claim.needs_complete_runs() => Evidence::NeedsCompleteRuns,
             _ => Evidence::unviolated(claim, &self.observable),
         });
+        if let Some((_, evidence)) = claims.iter_mut().find(|(it, _)| Some(*it) == violated) {
+            *evidence = Evidence::Violated;
+        }
         let seen = self.monitor.occurring(task);
         let values = match &self.local {
             // A proof visits hardly any state.

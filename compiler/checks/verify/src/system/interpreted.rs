@@ -23,17 +23,26 @@ impl Interpreted {
         let memoized = if is_compared { None } else { Memoized::new(&machine) };
         memoized.map_or_else(|| Self::Machine(machine.into()), Self::Memoized)
     }
+
+    /// Takes a step, and returns whether that was an event. A takeover need not be one.
+    pub(crate) fn handle(
+        &mut self,
+        msg: Message,
+        fx: &mut Effects<Message>,
+    ) -> Result<bool, Fault> {
+        match self {
+            Self::Machine(machine) => machine.step(msg, fx).map(|()| true),
+            Self::Memoized(machine) => machine.step(msg, fx).map(|()| true),
+            Self::Upgrading(node) => node.try_handle(msg, fx),
+        }
+    }
 }
 
 impl Process for Interpreted {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        match self {
-            Self::Machine(machine) => machine.step(msg, fx),
-            Self::Memoized(machine) => machine.step(msg, fx),
-            Self::Upgrading(node) => node.step(msg, fx),
-        }
+        self.handle(msg, fx).map(drop)
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {

@@ -22,6 +22,7 @@ use crate::confirm::step_log::{Recorder, StepLog};
 use crate::error::{Outcome, input};
 use crate::system::interpreted::Interpreted;
 use crate::system::observed_fault::FaultClassifier;
+use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The treatment of messages that no process handles, because the node has no process, or its
 /// process has halted.
@@ -47,6 +48,8 @@ pub struct DifferentialProcess {
     /// fault.
     machine: Option<Interpreted>,
     generated: Option<Box<Generated>>,
+    /// The values that global invariants read, if there are any.
+    valuation: Option<Arc<Valuation>>,
     followed: Option<Arc<MessageFilter>>,
     unhandled: Unhandled,
     /// The recorder of its steps, if a verdict depends on them.
@@ -307,6 +310,7 @@ impl DifferentialProcess {
         Self {
             machine,
             generated: None,
+            valuation: None,
             followed: None,
             unhandled,
             recorder: None,
@@ -339,6 +343,17 @@ impl DifferentialProcess {
     /// The same process, which reports observed faults. It has to record its steps for that.
     pub(crate) fn reporting(self, classifier: Option<&Arc<FaultClassifier>>) -> Self {
         Self { classifier: classifier.cloned(), ..self }
+    }
+
+    /// Gives an initial process its valuation, if it observes the classes of global invariants.
+    pub(crate) fn observe(&mut self, invariants: &ObservedInvariants, loc: Loc) {
+        let first = || Valuation::first(invariants.clone(), loc).into();
+        self.valuation = (!invariants.is_empty()).then(first);
+    }
+
+    /// The values that global invariants read, if there are any.
+    pub(crate) fn valuation(&self) -> Option<&Arc<Valuation>> {
+        self.valuation.as_ref()
     }
 
     /// The same process, without memoization.
@@ -390,7 +405,11 @@ impl DifferentialProcess {
     ) -> Result<Option<(Loc, Message)>, Fault> {
         let Some(machine) = &mut self.machine else { return Ok(None) };
         let generated = self.generated.as_mut().map(|generated| (generated, msg.clone()));
-        let done = machine.step(msg, fx);
+        let done = machine.handle(msg, fx).map(|is_event| {
+            if is_event && let Some(valuation) = &mut self.valuation {
+                valuation.update(fx);
+            }
+        });
         if let (Err(fault), Some(classifier), Some(history)) = (&done, &self.classifier, history)
             && let Some(report) = classifier.report(history, fault)
         {
@@ -408,7 +427,7 @@ impl DifferentialProcess {
         done.map(|()| None)
     }
 
-    /// The parts that distinguish it from other processes.
+    /// The parts that distinguish it from other processes, besides its valuation.
     fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
         let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
         let has_started = self.restarts.as_ref().is_some_and(|restarts| restarts.has_started);
@@ -418,7 +437,7 @@ impl DifferentialProcess {
 
 impl Ord for DifferentialProcess {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.parts().cmp(&other.parts())
+        self.parts().cmp(&other.parts()).then_with(|| self.valuation.cmp(&other.valuation))
     }
 }
 
@@ -430,7 +449,7 @@ impl PartialOrd for DifferentialProcess {
 
 impl PartialEq for DifferentialProcess {
     fn eq(&self, other: &Self) -> bool {
-        self.parts() == other.parts()
+        self.parts() == other.parts() && self.valuation == other.valuation
     }
 }
 
@@ -439,5 +458,6 @@ impl Eq for DifferentialProcess {}
 impl Hash for DifferentialProcess {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.parts().hash(state);
+        self.valuation.iter().for_each(|valuation| valuation.hash(state));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use evc_base::Diagnostic;
-use evc_claims::{Observed, Refused};
+use evc_claims::{GlobalInvariant, Observed, Refused};
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
 use evc_hir::{Expr, ExprKind, Fairness, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
@@ -361,6 +361,12 @@ impl<'a> Task<'a> {
             .iter()
             .map(|(_, msg)| reference_message(msg, &schema))
             .collect())
+    }
+
+    /// The values that a global invariant reads, or why it cannot be judged.
+    pub(crate) fn global_invariant(&self, claim: Claim) -> Result<GlobalInvariant, Refused> {
+        let Deployment { config, liars, .. } = &self.deployment;
+        GlobalInvariant::new(&self.reference, claim, config.internal(), liars)
     }
 
     /// The values that occur before any step.

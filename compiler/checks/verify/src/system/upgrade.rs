@@ -51,7 +51,24 @@ impl Upgrade {
 
     /// The reason, if a claim cannot be judged while some nodes are old.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
-        claims::obstacle(reference, &self.novelties, claim)
+        claims::obstacle(reference, &self.novelties, claim).or_else(|| self.moved(reference, claim))
+    }
+
+    /// The reason, if a global invariant reads a state that a node has in only one version.
+    fn moved(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
+        if !reference.is_global_invariant(claim) {
+            return None;
+        }
+        let hir = reference.hir();
+        hir.definitions_in(expressions(reference, claim)).into_iter().find_map(|id| {
+            let read = self.variables.iter().filter(|it| hir[id].body.span.contains(it.span));
+            let node = read.flat_map(|it| it.started.union(&it.ended)).next()?;
+            Some(Refused::new(format!(
+                "only one of the versions runs `{}` at `{node}`: state it about messages, which \
+                 both versions have",
+                hir[id].declared_name()
+            )))
+        })
     }
 
     /// The reason, if a claim observes a message of which old nodes have values that its type

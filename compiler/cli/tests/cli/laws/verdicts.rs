@@ -15,7 +15,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 // The allocator of the command, with which searches are faster.
 use evc_allocator as _;
-use evc_random::{Protocol, formulas, protocol, reducible};
+use evc_random::{Protocol, formulas, protocol, reducible, stateful};
 use evc_runtime::rng::Rng;
 
 use self::case::{Case, Compared};
@@ -31,6 +31,7 @@ mod deadlines;
 mod fairness;
 mod input;
 mod interruption;
+mod invariants;
 mod laws;
 mod lemmas;
 mod mixed;
@@ -57,6 +58,8 @@ struct Comparison {
 
 const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
 const STATES: Comparison = Comparison { generate: about_states, ..VERDICTS };
+const INVARIANTS: Comparison =
+    Comparison { generate: |rng| stateful::protocol(rng).protocol, compare: invariants::compare };
 const PROOFS_ABOUT_STATES: Comparison = Comparison { generate: about_states, ..PROOFS };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
@@ -192,6 +195,7 @@ mod first_seed {
     tests! {
         deadlines: DEADLINES,
         fairness: FAIRNESS,
+        invariants: INVARIANTS,
         laws: FIRST_LAW,
         monitors: MONITORS,
         reductions: REDUCTIONS,
@@ -219,6 +223,16 @@ fn verdicts_on_global_invariants_and_restarts_are_those_of_the_definition() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 2), "{tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn global_invariants_are_about_the_variables_of_the_machines() {
+    let tally = compare(0..PROTOCOLS, "invariants", INVARIANTS);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in ["verified", "violated", "twins: verified", "twins: violated"] {
+        assert!(tally.verdicts.contains_key(verdict), "{tally:?}");
     }
 }
 
@@ -438,6 +452,15 @@ fn verdicts_for_long() {
 #[ignore = "campaign"]
 fn states_for_long() {
     compare_for_long("states-for-long", STATES);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn invariants_for_long() {
+    // Each of its searches has to end, so there is no limit in time.
+    let tally = compare(campaign::seeds(PROTOCOLS), "invariants-for-long", INVARIANTS);
+    println!("{tally:#?}");
+    assert_eq!(tally.differences, 0, "see above");
 }
 
 #[test]

@@ -118,7 +118,7 @@ pub enum Supposition {
 pub enum Obstacle {
     /// A fault in it.
     Fault(Fault),
-    /// The specification that it refines cannot be evaluated, for this reason.
+    /// The specification that it refines, or the states that it reads, are unknown for this reason.
     Refined(String),
     /// It takes more work than is allowed.
     TooMuchWork,

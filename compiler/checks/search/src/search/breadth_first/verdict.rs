@@ -40,6 +40,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                         Some(Goal::BadTransition(*bad_transition))
                     }
                     Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
+                    Violation::Illegitimate(_) if has_symmetry => Some(Goal::Illegitimate),
                     _ => None,
                 };
                 match goal {

@@ -88,6 +88,18 @@ impl UpgradingNode {
         })
     }
 
+    /// Handles a message unless that faults, and returns whether it was an event.
+    pub(crate) fn try_handle(
+        &mut self,
+        msg: Message,
+        fx: &mut Effects<Message>,
+    ) -> Result<bool, Fault> {
+        let mut next = self.clone();
+        let handled = next.handle(msg, fx)?;
+        *self = next;
+        Ok(handled.is_event)
+    }
+
     /// Handles a message. After a fault, the node must not be used.
     pub(super) fn handle(
         &mut self,
@@ -212,12 +224,14 @@ impl UpgradingNode {
                 Takeover { plan: &plan, initial: Some(&initial), is_unchanged: &|_| true };
             takeover.apply(&state, new).map_err(|refusals| refusal(&refusals[0]))?;
         }
+        let loc = self.loc;
         // A class also has values where no process updates it.
         let values = new.iter().zip(&installed).flat_map(|(new, installed)| {
             upgrade.variables.iter().filter_map(move |variable| {
                 let [value, initial] =
                     [new, installed].map(|machine| &machine.variables()[variable.id.index()]);
-                (!variable.is_unchanged || value != initial).then_some((variable, value))
+                let is_new = !variable.is_unchanged || variable.started.contains(&loc);
+                (is_new || value != initial).then_some((variable, value))
             })
         });
         let values: Vec<_> = values.collect();
@@ -254,10 +268,7 @@ impl Process for UpgradingNode {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        let mut next = self.clone();
-        next.handle(msg, fx)?;
-        *self = next;
-        Ok(())
+        self.try_handle(msg, fx).map(drop)
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {

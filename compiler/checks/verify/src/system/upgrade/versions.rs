@@ -9,7 +9,7 @@ use evc_hir::ty::Con;
 use evc_hir::{self as hir, DefId, Direction, ExprKind, Hir, TypeDef, TypeDefId, TypeDefKind};
 use evc_interp::{Message, Messages, Program};
 use evc_ir::storage::Storage;
-use evc_ir::{PartName, System, Ty, VarId};
+use evc_ir::{PartName, StateVar, System, Ty, VarId};
 use evc_reference::Reference;
 use evc_runtime::upgrade::{Change, Description, Layout, Plan, Table};
 use evc_runtime::{Header, Loc, Schema, Value};
@@ -65,6 +65,9 @@ pub(super) struct Variable {
     pub is_placed: bool,
     /// Whether the old version has it with the same definition.
     pub is_unchanged: bool,
+    /// The nodes at which only the new version runs it, and those at which only the old one does.
+    pub started: BTreeSet<Loc>,
+    pub ended: BTreeSet<Loc>,
 }
 
 impl Upgrade {
@@ -81,7 +84,7 @@ impl Upgrade {
         held: Option<&Header>,
     ) -> Outcome<Arc<Self>> {
         let novelties = evc_spec::novelties(&old.analysis, &new.analysis);
-        let (mut before, _) = Version::of(old)?;
+        let (mut before, old_system) = Version::of(old)?;
         let old_table = Table::of(&before.program.schema());
         let new_table = Table::of(&Version::of(new)?.0.program.schema());
         let declared = new.analysis.hir.messages.len() as u32;
@@ -137,7 +140,17 @@ impl Upgrade {
         new.remembered = Arc::<evc_deployment::Remembered>::default().into();
         let drop = new.config.drop.clone();
         let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
-        let variables = variables(&new.analysis.hir, &system, &changes, &novelties);
+        let mut variables = variables(&new.analysis.hir, &system, &changes, &novelties);
+        for variable in &mut variables {
+            let is_it = |var: &&StateVar| var.parts.iter().any(|it| variable.names.contains(it));
+            let Some(was) = old_system[old_system.root].vars.iter().find(is_it) else { continue };
+            for node in new.config.internal() {
+                let ran = before.reference.runs_state(node, was.span).map_err(input)?;
+                let runs = after.reference.runs_state(node, variable.span).map_err(input)?;
+                variable.started.extend((runs && !ran).then_some(node));
+                variable.ended.extend((ran && !runs).then_some(node));
+            }
+        }
         Ok(Arc::new(Self {
             old: before,
             new: after,
@@ -277,6 +290,8 @@ fn variables(
             is_placed: states.contains(&var.span) && is_alone && var.parts.len() == 1 && !is_bag,
             is_unchanged: is_kept
                 && !novelties.keys().any(|id| hir[*id].body.span.contains(var.span)),
+            started: BTreeSet::new(),
+            ended: BTreeSet::new(),
         }
     });
     variables.collect()

@@ -114,7 +114,7 @@ impl Judge<'_> {
 
     /// The values that a class would have after these messages at an event that it does not
     /// observe.
-    pub(super) fn after(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
+    fn after(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
         // No class observes the message with which a node boots.
         let nothing = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
         let mut past = Past::of(loc, [received, &[nothing]].concat());

@@ -1,8 +1,8 @@
 //! Evaluates global invariants: what the values of several nodes satisfy at every moment.
 //!
-//! A node has the values of its current state: those of the class after its last event. A node that
-//! is down keeps them until its next event. A moment is a *cut*: for each node, a number of
-//! changes, such that no later change is known to precede one of these.
+//! A node has the values of its current states: the first ones, and then those after its last
+//! event. A node that is down keeps them until it restarts. A moment is a *cut*: for each node, a
+//! number of changes, such that no later change is known to precede one of these.
 //!
 //! The cuts of a simulated run form one sequence. A log leaves the order of some events open, so
 //! its run may have taken several paths through the cuts. It violates an invariant if each path has
@@ -12,16 +12,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir::{Property, PropertyKind};
-use evc_runtime::{Loc, Value};
+use evc_runtime::{Header, Loc, Value};
 
 use super::convergence::element;
 use super::{Applied, Tally};
 use crate::equality::structure;
 use crate::judge::false_part::Assignment;
-use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Violation, WORK_MAX};
-use crate::meaning::{Bag, Env, Meaning, Part};
+use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Violation, WORK_MAX, WORK_OF_CLASS};
+use crate::meaning::{Bag, Env, Form, Meaning, Part};
 use crate::partial::Gap;
-use crate::past::Past;
+use crate::past::{Here, Past};
+use crate::placement::Placement;
 use crate::run::Run;
 use crate::{Reference, stack};
 
@@ -38,7 +39,18 @@ struct Timeline {
 struct Change {
     /// The event that has led to them; `None` for the first values.
     event: Option<usize>,
+    time: Time,
     values: Bag,
+}
+
+/// The time of a change. A log orders only events, and a restart need not be one.
+#[derive(Clone, Copy, Default)]
+struct Time {
+    /// The step in the trace.
+    step: u64,
+    /// The last event of the node that is not later, and the first one that is not earlier.
+    from: Option<usize>,
+    until: Option<usize>,
 }
 
 /// A change of a node: the index of its timeline, and its index there.
@@ -70,18 +82,20 @@ impl Judge<'_> {
     pub(super) fn moments(&mut self, applied: &Applied, tally: &mut Tally) -> Decided<()> {
         let timelines = self.timelines(applied)?;
         let mut judged = Judged::new();
-        let mut cuts = BTreeSet::from([vec![0; timelines.len()]]);
+        // Each cut comes with the only timeline in which it differs from one without a clash.
+        let mut cuts = BTreeMap::from([(vec![0; timelines.len()], None)]);
         let mut is_possible = false;
         while !cuts.is_empty() {
-            let mut next = BTreeSet::new();
+            let mut next = BTreeMap::new();
             let mut violating = None;
             let mut has_path = false;
-            for cut in &cuts {
+            for (cut, changed) in &cuts {
                 stack::spend(WORK_OF_CUT * cut.len() as u64);
                 if stack::is_spent() {
                     return Err(Trouble::Spent);
                 }
-                match self.violating(applied, &timelines, cut, &mut judged, tally)? {
+                let groups = groups(applied.property, cut, *changed);
+                match self.violating(applied, &timelines, groups, &mut judged, tally)? {
                     Some(group) => violating = violating.or(Some(group)),
                     None => {
                         has_path = true;
@@ -102,47 +116,40 @@ impl Judge<'_> {
         if is_possible { Err(Gap::Time.into()) } else { Ok(()) }
     }
 
-    /// The cuts with one more change.
-    fn successors(&self, timelines: &[Timeline], cut: &Cut) -> Vec<Cut> {
-        let coming =
-            |(timeline, index): (&Timeline, &usize)| timeline.changes.get(index + 1)?.event;
-        let coming: Vec<Option<usize>> = timelines.iter().zip(cut).map(coming).collect();
-        let is_next = |event: usize| {
-            !coming
-                .iter()
-                .flatten()
-                .any(|other| *other != event && self.run.is_earlier(*other, event))
+    /// The cuts with one more change, each with the timeline of that change.
+    fn successors(&self, timelines: &[Timeline], cut: &Cut) -> Vec<(Cut, Option<usize>)> {
+        let time = |(node, (timeline, index)): (usize, (&Timeline, &usize))| {
+            Some((node, timeline.changes.get(index + 1)?.time))
         };
-        let next = coming.iter().enumerate().filter(|(_, event)| event.is_some_and(is_next));
+        let mut coming: Vec<_> = timelines.iter().zip(cut).enumerate().filter_map(time).collect();
+        coming.sort_by_key(|(_, time)| time.step);
+        let is_next = |(node, time): &&(usize, Time)| {
+            !coming.iter().any(|(other, then)| other != node && self.precedes(*then, *time))
+        };
         let advanced = |node: usize| {
-            cut.iter()
-                .enumerate()
-                .map(|(other, index)| index + usize::from(other == node))
-                .collect()
+            let indexes = cut.iter().enumerate();
+            indexes.map(|(other, index)| index + usize::from(other == node)).collect()
         };
-        next.map(|(node, _)| advanced(node)).collect()
+        coming.iter().filter(is_next).map(|(node, _)| (advanced(*node), Some(*node))).collect()
     }
 
-    /// The first group of the changes in a cut whose values make the body false.
+    /// Whether a change is certainly earlier than one of another node.
+    fn precedes(&self, one: Time, other: Time) -> bool {
+        if !self.run.is_partially_ordered() {
+            return one.step < other.step;
+        }
+        one.until.zip(other.from).is_some_and(|(until, from)| self.run.is_earlier(until, from))
+    }
+
+    /// The first group of changes whose values make the body false.
     fn violating(
         &mut self,
         applied: &Applied,
         timelines: &[Timeline],
-        cut: &Cut,
+        groups: Vec<Vec<Position>>,
         judged: &mut Judged,
         tally: &mut Tally,
     ) -> Decided<Option<Vec<Position>>> {
-        let positions: Vec<Position> = cut.iter().copied().enumerate().collect();
-        let groups = match applied.property.kind {
-            PropertyKind::MapInvariant => vec![positions],
-            _ => {
-                let others = |first: Position| positions.iter().filter(move |it| **it != first);
-                let pairs = |first: &Position| {
-                    others(*first).map(|it| vec![*first, *it]).collect::<Vec<_>>()
-                };
-                positions.iter().flat_map(pairs).collect()
-            }
-        };
         for group in groups {
             if !judged.contains_key(&group) {
                 let clash = self.clash(applied, timelines, &group, tally)?;
@@ -169,7 +176,7 @@ impl Judge<'_> {
         let mut choices: Vec<Vec<Chosen>> = vec![Vec::new()];
         for (timeline, index) in group {
             let Timeline { node, changes } = timelines.get(*timeline).expect("it is in a cut");
-            let Change { event, values } = changes.get(*index).expect("it is in a cut");
+            let Change { event, values, .. } = changes.get(*index).expect("it is in a cut");
             if is_map && values.is_empty() {
                 continue;
             }
@@ -207,67 +214,76 @@ impl Judge<'_> {
     }
 
     /// The timeline of each node of an invariant.
-    fn timelines(&mut self, applied: &Applied) -> Decided<Vec<Timeline>> {
-        let first = |(node, values): &(Loc, Bag)| Timeline {
+    fn timelines(&mut self, Applied { property, class, .. }: &Applied) -> Decided<Vec<Timeline>> {
+        let constant = |(node, values): &(Loc, Bag)| Timeline {
             node: *node,
-            changes: vec![Change { event: None, values: values.clone() }],
+            changes: vec![Change { event: None, time: Time::default(), values: values.clone() }],
         };
         if let Some(states) = &self.states {
-            return Ok(states.iter().map(first).collect());
+            return Ok(states.iter().map(constant).collect());
         }
-        let Applied { property, class, .. } = applied;
-        let is_memory = self.reference.hir().state_of_memory(&property.class).is_some();
-        let mut timelines = Vec::new();
-        for node in self.nodes_of(property)? {
-            let mut timeline = first(&(node, self.after(class, node, &[])?));
-            for at in self.run.events_of(node) {
-                let values = match is_memory {
-                    true => self.remembered_after(class, at)?,
-                    false => self.observed(class, at)?,
-                };
-                let last = timeline.changes.last().expect("it has its first values");
-                if !are_equal(&last.values, &values) {
-                    timeline.changes.push(Change { event: Some(at), values });
-                }
-            }
-            timelines.push(timeline);
-        }
-        Ok(timelines)
+        self.nodes_of(property, class)?.into_iter().map(|node| self.timeline(class, node)).collect()
     }
 
-    /// The nodes of an invariant: the honest ones after its `@`, or else all with a process.
-    fn nodes_of(&self, property: &Property) -> Decided<BTreeSet<Loc>> {
-        let mut nodes = BTreeSet::new();
-        if let Some(listed) = &property.nodes {
-            let bag = self.reference.eval(listed, &Env::default())?;
-            let listed = self.reference.leave(&bag, listed.ty, listed.span);
-            let Some(Value::Bag(listed)) = listed else { panic!("`@` takes a bag") };
-            for node in listed.iter() {
-                let Value::Loc(node) = node else { panic!("`@` takes locations") };
-                nodes.extend((!self.run.is_liar(*node)).then_some(*node));
-            }
-            return Ok(nodes);
-        }
-        for node in self.run.nodes() {
-            let has_halted = Past::new(node).install(self.reference)?;
-            nodes.extend((!has_halted).then_some(node));
-        }
-        Ok(nodes)
-    }
-
-    /// The values of a `Memory` after an event: those that it has at the next event.
-    fn remembered_after(&mut self, class: &Part, at: usize) -> Decided<Bag> {
+    fn timeline(&mut self, class: &Part, node: Loc) -> Decided<Timeline> {
         let run = self.run;
-        let event = run.event(at);
-        let seen = self.history(class, event.life)?;
-        match (seen.bags.get(event.place + 1), &seen.fault) {
-            (Some(values), _) => Ok(values.clone()),
-            (None, Some(fault)) => Err(fault.clone().into()),
-            (None, None) => {
-                let life = run.lives().get(event.life).expect("each event has a life");
-                self.after(class, event.loc, &life.received)
+        let first = self.first_values(class, node)?;
+        let start = |time| Change { event: None, time, values: first.clone() };
+        let mut changes = vec![start(Time::default())];
+        let mut fresh_starts = run.fresh_starts(node).peekable();
+        let mut last = None;
+        for at in run.events_of(node) {
+            let event = run.event(at);
+            let past = self.pasts.get_mut(event.life).expect("each event has a life");
+            let order = past.order();
+            while let Some(step) = fresh_starts.next_if(|step| *step < event.step) {
+                // In a log, one line stands for a restart and its boot.
+                let boots = past.info(&order, 0).is_some_and(|msg| msg.header == Header::boot());
+                let from = if boots { Some(at) } else { last };
+                changes.push(start(Time { step, from, until: Some(at) }));
             }
+            stack::spend(WORK_OF_CLASS);
+            let mut here = Here { reference: self.reference, past };
+            let values = match &class.form {
+                Form::State(_, state) => here.after(state, class, &order, event.place)?,
+                _ => here.class(class, &order, event.place)?,
+            };
+            last = Some(at);
+            let time = Time { step: event.step, from: last, until: last };
+            changes.push(Change { event: last, time, values });
         }
+        changes.extend(fresh_starts.map(|step| start(Time { step, from: last, until: None })));
+        changes.dedup_by(|later, earlier| are_equal(&earlier.values, &later.values));
+        Ok(Timeline { node, changes })
+    }
+
+    /// The values of a class while each of its states is `i loc`.
+    fn first_values(&self, class: &Part, node: Loc) -> Decided<Bag> {
+        let past = &mut Past::new(node);
+        let order = past.order();
+        Ok(Here { reference: self.reference, past }.class(class, &order, 0)?)
+    }
+
+    /// The nodes of an invariant: the honest ones after its `@`, or else all that have its class.
+    fn nodes_of(&self, property: &Property, class: &Part) -> Decided<BTreeSet<Loc>> {
+        let name = &property.text.class;
+        let Placement::Nodes(placed) = self.reference.placement(class, self.run.nodes())? else {
+            return Err(Trouble::Unplaced(format!(
+                "no node runs `{name}` from its first event to its last: keep the value in a \
+                 process outside `>>=`, `until`, `Once` and `Local`, or state the claim about events"
+            )));
+        };
+        let Some(listed) = &property.nodes else { return Ok(placed) };
+        let bag = self.reference.eval(listed, &Env::default())?.as_bag().expect("`@` takes a bag");
+        let listed = bag.iter().map(|node| node.as_loc().expect("`@` takes locations"));
+        let honest: BTreeSet<Loc> = listed.filter(|node| !self.run.is_liar(*node)).collect();
+        if let Some(other) = honest.difference(&placed).next() {
+            return Err(Trouble::Unplaced(format!(
+                "`{other}` does not run `{name}`: leave it out after `@`, or state the claim about \
+                 the messages that it receives"
+            )));
+        }
+        Ok(honest)
     }
 
     /// Stores a violation by the values of some nodes. Each value is shown at the event that has
@@ -301,6 +317,22 @@ impl Judge<'_> {
     }
 }
 
+/// The groups of changes in a cut that the body is about: all together, or each pair. If only one
+/// timeline has `changed`, only its pairs are new.
+fn groups(property: &Property, cut: &Cut, changed: Option<usize>) -> Vec<Vec<Position>> {
+    let positions = || cut.iter().copied().enumerate();
+    if property.kind == PropertyKind::MapInvariant {
+        return vec![positions().collect()];
+    }
+    let mut pairs = BTreeSet::new();
+    for one in positions().filter(|(timeline, _)| changed.is_none_or(|it| it == *timeline)) {
+        for other in positions().filter(|other| *other != one) {
+            pairs.extend([[one, other], [other, one]]);
+        }
+    }
+    pairs.into_iter().map(Vec::from).collect()
+}
+
 /// Whether two bags are known to have the same values, in the same order.
 fn are_equal(one: &Bag, other: &Bag) -> bool {
     let is_equal = |(one, other)| structure(one).is_some_and(|one| Some(one) == structure(other));
@@ -331,10 +363,10 @@ impl Reference {
         let class = judge.class(&property.class, &Env::default())?;
         let ty = element(&judge, &property.class);
         let first = |node: Loc| {
-            let values = judge.after(&class, node, &[])?;
+            let values = judge.first_values(&class, node)?;
             let values = values.iter().map(|value| self.leave(value, ty, property.class.span));
             Ok((node, values.collect::<Option<_>>().ok_or(Obstacle::Functions)?))
         };
-        judge.nodes_of(property)?.into_iter().map(first).collect()
+        judge.nodes_of(property, &class)?.into_iter().map(first).collect()
     }
 }

@@ -1,0 +1,58 @@
+//! The test of each visited state by a [`StateJudge`].
+//!
+//! The judge observes each process once, and gets each combination of observations once. So a step
+//! that changes no observation costs only some look-ups.
+
+use evc_runtime::Process;
+use foldhash::fast::FixedState;
+use hashbrown::{HashMap, HashSet};
+
+use crate::ids::{ComponentId, NodeId, NodeState, ProcessId};
+use crate::observer::StateJudge;
+use crate::report::Violation;
+use crate::space::collapse::CollapsedStates;
+use crate::space::steps::TransitionCache;
+
+/// The answers of a judge during one search.
+#[derive(Default)]
+pub(crate) struct Legitimacy {
+    observations: HashMap<(NodeId, ProcessId), Option<u32>, FixedState>,
+    /// The observations of the legitimate states, one for each node.
+    legitimate: HashSet<Vec<Option<u32>>, FixedState>,
+    /// The observations of the last state.
+    last: Vec<Option<u32>>,
+}
+
+impl Legitimacy {
+    /// The violation, if the state with these components is illegitimate.
+    pub(crate) fn test<P: Process>(
+        &mut self,
+        components: impl Iterator<Item = (NodeId, ComponentId)>,
+        cache: &TransitionCache<'_, P>,
+        collapsed: &CollapsedStates,
+        judge: &mut dyn StateJudge<P>,
+    ) -> Option<Violation> {
+        self.last.clear();
+        for (node, component) in components {
+            let process = NodeState::of(collapsed.component(node, component)).process();
+            let observe = || judge.observe(cache.loc(node), cache.known_process(process)?);
+            self.last.push(*self.observations.entry((node, process)).or_insert_with(observe));
+        }
+        if self.legitimate.contains(&self.last) {
+            return None;
+        }
+        let nodes = cache.system().initial().nodes.iter().zip(&self.last);
+        let observed: Vec<_> = nodes.filter_map(|(node, it)| Some((node.loc, (*it)?))).collect();
+        if !judge.is_legitimate(&observed) {
+            return Some(Violation::Illegitimate(observed));
+        }
+        self.legitimate.insert(self.last.clone());
+        None
+    }
+
+    /// The memory that it takes, in bytes, with as much again for the cache of the judge.
+    pub(crate) fn bytes(&self) -> u64 {
+        let state = size_of_val(&self.last) + size_of_val(&self.last[..]);
+        2 * (self.observations.allocation_size() + self.legitimate.capacity() * state) as u64
+    }
+}
