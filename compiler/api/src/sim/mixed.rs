@@ -8,7 +8,7 @@ use evc_chart::Palette;
 use evc_config::{Byzantine, Limits};
 use evc_search::Limit;
 use evc_sim::{Claims, Run};
-use evc_verify::{Conclusion, Mixing, Share, SingleRun};
+use evc_verify::{Conclusion, Mixing, Share, SingleRun, Status};
 
 use super::report::{Order, Report};
 use super::settings::{Engine, Settings};
@@ -139,11 +139,12 @@ fn check(Settings { run, network, replay, engine, no_claims, .. }: &Settings) ->
 
 impl MixedReport {
     /// [`Answer::No`] if a run violates a claim or faults, and [`Answer::Unknown`] if a stall is
-    /// suspected or the runs were stopped.
+    /// suspected, a claim was not evaluated, or the runs were stopped.
     pub fn answer(&self) -> Answer {
         let is_through = |case: &verify::Case| {
             matches!(case.findings.conclusion(), Conclusion::Cut(Limit::Runs(_), _))
                 && case.findings.stall.is_none()
+                && case.findings.claims.iter().all(|judgement| judgement.status == Status::Covered)
         };
         match self.search.answer() {
             Answer::Unknown if self.search.cases().iter().all(is_through) => Answer::Yes,

@@ -253,8 +253,14 @@ enum Promises {
 }
 
 impl Arguments {
-    /// Checks that the parts of a search differ.
-    pub fn check_part(&self) -> evc_api::Result {
+    /// Checks that the order of the search obeys the other options.
+    pub fn check_order(&self) -> evc_api::Result {
+        if self.max_states.is_some() && matches!(self.search, Search::Mixed) {
+            return Err(Error::environment(
+                "mixed runs store no states, so `--max-states` cannot end them",
+            )
+            .help("use `--runs` or `--time`"));
+        }
         if self.part.is_some() && matches!(self.search, Search::Auto | Search::Breadth) {
             return Err(Error::environment("a breadth-first search has no parts")
                 .help("add `--search mixed`, `--search swarm` or `--search random`"));

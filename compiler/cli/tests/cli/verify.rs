@@ -10,6 +10,7 @@ mod halted;
 mod liars;
 mod limits;
 mod mixed;
+mod options;
 mod outputs;
 #[cfg(unix)]
 mod parts;

@@ -47,8 +47,8 @@ pub(super) enum Judged {
     Never(String),
     /// Some run has decided it.
     Sometimes,
-    /// It has this fault on some run.
-    Faulty(String),
+    /// On some run it faults, or takes too much work.
+    Failed(String),
 }
 
 /// The results of some runs.
@@ -172,7 +172,8 @@ impl Block {
         }
     }
 
-    /// Lets the definition judge the claims that no monitor decides, if the budget allows that.
+    /// Lets the definition judge the claims that no monitor decides, if the budget allows that. A
+    /// simulation has no budget, because its answer is about each of its runs.
     fn judge(
         &mut self,
         worker: &mut Worker<'_>,
@@ -182,7 +183,8 @@ impl Block {
         let task = worker.task;
         let undecided = instrumented.claims.iter().filter(|claim| !worker.monitors.decide(**claim));
         let claims: Vec<Claim> = undecided.copied().collect();
-        if claims.is_empty() || self.work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps {
+        let is_spent = self.work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps;
+        if claims.is_empty() || is_spent && !task.bounds.mixing.is_simulation() {
             return Ok(None);
         }
         let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
@@ -194,8 +196,8 @@ impl Block {
         for (claim, verdict) in claims.into_iter().zip(judgement.verdicts) {
             match verdict {
                 Verdict::Held(_) | Verdict::Vacuous(_) => self.note(claim, Judged::Sometimes),
-                Verdict::NotEvaluated(fault @ Obstacle::Fault(_)) => {
-                    self.note(claim, Judged::Faulty(fault.to_string()));
+                Verdict::NotEvaluated(reason @ (Obstacle::Fault(_) | Obstacle::TooMuchWork)) => {
+                    self.note(claim, Judged::Failed(reason.to_string()));
                 }
                 Verdict::NotEvaluated(reason) => {
                     self.note(claim, Judged::Never(reason.to_string()))

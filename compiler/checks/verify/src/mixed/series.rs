@@ -281,7 +281,7 @@ pub(crate) fn without_search(
     for claim in claims {
         *findings.status(*claim) = match series.sum.judged.get(claim) {
             Some(Judged::Sometimes) => Status::Covered,
-            Some(Judged::Never(why) | Judged::Faulty(why)) => Status::NotEvaluated(why.clone()),
+            Some(Judged::Never(why) | Judged::Failed(why)) => Status::NotEvaluated(why.clone()),
             None if task.reference.is_convergence(*claim) => {
                 Status::NotEvaluated(CONVERGENCE.into())
             }

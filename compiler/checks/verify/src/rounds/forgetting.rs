@@ -102,6 +102,11 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
              `--dup any` or `[verify.only]`",
         ));
     }
+    if task.bounds.route.is_some() {
+        return Err(input(
+            "a search with `[verify.forget]` is breadth first: leave out `--search`",
+        ));
+    }
     let (monitor, observable) = ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let views = Views::new(task, observable.system.initial())?;
     let mut stepper = Stepper { task, observable, monitor, views };

@@ -46,10 +46,15 @@ impl Mixing {
         matches!(self.share, Share::All | Share::Single)
     }
 
+    /// Whether the runs are the simulations of a range of seeds.
+    pub(crate) fn is_simulation(&self) -> bool {
+        self.seed_gap == 1
+    }
+
     /// The number of the first run from which a corpus learns. Most mistakes are found earlier,
     /// and one seed then repeats them.
     pub(crate) fn first_learning_run(&self) -> u64 {
-        if self.seed_gap == 1 { u64::MAX } else { 512 }
+        if self.is_simulation() { u64::MAX } else { 512 }
     }
 }
 

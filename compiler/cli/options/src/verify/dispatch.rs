@@ -26,7 +26,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         ("--trace", arguments.trace.is_some()),
     ];
     refuse_without_program(frontend, &options)?;
-    arguments.check_part()?;
+    arguments.check_order()?;
     let command = Command { arguments, frontend };
     let mut worst = Answer::Yes;
     let pairs =

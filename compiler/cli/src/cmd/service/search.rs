@@ -57,7 +57,7 @@ impl<'s> Search<'s> {
                 search.has_network = arguments.network.is_some();
                 search.files.extend(arguments.network);
             }
-            Command::Verify(arguments) => arguments.check_part()?,
+            Command::Verify(arguments) => arguments.check_order()?,
         }
         Ok(search)
     }
