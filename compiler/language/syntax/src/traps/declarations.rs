@@ -124,6 +124,22 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
                 "write `invariant name on x in Class == condition ;;`",
             )
         }
+        (Token::Invariant, Some(Token::And | Token::Comma)) if ends_class_of_property(allowed) => {
+            Trap::new(
+                "an invariant is about the values of one class",
+                "compose both states, `class Both = (\\slf. \\x. \\y. {(x, y)}) o \
+                 (X'state, Y'state) ;;`, and write `on (x, _) and (_, y) in Both @ nodes`",
+            )
+        }
+        (Token::Convergence | Token::Ordering | Token::Consistency, Some(Token::At))
+            if ends_class_of_property(allowed) =>
+        {
+            Trap::new(
+                "only an invariant about several nodes takes `@`",
+                "define a class at these nodes, `class Held = X'state @ nodes ;;`, and write \
+                 `in Held`",
+            )
+        }
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
             Trap::new("`main` is written without `=`", "remove `=`")
         }
@@ -136,6 +152,11 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         ),
         _ => None,
     }
+}
+
+/// Whether the class of a property has ended, so that `==` and the body may follow.
+fn ends_class_of_property(allowed: &Allowed<'_>) -> bool {
+    allowed.has("==") && !allowed.ends_expression()
 }
 
 /// Whether the text ends in `: (A, B)`, which is how other languages write a product type.
