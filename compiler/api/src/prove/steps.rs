@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_config::{Byzantine, Limits};
 use evc_deduce::Deduction;
-use evc_driver::{Analysis, Memory};
+use evc_driver::{Analysis, Memory, is_proof_warning};
 use evc_ir::System;
 use evc_prove::{
     Assumption, Control, Findings, Progress, ProveError, Sameness, Solver, Task, Verdict,
@@ -161,6 +161,10 @@ impl Prover<'_> {
             Err(error) => return Err(error.into()),
         };
         let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
+        if let Some(Analysis { sources, diagnostics, .. }) = &proof {
+            let warnings = diagnostics.iter().filter(|found| is_proof_warning(sources, found));
+            self.host.warn(&Diagnostics::new(sources, warnings.cloned().collect()));
+        }
         let searches = !draft.is_alone && !draft.stops_at_failure;
         let mut false_lemma = None;
         if let Some(proof) = &proof

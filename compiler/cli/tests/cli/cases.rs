@@ -52,6 +52,7 @@ evc_tests::test_each! {
     clients,
     #[ignore = "slow"]
     compound_keys,
+    constructors_in_patterns,
     convergence,
     convergence_events,
     #[ignore = "slow"]

@@ -38,8 +38,8 @@ pub fn analyse_with_proof(
 }
 
 /// Like [`analyse`], but also for a proof file, which is analysed with the specification beside it.
-/// The result then has the proof as its own text, and the specification as an included one. It has
-/// no warnings: they are about what runs.
+/// The result then has the proof as its own text, and the specification as an included one. Its
+/// only warnings are those of [`is_proof_warning`].
 ///
 /// # Errors
 /// As [`analyse`], also for the specification of a proof.
@@ -53,8 +53,16 @@ pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadErr
     let included: Vec<Program> = analysis.included.iter().map(parsed).collect();
     analysis.fields = Fields::of(&included);
     (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, &text);
-    analysis.diagnostics.retain(Diagnostic::is_error);
+    let Analysis { diagnostics, sources, .. } = &mut analysis;
+    diagnostics.retain(|found| found.is_error() || is_proof_warning(sources, found));
     Ok(analysis)
+}
+
+/// Whether a diagnostic is a warning about the meaning of a proof file. The other warnings are
+/// about what runs, so they do not apply to a proof.
+pub fn is_proof_warning(sources: &SourceMap, found: &Diagnostic) -> bool {
+    found.code == codes::HIDDEN_CONSTRUCTOR
+        && sources.source(found.primary.span.file).name.ends_with(".proof")
 }
 
 /// Like [`analyse`], but with the whole library in the typed tree, for listings of the library.

@@ -24,7 +24,8 @@ pub mod toplevel;
 mod tests;
 
 pub use compile::{
-    analyse, analyse_text, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
+    analyse, analyse_text, analyse_with_proof, analyse_with_whole_library, check, is_proof_warning,
+    warnings_to_run,
 };
 pub use evc_spec::{
     Analysis, FewerPasses, Silent, constructors, in_place, lower, lower_observed, runnable,

@@ -22,6 +22,7 @@ mod equality;
 mod expr;
 mod given;
 mod habits;
+mod hiding;
 mod include;
 mod library;
 mod logic;
@@ -154,6 +155,8 @@ struct Infer {
     declared_uses: BTreeMap<Span, Span>,
     /// Whether `none` is the library's constructor in the current arm, also without an import.
     matches_options: bool,
+    /// The facts for finding variables that have the name of a constructor.
+    hiding: hiding::Hiding,
     /// The handlers whose branches give different parts.
     branches: branches::Branches,
     /// The places of the names of the processes and classes that have volatile state.
@@ -231,6 +234,19 @@ impl Includes {
     /// The file to which `include name` refers in the file `by`.
     pub fn find(&self, by: FileId, name: &str) -> Option<&Result<FileId, NotIncluded>> {
         self.named.get(&(by, SmolStr::new(name)))
+    }
+
+    /// Whether the file `from` is the file `to`, or includes it at any depth.
+    fn reaches(&self, from: FileId, to: FileId) -> bool {
+        let mut reached = BTreeSet::new();
+        let mut pending = vec![from];
+        while let Some(file) = pending.pop() {
+            if reached.insert(file) {
+                let own = self.named.iter().filter(|((by, _), _)| *by == file);
+                pending.extend(own.filter_map(|(_, included)| included.as_ref().ok()));
+            }
+        }
+        reached.contains(&to)
     }
 }
 

@@ -7,7 +7,6 @@ mod delays;
 mod destinations;
 mod emission;
 mod firing;
-mod hidden;
 mod mentions;
 mod never;
 mod together;
@@ -33,7 +32,6 @@ pub fn check(program: &ast::Program, hir: &Hir) -> Vec<Diagnostic> {
     found.extend(emission::check(hir));
     found.extend(destinations::check(hir));
     found.extend(delays::check(hir));
-    found.extend(hidden::check(hir));
     found.extend(valueless::check(hir).into_iter().map(Diagnostic::as_warning));
     found.sort_by_key(|finding| finding.primary.span);
     // The classes of a process share its handlers.

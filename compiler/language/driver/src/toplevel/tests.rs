@@ -102,3 +102,13 @@ fn the_specification_and_entries_have_the_short_spellings() {
     let declared = enter(&mut toplevel, process).concat();
     assert!(declared.ends_with("P : Interface Class"), "{declared}");
 }
+
+#[test]
+fn a_constructor_is_no_argument() {
+    let (memory, analysis) = loaded(&[("a.evml", "data Role = Leader | Follower")]);
+    let mut toplevel = Toplevel::new(&memory, &analysis);
+    assert_eq!(
+        enter(&mut toplevel, "(\\Leader. true) Follower"),
+        ["2 the constructor `Leader` cannot be matched here"]
+    );
+}

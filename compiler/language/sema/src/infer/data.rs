@@ -134,9 +134,7 @@ impl Infer {
     /// The type and the index of the constructor without an argument that a name stands for. A node
     /// reads a configuration without types, so there each constructor needs its argument.
     pub(super) fn constant_constructor(&self, name: &str) -> Option<(TypeDefId, u32)> {
-        let Entry::Data(id, index, DataFunction::Build) = self.scope.get(name)? else {
-            return None;
-        };
+        let (id, index) = self.constructor_in_scope(name)?;
         let TypeDefKind::Data(constructors) = &self.hir[id].kind else { return None };
         (constructors.get(index as usize)?.is_constant && !self.outer).then_some((id, index))
     }

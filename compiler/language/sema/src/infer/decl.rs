@@ -2,6 +2,7 @@
 
 use evc_syntax::ast::{self, ItemKind, LetKind, PatternKind};
 
+use super::hiding::Binder;
 use super::types::{is_built_in, is_type};
 use super::{Alias, Infer};
 use crate::hir::{Def, DefId, DefKind, Expr, ExprKind};
@@ -177,6 +178,10 @@ impl Infer {
         self.settle_overloads();
         let scheme = self.hir.types.generalise(ty, self.level);
         self.settle_comparisons();
+        // `let Circle r = shape` looks like a pattern, but defines a function.
+        if kind == DefKind::Let && self.constructor_in_scope(&name.text).is_some() {
+            self.note_variable(name, ty, Binder::Declaration);
+        }
         let id = self.add_definition(item, name, kind);
         self.complete_definition(id, scheme, body);
         self.scope.bind(name.text.clone(), Entry::Global(id));

@@ -6,6 +6,7 @@
 use evc_base::{Span, codes};
 use evc_syntax::ast::{self, Quantifier};
 
+use super::hiding::Binder;
 use super::{Infer, Reason};
 use crate::hir::{Builtin, Connective, Expr, ExprKind};
 use crate::problems::{self, BooleanOperator};
@@ -78,7 +79,8 @@ impl Infer {
     ) -> Expr {
         let ty = self.ty(ty);
         let mark = self.scope.mark();
-        let locals = names.iter().map(|name| self.bind_variable(name, ty)).collect();
+        let locals =
+            names.iter().map(|name| self.bind_variable(name, ty, Binder::Declaration)).collect();
         let body = self.proposition(body);
         self.scope.leave(mark);
         self.constant(span, ExprKind::Quantified(quantifier, locals, body.into()), Con::Prop)

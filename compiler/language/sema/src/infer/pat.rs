@@ -2,11 +2,11 @@
 
 use evc_syntax::ast::{self, Literal};
 
+use super::hiding::Binder;
 use super::option::OptionConstructor;
 use super::{Infer, Reason};
 use crate::hir::{DataFunction, LocalId, Pat, PatKind, TypeDefId, TypeDefKind};
 use crate::names::Entry;
-use crate::prelude::RESERVED_CONSTRUCTORS;
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
@@ -61,9 +61,11 @@ impl Infer {
                     let unit = self.atom(Con::Unit);
                     PatKind::Inr(Pat { kind: PatKind::Unit, ty: unit, span: pat.span }.into())
                 }
-                _ => PatKind::Var(self.bind_variable(name, ty)),
+                _ => PatKind::Var(self.bind_variable(name, ty, Binder::Arm)),
             },
-            ast::PatternKind::Var(name) => PatKind::Var(self.bind_variable(name, ty)),
+            ast::PatternKind::Var(name) => {
+                PatKind::Var(self.bind_variable(name, ty, Binder::Pattern))
+            }
             ast::PatternKind::Unit => {
                 self.literal_pat(pat, ty, reason, place, Con::Unit, PatKind::Unit)
             }
@@ -71,7 +73,9 @@ impl Infer {
             ast::PatternKind::Record(fields) => {
                 let field = |field: &ast::Field<ast::Pattern>| {
                     let field_ty = self.field_of(ty, pat.span, &field.name, false);
-                    (field.name.text.clone(), self.pattern(&field.value, field_ty, reason, place))
+                    let value = self.pattern(&field.value, field_ty, reason, place);
+                    self.note_field_pattern(&field.name);
+                    (field.name.text.clone(), value)
                 };
                 PatKind::Record(fields.iter().map(field).collect())
             }
@@ -374,10 +378,9 @@ impl Infer {
     }
 
     /// Binds a variable, with the type of its `variable` declaration if there is one.
-    pub(super) fn bind_variable(&mut self, name: &ast::Name, ty: TyId) -> LocalId {
-        if RESERVED_CONSTRUCTORS.contains(&name.text.as_str()) {
-            self.report(problems::reserved_constructor(name.span, &name.text));
-        }
+    pub(super) fn bind_variable(&mut self, name: &ast::Name, ty: TyId, binder: Binder) -> LocalId {
+        self.refuse_reserved(name);
+        self.note_variable(name, ty, binder);
         self.constrain(name, ty);
         let id = self.local(name.text.clone(), ty, name.span);
         self.scope.bind(name.text.clone(), Entry::Local(id));

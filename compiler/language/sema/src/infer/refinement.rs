@@ -63,6 +63,7 @@ impl Infer {
         let headers = std::mem::take(&mut self.headers);
         let specifications = std::mem::take(&mut self.specifications);
         let found = self.diagnostics.len();
+        let variables = self.hiding.variables.len();
         let given = self.sort_arguments(program, args);
         let spec = program.name.as_ref().map(|name| name.text.clone());
         let name = spec.clone().unwrap_or_else(|| file.text.clone());
@@ -75,6 +76,8 @@ impl Infer {
         let mut text = self.includers.pop().unwrap_or_default();
         self.exchange(&mut text);
         self.label_findings(found, program, file.span);
+        // Its data types are about to leave the tree.
+        self.check_hiding(variables);
         let enables = self.hir.enables.iter().skip(before.enables);
         let enabling = enables.flat_map(|enable| enable.after.iter().chain([&enable.class]));
         let missing = self.needed(text.given(), enabling.chain(&main));

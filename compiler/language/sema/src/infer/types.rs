@@ -6,6 +6,7 @@ use evc_base::Span;
 use evc_syntax::ast;
 use smol_str::SmolStr;
 
+use super::hiding::Binder;
 use super::{Alias, Infer};
 use crate::hir::{Expr, ExprKind};
 use crate::problems;
@@ -51,7 +52,7 @@ impl Infer {
     fn subset(&mut self, name: &ast::Name, base: &ast::Type, predicate: &ast::Expr) -> TyId {
         let base = self.part(base);
         let mark = self.scope.mark();
-        self.bind_variable(name, base);
+        self.bind_variable(name, base, Binder::Declaration);
         let others = std::mem::take(&mut self.comparisons);
         let predicate = self.proposition(predicate);
         self.comparisons = others;

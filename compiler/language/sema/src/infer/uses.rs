@@ -48,7 +48,11 @@ impl Infer {
         place: Option<Span>,
         ty: Option<TyId>,
     ) {
-        if !self.in_library && !self.outer {
+        if self.in_library {
+            return;
+        }
+        self.hiding.used.extend(place);
+        if !self.outer {
             self.hir.uses.push(Use { span, referent, place, ty });
         }
     }

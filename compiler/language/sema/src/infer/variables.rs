@@ -121,6 +121,9 @@ impl Infer {
     pub(super) fn instance(&mut self, span: Span, scheme: &Scheme) -> (TyId, Vec<TyId>) {
         let (ty, args) = self.hir.types.instantiate(scheme, self.level);
         for (generic, arg) in scheme.generics.iter().zip(&args) {
+            if !self.in_library {
+                self.hiding.instances.entry(*generic).or_default().push(*arg);
+            }
             if self.hir.types.needs_equality(*generic) {
                 self.demand_equality(span, *arg);
             }
@@ -175,8 +178,8 @@ impl Infer {
         Some((name, *self.explicit.places.get(&generic)?))
     }
 
-    /// Checks what only the whole program determines: unknown types of declarations, and
-    /// comparisons that involve them.
+    /// Checks what only the whole program determines: unknown types of declarations, comparisons
+    /// that involve them, and variables that have the name of a constructor.
     pub(super) fn settle_program(&mut self) {
         self.settle_waiting();
         let is_error = |found: &evc_base::Diagnostic| found.severity == Severity::Error;
@@ -191,6 +194,7 @@ impl Infer {
         }
         self.settle_undecided(!self.diagnostics.iter().any(is_error));
         self.name_compared_types();
+        self.report_hiding();
     }
 }
 

@@ -274,6 +274,15 @@ pub fn arms_not_followed(value: Span) -> Diagnostic {
         .help("take the value apart in several steps")
 }
 
+/// A constructor in a pattern that must match every value; `test` is the way to test for it.
+pub fn constructor_outside_case(span: Span, name: &str, test: &str) -> Diagnostic {
+    let title = format!("the constructor `{name}` cannot be matched here");
+    Diagnostic::error(codes::ILLEGAL_PATTERN, span, title)
+        .here("would be a new variable, which matches every value")
+        .expected("a variable, `_`, `()`, or a tuple or record of these", "a constructor")
+        .help(format!("bind a variable `x`, and test it with `{test}`"))
+}
+
 /// A name instead of a constructor.
 pub fn unknown_constructor(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("`{name}` is not a constructor");

@@ -177,8 +177,8 @@ pub fn negative_delay(span: Span) -> Diagnostic {
         .help("write `0` or use the form without a delay, with one quote before `send`")
 }
 
-/// A variable of a pattern with the name of a constructor.
-pub fn hidden_constructor(span: Span, name: &str, help: String) -> Diagnostic {
+/// A variable with the name of a constructor.
+pub fn hidden_constructor(span: Span, name: &str, help: &str) -> Diagnostic {
     let title = format!("the variable `{name}` hides a constructor");
     Diagnostic::warning(codes::HIDDEN_CONSTRUCTOR, span, title)
         .here("matches every value")

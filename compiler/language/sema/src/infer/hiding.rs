@@ -1,0 +1,235 @@
+//! Variables that have the name of a constructor.
+//!
+//! Only an arm of a `case` can match a constructor. In `exists (_, Leader) in roles : true`,
+//! `Leader` is a new variable, which matches the followers too. Each such variable is reported:
+//!
+//! - It is an error if only the constructor can be meant: the pattern gets values of the
+//!   constructor's type, and nothing uses the variable.
+//! - Otherwise it is a warning, because the text may be right, as `\leader. leader + 1` is.
+//!
+//! The check runs after inference, because a later call can determine the type of an argument.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_base::{Diagnostic, Span};
+use evc_syntax::ast;
+
+use super::Infer;
+use crate::hir::{Constructor, DataFunction, TypeDefId, TypeDefKind};
+use crate::names::Entry;
+use crate::problems;
+use crate::ty::{Con, GenericId, TyId, View};
+
+/// The construct that binds a variable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Binder {
+    /// A pattern that must match every value.
+    Pattern,
+    /// The pattern of an arm. A variable in the last arm may match only the intended values.
+    Arm,
+    /// A construct that matches nothing, such as `forall x : T`.
+    Declaration,
+}
+
+/// The facts that inference collects for the check.
+#[derive(Debug, Default)]
+pub(super) struct Hiding {
+    /// The variables that have not been checked yet.
+    pub(super) variables: Vec<Variable>,
+    /// The places of the declarations that some name refers to.
+    pub(super) used: Vec<Span>,
+    /// The generic type variables, each with the types that its uses give it.
+    pub(super) instances: BTreeMap<GenericId, Vec<TyId>>,
+    /// The diagnostics by place, because a text that is included twice binds its variables twice.
+    found: BTreeMap<Span, Diagnostic>,
+}
+
+/// A variable, with the meaning that its name had before.
+#[derive(Debug)]
+pub(super) struct Variable {
+    name: ast::Name,
+    ty: TyId,
+    binder: Binder,
+    /// The data type and index of the constructor in scope that has this name.
+    hidden: Option<(TypeDefId, u32)>,
+    /// Whether the name was that of the library's `some` or `none`.
+    hides_option: bool,
+    /// Whether it is in an included text, which does not know the constructors of its includer.
+    is_included: bool,
+}
+
+/// The uses of a variable, and the types of its values.
+struct Usage<'t> {
+    is_used: bool,
+    /// Its type. In a polymorphic function, these are the types that the calls give it.
+    types: Vec<View<'t>>,
+}
+
+impl Infer {
+    /// Records a variable, before it enters the scope.
+    pub(super) fn note_variable(&mut self, name: &ast::Name, ty: TyId, binder: Binder) {
+        if self.in_library {
+            return;
+        }
+        let hides_option = is_option_name(&name.text)
+            && match self.scope.get(&name.text) {
+                Some(_) => self.option_constructor(name.span, &name.text).is_some(),
+                None => self.outer || self.is_left_to_library(name.span, &name.text),
+            };
+        let hidden = self.constructor_in_scope(&name.text);
+        let is_included = self.unit.include.is_some();
+        let name = name.clone();
+        let variable = Variable { name, ty, binder, hidden, hides_option, is_included };
+        self.hiding.variables.push(variable);
+    }
+
+    /// Exempts the variable of the short pattern `{leader}`, whose name is that of a field.
+    pub(super) fn note_field_pattern(&mut self, field: &ast::Name) {
+        self.hiding.variables.pop_if(|variable| variable.name.span == field.span);
+    }
+
+    /// The data type and the index of the constructor that a name stands for.
+    pub(super) fn constructor_in_scope(&self, name: &str) -> Option<(TypeDefId, u32)> {
+        match self.scope.get(name)? {
+            Entry::Data(id, index, DataFunction::Build) => Some((id, index)),
+            _ => None,
+        }
+    }
+
+    /// Reports all variables that have the name of a constructor. After an error, types and uses
+    /// are incomplete, so nothing is reported.
+    pub(super) fn report_hiding(&mut self) {
+        if !self.diagnostics.iter().any(Diagnostic::is_error) {
+            self.check_hiding(0);
+            self.diagnostics.extend(std::mem::take(&mut self.hiding.found).into_values());
+        }
+    }
+
+    /// Checks the variables from an index on. Their data types must still be in the tree.
+    pub(super) fn check_hiding(&mut self, first: usize) {
+        let variables = self.hiding.variables.split_off(first);
+        if variables.is_empty() {
+            return;
+        }
+        let mut by_name: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+        for (at, def) in self.hir.type_defs.iter().enumerate() {
+            let TypeDefKind::Data(constructors) = &def.kind else { continue };
+            for (index, constructor) in (0..).zip(constructors) {
+                by_name.entry(&constructor.name).or_default().push((TypeDefId(at as u32), index));
+            }
+        }
+        for variable in variables {
+            let name = variable.name.text.as_str();
+            let declared = by_name.get(name).into_iter().flatten().copied();
+            let constructors = declared.chain(variable.hidden);
+            let of_data = constructors.filter_map(|(id, index)| self.of_data(&variable, id, index));
+            let earlier = self.hiding.found.get(&variable.name.span).cloned();
+            let all = self.of_option(&variable).into_iter().chain(of_data).chain(earlier);
+            if let Some(worst) = all.max_by_key(Diagnostic::is_error) {
+                self.hiding.found.insert(variable.name.span, worst);
+            }
+        }
+    }
+
+    /// The diagnostic for a variable with the name of a constructor of a data type.
+    fn of_data(&self, variable: &Variable, id: TypeDefId, index: u32) -> Option<Diagnostic> {
+        let ast::Name { text: name, span } = &variable.name;
+        let TypeDefKind::Data(constructors) = &self.hir[id].kind else { return None };
+        let constructor = constructors.get(index as usize).expect("the type has this constructor");
+        let is_in_scope = variable.hidden == Some((id, index));
+        let is_known = is_in_scope
+            || !variable.is_included
+            || self.includes.reaches(span.file, constructor.span.file);
+        if !is_known {
+            return None;
+        }
+        let Usage { is_used, types } = self.usage(variable);
+        let data = Con::Named(id, self.hir[id].name.clone());
+        let is_data = |ty: &View<'_>| *ty == View::Con(&data, &[]);
+        let gets_data = types.iter().any(is_data);
+        if is_used && !gets_data && !is_in_scope {
+            return None;
+        }
+        let is_meant = !is_used && gets_data && types.iter().all(is_data);
+        let can_fail = constructors.len() > 1;
+        let warning = |help: &str| problems::hidden_constructor(*span, name, help);
+        let found = match variable.binder {
+            Binder::Pattern if is_meant && can_fail && is_unlike_variable(constructor) => {
+                let test = if is_in_scope && *name == constructor.name {
+                    format!("is_{name} x")
+                } else {
+                    "case".to_owned()
+                };
+                problems::constructor_outside_case(*span, name, &test)
+            }
+            Binder::Arm if gets_data && is_in_scope => {
+                warning(&format!("match the constructor with its argument, as in `{name} _`"))
+            }
+            Binder::Arm if gets_data && constructor.span.file != span.file => {
+                warning(&format!("after `include … as a`, write the constructor as `a_{name}`"))
+            }
+            Binder::Arm if gets_data => {
+                warning("declare the constructor above, and give nothing else its name")
+            }
+            Binder::Arm | Binder::Declaration => warning(RENAME),
+            Binder::Pattern => warning(RENAME_OR_MATCH),
+        };
+        Some(found.label(constructor.span, format!("a constructor of `{}`", self.hir[id].name)))
+    }
+
+    /// The diagnostic for a variable with the name `some` or `none`. These are common words, so a
+    /// variable that is used, and is no option, may have them.
+    fn of_option(&self, variable: &Variable) -> Option<Diagnostic> {
+        let ast::Name { text: name, span } = &variable.name;
+        if !is_option_name(name) {
+            return None;
+        }
+        let Usage { is_used, types } = self.usage(variable);
+        let is_sum = |ty: &View<'_>| matches!(ty, View::Con(Con::Sum, _));
+        let gets_sums = types.iter().any(is_sum);
+        let may_be_meant = variable.hides_option && !is_used;
+        if !gets_sums && !may_be_meant {
+            return None;
+        }
+        let is_meant = may_be_meant && gets_sums && types.iter().all(is_sum);
+        let help = match variable.binder {
+            Binder::Pattern if is_meant && name == "none" => {
+                return Some(problems::constructor_outside_case(*span, name, "case"));
+            }
+            Binder::Arm if gets_sums && name == "none" => "write `import none`",
+            Binder::Arm if gets_sums => "match the constructor with its argument, as in `some _`",
+            Binder::Arm | Binder::Declaration => RENAME,
+            Binder::Pattern => RENAME_OR_MATCH,
+        };
+        Some(problems::hidden_constructor(*span, name, help))
+    }
+
+    fn usage(&self, variable: &Variable) -> Usage<'_> {
+        let mut types = Vec::new();
+        let mut followed = BTreeSet::new();
+        let mut pending = vec![variable.ty];
+        while let Some(ty) = pending.pop() {
+            match self.hir.types.view(ty) {
+                View::Generic(generic) if followed.insert(generic) => {
+                    pending.extend(self.hiding.instances.get(&generic).into_iter().flatten());
+                }
+                View::Generic(_) | View::Var => {}
+                known @ View::Con(..) => types.push(known),
+            }
+        }
+        Usage { is_used: self.hiding.used.contains(&variable.name.span), types }
+    }
+}
+
+const RENAME: &str = "choose another name";
+const RENAME_OR_MATCH: &str = "choose another name; to match the constructor, use `case`";
+
+fn is_option_name(name: &str) -> bool {
+    matches!(name, "some" | "none")
+}
+
+/// Whether the name of a constructor alone reads as that constructor. With `request of Int`, the
+/// name `request` is a natural one for an argument.
+fn is_unlike_variable(constructor: &Constructor) -> bool {
+    constructor.is_constant || constructor.name.starts_with(char::is_uppercase)
+}
