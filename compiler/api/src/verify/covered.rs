@@ -7,6 +7,7 @@ use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
 use evc_search::{Coverage, Delays, Limit, Links, Network, Stops};
+use evc_verify::Scope;
 
 use crate::answer::Answer;
 
@@ -93,7 +94,8 @@ pub fn environment(network: Network) -> String {
 
 /// Which links and nodes may fail, and how, on one line each. If `is_any` holds, the verdict does
 /// not depend on the number of failures.
-pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> String {
+pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
+    let deployment = &scope.deployment;
     let all: Vec<Loc> = deployment.config.internal().collect();
     let nodes = match &all[..] {
         [] => return String::new(),
@@ -123,9 +125,8 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
     let crashing: Vec<Loc> =
         all.iter().copied().filter(|node| failures.crashes.includes(*node)).collect();
     let kept: Vec<Loc> = all.iter().copied().filter(|node| failures.kept.contains(node)).collect();
-    let notices_restarts = deployment.analysis.hir.notices_restarts();
-    // Whether a restart with the state is only a delay.
-    let is_slow = links == Links::Unordered && !notices_restarts;
+    let notices_restarts = scope.notices_restarts();
+    let is_slow = scope.restart_is_delay(network);
     let nodes = match delays {
         Delays::Timed => "none stops or crashes".to_owned(),
         Delays::Any if is_slow && kept.len() == all.len() => {

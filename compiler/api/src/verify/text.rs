@@ -134,12 +134,12 @@ impl Case {
         if self.scope.bounds.route.is_some() && *states > SYMMETRY_STATES {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
-        let Scope { deployment, bounds, .. } = &self.scope;
+        let bounds = &self.scope.bounds;
         if *states >= REDUCTION_STATES && *self.coverage() == findings.safety_coverage {
             text.push_str(&unreduced::lines(bounds, findings));
         }
         let network = if bounds.mixing.is_alone() { bounds.given } else { bounds.network };
-        text.push_str(&failures(deployment, network, self.is_for_any_network()));
+        text.push_str(&failures(&self.scope, network, self.is_for_any_network()));
         text.push_str(&clients(&self.scope.deployment));
         if let Some(upgrade) = &self.scope.upgrade {
             let named = self.upgrade.as_ref().expect("an upgrade has an old version");

@@ -6,12 +6,13 @@
 use std::sync::Arc;
 
 use evc_deployment::Deployment;
+use evc_runtime::sim::Recovery;
 use evc_runtime::{Header, Loc};
-use evc_search::Delays;
+use evc_search::{Delays, Network};
 
-use crate::error::{Conflict, Outcome, input};
+use crate::error::{Conflict, Outcome};
 use crate::system::upgrade::Upgrade;
-use bounds::Bounds;
+use bounds::{Bounds, ReductionKind};
 
 pub(crate) mod bounds;
 pub(crate) mod fairness;
@@ -66,16 +67,33 @@ impl Scope {
         if self.liars.iter().any(|set| !set.is_empty()) {
             return Err(Conflict::UpgradeWithLiars.into());
         }
-        let [was_aware, is_aware] =
-            [old, &self.deployment].map(|it| it.analysis.hir.notices_restarts());
-        if was_aware && !is_aware && !self.deployment.environment.kept.is_empty() {
-            return Err(input(
-                "only the old version notices restarts, so a search would leave them out: declare \
-                 `input restarted, ``evc restarted`` : Unit` in the new one, or verify without \
-                 `recovery = kept`",
-            ));
-        }
         self.upgrade = Some(Upgrade::new(old, &mut self.deployment, held)?);
+        self.resolve_restarts();
         Ok(())
+    }
+
+    /// Whether the nodes of some version handle an event when they restart with their state. In an
+    /// upgrade, the deployment has the messages of both versions.
+    pub fn notices_restarts(&self) -> bool {
+        self.deployment.analysis.hir.notices_restarts()
+    }
+
+    /// Whether a node that restarts with its state is the same as a slow node on a network. A
+    /// search without crashes then covers any number of such restarts.
+    pub fn restart_is_delay(&self, network: Network) -> bool {
+        !network.waits() && !self.notices_restarts()
+    }
+
+    /// Sets the bounds that depend on the effect of a restart.
+    fn resolve_restarts(&mut self) {
+        let given = self.bounds.given;
+        let are_delays = given.recovery == Recovery::Kept && self.restart_is_delay(given);
+        let crashes = if are_delays { 0 } else { self.deployment.environment.crashes.count };
+        self.bounds.given.crash = crashes;
+        self.bounds.network.crash = crashes;
+        if self.notices_restarts() {
+            // A proof holds on any network, but sees restarts only if this one has crashes.
+            self.bounds.reductions.remove(&ReductionKind::Proof);
+        }
     }
 }

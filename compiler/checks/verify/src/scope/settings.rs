@@ -113,10 +113,6 @@ impl Settings {
             }
         }
         let mut reductions = &BTreeSet::from(ReductionKind::ALL) - &settings.without;
-        if deployment.analysis.hir.notices_restarts() {
-            // Its verdict is about any number of crashes.
-            reductions.remove(&ReductionKind::Proof);
-        }
         if network.drift.is_some() {
             if !deployment.configuration.forget.is_empty() {
                 return Err(Conflict::ForgottenDeadlines.into());
@@ -158,7 +154,9 @@ impl Settings {
             mixing: settings.mixing,
             runs: settings.runs.unwrap_or(RUNS),
         };
-        Ok(Scope { deployment, bounds, liars, upgrade: None })
+        let mut scope = Scope { deployment, bounds, liars, upgrade: None };
+        scope.resolve_restarts();
+        Ok(scope)
     }
 
     /// These settings, where each open choice is that of the table `[verify]`.
@@ -180,18 +178,13 @@ impl Settings {
         let mut crashing =
             deployment.config.internal().filter(|node| failures.crashes.includes(*node));
         let all_keep = crashing.all(|node| failures.kept.contains(&node));
-        // If neither the order nor the timing of messages matters, a node that crashes and keeps
-        // its state is the same as a slow node, unless it notices its restart.
-        let is_slow = all_keep
-            && (links, delays) == (Links::Unordered, Delays::Any)
-            && !deployment.analysis.hir.notices_restarts();
         Network {
             links,
             delays,
             recovery: if all_keep { Recovery::Kept } else { Recovery::Fresh },
             drop: failures.drop,
             duplicate: failures.dup,
-            crash: if is_slow { 0 } else { failures.crashes.count },
+            crash: failures.crashes.count,
             copies: self.limits.copies.filter(|copies| *copies > 0).unwrap_or(u32::MAX),
             due: 1,
             lies: self.limits.lies.unwrap_or(Network::ANY),
