@@ -80,10 +80,11 @@ impl<'a> Universe<'a> {
     ) -> Outcome<Self> {
         let honest = deployment.without_liars();
         let program = honest.program(system)?;
+        let headers = deployment.headers();
         let is_sent = |index: &usize| {
             let message = &system.messages[*index];
             matches!(message.direction, Direction::Input | Direction::Internal)
-                && !message.is_restart()
+                && !headers[*index].is_restarted()
         };
         let mut universe = Self {
             deployment,

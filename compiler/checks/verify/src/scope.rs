@@ -75,7 +75,7 @@ impl Scope {
     /// Whether the nodes of some version handle an event when they restart with their state. In an
     /// upgrade, the deployment has the messages of both versions.
     pub fn notices_restarts(&self) -> bool {
-        self.deployment.analysis.hir.notices_restarts()
+        self.deployment.notices_restarts()
     }
 
     /// Whether a node that restarts with its state is the same as a slow node on a network. A

@@ -84,7 +84,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             let why = "a stored state has replaced its first events";
             return Err(input(format!("`{}` has no complete trace: {why}", cut.at)));
         }
-        if deployment.iter().any(|deployment| deployment.analysis.hir.notices_restarts()) {
+        if deployment.iter().any(|deployment| deployment.notices_restarts()) {
             let why = "a node with volatile state may lose events whose messages have arrived";
             return Err(input(format!("the folders have no complete trace: {why}")));
         }

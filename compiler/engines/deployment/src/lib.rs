@@ -13,6 +13,7 @@ use evc_base::{Diagnostic, SourceMap, codes};
 use evc_config::node::Config;
 use evc_config::node::{ConfigError, Initial};
 use evc_config::{Failures, Format};
+use evc_hir::ty::{Con, View};
 use evc_hir::{Message, ParamId};
 use evc_interp::{Machine, Program, Unusable};
 use evc_ir::{Direction, System};
@@ -126,12 +127,32 @@ impl Deployment {
         if !findings.iter().any(Diagnostic::is_error) {
             findings.extend(nodes::not_for_nodes(&configuration, &config));
         }
-        let deployment = if findings.iter().any(Diagnostic::is_error) {
+        let mut deployment = if findings.iter().any(Diagnostic::is_error) {
             Err(DeploymentError::Configuration)
         } else {
             Self::new(analysis, configuration, config, &sources)
         };
+        if let Some(error) = deployment.as_ref().ok().and_then(Self::reserved_header) {
+            findings.push(error);
+            deployment = Err(DeploymentError::Configuration);
+        }
         Reading { sources, findings, deployment }
+    }
+
+    /// The error for a message to which the parameters give a header that it must not have.
+    fn reserved_header(&self) -> Option<Diagnostic> {
+        let hir = &self.analysis.hir;
+        let (message, header) =
+            hir.messages.iter().zip(self.headers()).find(|(message, header)| {
+                let may_be_restart = message.direction == evc_hir::Direction::Input
+                    && matches!(hir.types.view(message.ty), View::Con(Con::Unit, _));
+                *header == Header::boot() || header.is_restarted() && !may_be_restart
+            })?;
+        let title = format!("the header {header:?} is reserved");
+        let error = Diagnostic::error(codes::RESERVED_HEADER, message.span, title);
+        let help =
+            format!("give the parameter of this header another value in `{}`", self.config.file);
+        Some(error.here("the configuration gives it this header").help(help))
     }
 
     fn new(
@@ -332,6 +353,12 @@ impl Deployment {
         all.unwrap_or_else(|| {
             self.reference().map_or(Vec::new(), |reference| reference.headers().to_vec())
         })
+    }
+
+    /// Whether a node handles an event when it restarts with its state: the text has volatile
+    /// state, or an input with the header of a restart, which may come from a parameter.
+    pub fn notices_restarts(&self) -> bool {
+        self.headers().iter().any(Header::is_restarted)
     }
 
     /// The warning for locations without a process, if there are outputs and no external location
