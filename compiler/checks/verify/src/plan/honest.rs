@@ -13,19 +13,19 @@
 
 use std::collections::BTreeSet;
 
-use evc_deployment::{Deployment, MessageFilter};
+use evc_deployment::Deployment;
 use evc_interp::Message;
 use evc_liars::{Gap, Listing};
-use evc_runtime::{Loc, Schema, Send};
+use evc_runtime::{Loc, Send};
 use evc_search::{
-    Faults, LabelId, LocalReachability, Model, Monitor, Network, Observer, Options, Outputs,
-    Progress, Reduction, System, Verdict,
+    Faults, LabelId, LocalReachability, Monitor, Network, Observer, Options, Progress, Reduction,
+    System, Verdict,
 };
 
 use crate::analysis::exploration::within;
 use crate::error::{Outcome, input};
 use crate::scope::supervisor::Meter;
-use crate::system::process::{DifferentialProcess, Unhandled, processes};
+use crate::system::process::{DifferentialProcess, Unhandled};
 use crate::system::setup::Setup;
 use crate::system::task::Task;
 
@@ -82,7 +82,7 @@ impl HonestRuns {
                 }
             }
             let mut sends = Sends::new(&task.deployment);
-            let system = liars_system(task, &honest, to_liars)?;
+            let system = liars_system(task, to_liars)?;
             let mut goes_on = within(&task.bounds, u64::MAX, meter);
             if LocalReachability::new(&system, &mut sends, effort.steps, &mut goes_on).is_some() {
                 // With few lies, the search may have missed messages that runs without liars have.
@@ -104,14 +104,7 @@ fn search(
 ) -> Outcome<bool> {
     let given = task.bounds.given;
     let network = Network { drop: if given.waits() { given.drop } else { 0 }, ..given };
-    let setup = Setup {
-        deployment: honest,
-        unhandled: Unhandled::Dropped,
-        lies: None,
-        program_cache: None,
-        ..task.setup(network)
-    };
-    let (system, filter) = setup.system(None)?;
+    let (system, filter) = setup(task, honest, network).system(None)?;
     let states_max = Some(effort.states);
     let options = Options { states_max, faults: Faults::Allowed, ..task.bounds.options() };
     let mut on = |_: &Progress| meter.poll();
@@ -120,26 +113,29 @@ fn search(
     Ok(report.map_err(input)?.verdict == Verdict::Verified)
 }
 
-/// The system of the liars' processes, with the messages that come to them from elsewhere.
-fn liars_system(
-    task: &Task<'_>,
-    honest: &Deployment,
-    to_liars: &Addressed,
-) -> Outcome<System<DifferentialProcess>> {
-    let liars = &task.deployment.liars;
-    let schema = task.plain.schema();
-    let filter = MessageFilter::new(honest, schema.clone())?;
-    let nodes = processes(&task.plain, liars.iter().copied(), None, Unhandled::Dropped)?;
-    let nodes = nodes.into_iter().map(|(loc, node)| (loc, node.map(|node| node.within(&filter))));
-    let inputs = honest.inputs(&schema)?.into_iter().filter(|(to, _)| liars.contains(to));
-    let model = Model {
-        nodes: nodes.collect(),
-        initial: inputs.chain(to_liars.iter().cloned()).collect(),
-        boot: honest.config.boot.then(|| schema.boot()),
-        network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
-    };
-    System::new(model).map_err(input)
+/// The system of the liars' processes, with their restarts and the messages that come to them from
+/// elsewhere.
+fn liars_system(task: &Task<'_>, to_liars: &Addressed) -> Outcome<System<DifferentialProcess>> {
+    // The roles are swapped, so that only the nodes of the liars run a process.
+    let others: Vec<Loc> = task.deployment.config.internal().collect();
+    let swapped = task.deployment.with_liars(&others);
+    let Network { crash, recovery, .. } = task.bounds.given;
+    let network = Network { crash, recovery, ..Network::RELIABLE };
+    let (system, _) = setup(task, &swapped, network).system(None)?;
+    system
+        .with_late(to_liars.iter().map(|(to, msg)| (*to, msg.clone(), 0)).collect())
+        .map_err(input)
+}
+
+/// The processes of a deployment, without lies and observations.
+fn setup<'a>(task: &'a Task<'_>, deployment: &'a Deployment, network: Network) -> Setup<'a> {
+    Setup {
+        deployment,
+        unhandled: Unhandled::Dropped,
+        lies: None,
+        program_cache: None,
+        ..task.setup(network)
+    }
 }
 
 /// The observer of the messages from the nodes of liars to other nodes.
