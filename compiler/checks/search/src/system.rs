@@ -222,6 +222,12 @@ impl<P: Process> System<P> {
             Choice::Crash(loc) if self.recovery(*loc) == Recovery::Fresh => {
                 Some(deadlines.restart(*loc, self.initial.process(*loc)?))
             }
+            Choice::Crash(loc) => {
+                // Without a boot, the restart can be the first step, before any deadline is listed.
+                let may_be_first = self.reboots(*loc) && !self.initial.boots(*loc);
+                let after = may_be_first.then_some(before);
+                Some(deadlines.step(*loc, Trigger::Recovery, before, after))
+            }
             _ if choice.is_step() => {
                 Some(deadlines.step(choice.loc(), choice.trigger(deadlines), before, after))
             }

@@ -7,6 +7,8 @@
 //! The timer does not wait for the deadline itself, since the node of the deadline may be paused or
 //! down. Apart from that, deadlines and timers happen at any time, and messages take any time.
 //!
+//! When a node restarts with its state, the deadlines that it had are due.
+//!
 //! A deadline that faults is over, as in the simulator: it begins again with the next event.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,7 +46,7 @@ pub(crate) struct Timing<M> {
 pub(crate) struct Tick<M> {
     loc: Loc,
     trigger: Trigger<M>,
-    /// The offers afterwards; `None` if the step has faulted.
+    /// The offers afterwards; `None` if the timing keeps those that it has, as after a fault.
     offers: Option<Paced<M>>,
 }
 
@@ -58,6 +60,8 @@ pub(crate) enum Trigger<M> {
     Boot,
     /// The node has crashed, and begins with its initial state.
     Restart,
+    /// The node has crashed, and goes on with the state that it had.
+    Recovery,
 }
 
 /// The deadlines and timers that a process offers.
@@ -169,7 +173,7 @@ impl<M: Clone + Ord> Timing<M> {
     pub(crate) fn allows(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
         let has_none_due = || self.due.iter().all(|(at, _)| *at != loc);
         match trigger {
-            Trigger::Takeover | Trigger::Boot | Trigger::Restart => true,
+            Trigger::Takeover | Trigger::Boot | Trigger::Restart | Trigger::Recovery => true,
             Trigger::Message => has_none_due(),
             Trigger::Action(action) => {
                 let action = (loc, action.clone());
@@ -182,10 +186,21 @@ impl<M: Clone + Ord> Timing<M> {
     /// The timing after a tick, if the tick may happen. One clock is at most `drift` percent slower
     /// than another.
     pub(crate) fn after(&self, tick: &Tick<M>, drift: u32) -> Option<Self> {
-        let Tick { loc, trigger, offers } = tick;
+        let Tick { loc, trigger, .. } = tick;
         if !self.allows(*loc, trigger) {
             return None;
         }
+        let mut next = self.with_offers(tick, drift);
+        if *trigger == Trigger::Recovery {
+            let Self { running, due, outlasted } = &mut next;
+            due.extend(running.keys().filter(|(at, _)| at == loc).cloned());
+            outlasted.retain(|(_, deadline)| !due.contains(deadline));
+        }
+        Some(next)
+    }
+
+    /// The timing without the action that a tick takes, and with the offers after it.
+    fn with_offers(&self, Tick { loc, trigger, offers }: &Tick<M>, drift: u32) -> Self {
         let mut next = self.clone();
         let Self { running, due, outlasted } = &mut next;
         let taken = if let Trigger::Action(action) = trigger { Some(action) } else { None };
@@ -194,7 +209,7 @@ impl<M: Clone + Ord> Timing<M> {
             running.retain(|deadline, _| !is_taken(deadline));
             due.retain(|deadline| !is_taken(deadline));
             outlasted.retain(|(_, deadline)| !is_taken(deadline));
-            return Some(next);
+            return next;
         };
 
         due.extend(outlasted.iter().filter(|(it, _)| is_taken(it)).map(|(_, it)| it.clone()));
@@ -218,6 +233,6 @@ impl<M: Clone + Ord> Timing<M> {
             let is_longer = at != loc || outlasts(timers[timer], running[deadline], drift);
             is_longer && !due.contains(deadline)
         });
-        Some(next)
+        next
     }
 }

@@ -60,6 +60,9 @@ pub fn simulations(case: &Case) -> Compared<Vec<String>> {
             Crash { loc: node(rng), when, recovery: Some((rng.below(30), recovery)) }
         };
         let crashes: Vec<_> = (0..seed % 3).map(crash).collect();
+        // The checker has one kind of recovery. Beside a fresh one, a kept one counts as a pause.
+        let is_kept = |crash: &Crash| matches!(crash.recovery, Some((_, Recovery::Kept)));
+        let recovery = if crashes.iter().all(is_kept) { Recovery::Kept } else { Recovery::Fresh };
         let delay = Delay::Uniform(0, [0, 2, 15][rng.below(3) as usize]);
         let network = sim::Network::PERFECT.with(Effect::Delay(delay));
         let options = Options { seed, schedule: Schedule::Timed, network, crashes, boot: false };
@@ -71,7 +74,7 @@ pub fn simulations(case: &Case) -> Compared<Vec<String>> {
         let steps: Vec<Step> = std::iter::from_fn(|| world.step()).take(STEPS_MAX).collect();
 
         let system = |drift| {
-            let network = Network { crash: 2, drift, ..Network::RELIABLE };
+            let network = Network { crash: 2, recovery, drift, ..Network::RELIABLE };
             let nodes = nodes.clone();
             let initial = initial.clone();
             let model = Model { nodes, initial, boot: None, network, outputs: Outputs::Forgotten };
@@ -127,7 +130,9 @@ fn follow<'s>(
                 })
             }
             Step::Incident(incident) => match incident.happening {
-                Happening::Recovered(node, Recovery::Fresh) => Some(Choice::Crash(node)),
+                Happening::Recovered(node, recovery) if recovery == system.recovery(node) => {
+                    Some(Choice::Crash(node))
+                }
                 _ => continue,
             },
         };
