@@ -325,6 +325,11 @@ impl DifferentialProcess {
         Self { restarts: Some(Restarts { msg: restart, has_started: !boots }.into()), ..self }
     }
 
+    /// Whether its next boot message stands for a restart.
+    pub(crate) fn boot_is_restart(&self) -> bool {
+        self.restarts.as_ref().is_some_and(|restarts| restarts.has_started)
+    }
+
     /// An interpreted process on its own. It has this type too, so the checker is compiled once.
     pub(crate) fn interpreted(machine: Machine) -> Self {
         Self::new(Some(Interpreted::new(machine, false)), Unhandled::Dropped)
@@ -430,8 +435,7 @@ impl DifferentialProcess {
     /// The parts that distinguish it from other processes, besides its valuation.
     fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
         let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
-        let has_started = self.restarts.as_ref().is_some_and(|restarts| restarts.has_started);
-        (self.machine.as_ref(), generated, has_started)
+        (self.machine.as_ref(), generated, self.boot_is_restart())
     }
 }
 

@@ -33,12 +33,20 @@ pub(super) struct Snapshot {
 /// The part of a snapshot that a search compares.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct View {
-    /// For each process whether it has to boot and whether it has halted, and its variables.
-    processes: Vec<([bool; 2], Vec<Value>)>,
+    processes: Vec<ProcessView>,
     in_flight: Vec<Flight<Message>>,
     /// The numbers of losses, duplicates and crashes.
     spent: [u32; 3],
     epoch: bool,
+}
+
+/// The part of a view that belongs to one process.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct ProcessView {
+    boots: bool,
+    boot_is_restart: bool,
+    is_idle: bool,
+    variables: Vec<Value>,
 }
 
 /// The functions of `[verify.forget]`.
@@ -111,8 +119,12 @@ impl Views {
             let variables = process.state().into_iter();
             let viewed = variables
                 .map(|(name, value)| self.value(self.variables.get(&name), value, *latest));
-            processes
-                .push(([state.boots(node), process.is_idle()], viewed.collect::<Result<_, _>>()?));
+            processes.push(ProcessView {
+                boots: state.boots(node),
+                boot_is_restart: process.boot_is_restart(),
+                is_idle: process.is_idle(),
+                variables: viewed.collect::<Result<_, _>>()?,
+            });
         }
         let mut in_flight = Vec::new();
         for (flight, count) in state.in_flight() {
