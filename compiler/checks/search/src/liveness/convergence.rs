@@ -90,10 +90,10 @@ pub(super) fn violating_path(
     open.violating_path(&product, &pairs, &components, keeping, work, could_keep)
 }
 
-/// For each state, whether some complete run from there without lies has only legitimate states
-/// from some time on, as far as the graph was explored.
+/// For each state, whether some complete run from there without lies and crashes has only
+/// legitimate states from some time on, as far as the graph was explored.
 fn can_settle(graph: &Graph, illegitimate: &[bool]) -> Vec<bool> {
-    let open = Unfulfilled::without(graph, illegitimate).honest();
+    let open = Unfulfilled::without(graph, illegitimate).without_node_failures();
     let components =
         SccMap::new(&open, (0..graph.len() as u32).filter(|state| !illegitimate[*state as usize]));
     let stays = |state: u32| {

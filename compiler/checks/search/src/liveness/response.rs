@@ -26,7 +26,7 @@ pub(crate) mod tests;
 pub enum Keeping {
     /// Every complete run fulfils it.
     Always,
-    /// Whenever it is open, some continuation of the run without lies fulfils it.
+    /// Whenever it is open, some continuation of the run without lies and crashes fulfils it.
     Possible,
 }
 
@@ -74,9 +74,10 @@ pub(crate) fn violating_path(
         let open = Unfulfilled { fulfils, ..Unfulfilled::new(graph) };
         let roots = || pairs.iter().map(|pair| product.pairs[*pair as usize].state);
         let components = SccMap::new(&open, roots());
-        let has_lies = graph.events.iter().any(|event| event.is_lie);
-        let honest = has_lies.then(|| SccMap::new(&open.clone().honest(), roots()));
-        let could_keep = |state| Some(honest.as_ref().unwrap_or(&components).can_fulfil(state));
+        let has_node_failures = graph.events.iter().any(|event| event.is_node_failure);
+        let unaided =
+            has_node_failures.then(|| SccMap::new(&open.clone().without_node_failures(), roots()));
+        let could_keep = |state| Some(unaided.as_ref().unwrap_or(&components).can_fulfil(state));
         let found = open.violating_path(product, &pairs, &components, keeping, work, could_keep);
         best = best.into_iter().chain(found).min_by_key(|lasso| lasso.edges.len());
     }
@@ -103,8 +104,8 @@ pub(crate) struct Unfulfilled<'a> {
     fulfils: IdVec<EventId, bool>,
     /// The states that runs must not enter, if there are such.
     excluded: &'a [bool],
-    /// Whether lies are among its edges.
-    has_lies: bool,
+    /// Whether lies and crashes are among its edges.
+    has_node_failures: bool,
     /// Whether there are strongly fair arrivals.
     has_strong: bool,
 }
@@ -121,20 +122,21 @@ impl<'a> Unfulfilled<'a> {
             graph,
             fulfils: graph.events.iter().map(|_| false).collect(),
             excluded,
-            has_lies: true,
+            has_node_failures: true,
             has_strong: graph.events.iter().any(|event| event.is_strong),
         }
     }
 
-    /// The same part without lies.
-    pub(super) fn honest(self) -> Self {
-        Self { has_lies: false, ..self }
+    /// The same part without lies and crashes.
+    pub(super) fn without_node_failures(self) -> Self {
+        Self { has_node_failures: false, ..self }
     }
 
     /// Whether an edge of the graph counts. Nothing happens at a node that has stopped.
     pub(super) fn has(&self, edge: Edge) -> bool {
         let event = &self.graph.events[edge.event];
-        (self.has_lies || !event.is_lie) && !self.graph.stopping.contains(&event.node)
+        (self.has_node_failures || !event.is_node_failure)
+            && !self.graph.stopping.contains(&event.node)
     }
 
     /// The shortest complete run that violates the property. `pairs` are the pairs of the product

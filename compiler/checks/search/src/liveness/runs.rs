@@ -70,9 +70,9 @@ impl<M: Clone> StateGraph<M> {
     pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, labels: Vec<LabelId>) -> u32 {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
-        let is_lie = matches!(choice, Choice::Lie(_));
+        let is_node_failure = matches!(choice, Choice::Lie(_) | Choice::Crash(_));
         let arrival = due.map(MessageId::new);
-        self.graph.events.push(Event { arrival, is_strong: false, node, labels, is_lie });
+        self.graph.events.push(Event { arrival, is_strong: false, node, labels, is_node_failure });
         self.choices.push(choice).number()
     }
 

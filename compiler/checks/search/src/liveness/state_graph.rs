@@ -27,8 +27,9 @@ pub(crate) struct Event {
     pub(crate) node: NodeId,
     /// The labels of the event.
     pub(crate) labels: Vec<LabelId>,
-    /// Whether it is a lie. A property does not stay possible because a liar could fulfil it.
-    pub(crate) is_lie: bool,
+    /// Whether it is a lie or a crash. A property does not stay possible because such a failure
+    /// could fulfil it.
+    pub(crate) is_node_failure: bool,
 }
 
 /// The states by number; the initial state is first.

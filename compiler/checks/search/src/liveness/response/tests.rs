@@ -25,7 +25,7 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
                 is_strong: false,
                 node: NodeId::new(0),
                 labels: labels.to_vec(),
-                is_lie: false,
+                is_node_failure: false,
             });
             own.push(Edge { to: *to, event });
         }
@@ -259,7 +259,7 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
         let is_strong = arrival.is_some_and(|arrival| strong >> arrival & 1 == 1);
         let arrival = arrival.map(MessageId::new);
         let node = NodeId::new(0);
-        graph.events.push(Event { arrival, is_strong, node, labels, is_lie: false });
+        graph.events.push(Event { arrival, is_strong, node, labels, is_node_failure: false });
     }
     let len = rng.within(2, 6);
     let explored = if rng.below(4) == 0 { len - 1 } else { len };
