@@ -72,11 +72,7 @@ pub fn environment(network: Network) -> String {
         Network::ANY => parts.push("any number duplicated".to_owned()),
         duplicate => parts.push(format!("up to {duplicate} duplicated")),
     }
-    match crash {
-        0 => {}
-        1 => parts.push("up to 1 crash".to_owned()),
-        crash => parts.push(format!("up to {crash} crashes")),
-    }
+    parts.extend(crash_limit(crash));
     if copies < u32::MAX && duplicate != Network::ANY {
         parts.push(format!("at most {} in flight to a node", counted(copies, "equal message")));
     }
@@ -92,8 +88,23 @@ pub fn environment(network: Network) -> String {
     format!("with {}", parts.join(", "))
 }
 
+/// Describes the failures that a proof from local transitions has covered.
+pub fn proved_environment(network: Network) -> String {
+    let crashes = crash_limit(network.crash).map(|limit| format!(", with {limit}"));
+    format!("for any loss, duplication and delay{}", crashes.unwrap_or_default())
+}
+
+/// Describes the number of crashes, if there are any.
+fn crash_limit(count: u32) -> Option<String> {
+    match count {
+        0 => None,
+        1 => Some("up to 1 crash".to_owned()),
+        count => Some(format!("up to {count} crashes")),
+    }
+}
+
 /// Which links and nodes may fail, and how, on one line each. If `is_any` holds, the verdict does
-/// not depend on the number of failures.
+/// not depend on the failures of links.
 pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
     let deployment = &scope.deployment;
     let all: Vec<Loc> = deployment.config.internal().collect();
@@ -103,12 +114,6 @@ pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
         nodes if nodes.len() > NAMED_MAX => format!("each of the {} may", nodes.len()),
         nodes => format!("{} may each", named(nodes)),
     };
-    if is_any {
-        return format!(
-            "links: all may delay, reorder, lose and duplicate messages, any number of times\n\
-             nodes: {nodes} stop, or crash and restart, any number of times\n"
-        );
-    }
     let Network { links, delays, drop, duplicate, crash, recovery, .. } = network;
     let order = match (links, delays) {
         (Links::Unordered, Delays::Any) => "all may delay, reorder and lose messages",
@@ -157,7 +162,11 @@ pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
             format!("{nodes} stop; {}{state}", crashes(crash, &crashing, all.len()))
         }
     };
-    format!("links: {order}{lost}{cuts}; {duplicated}\nnodes: {nodes}\n")
+    let links = match is_any {
+        true => "all may delay, reorder, lose and duplicate messages, any number of times".into(),
+        false => format!("{order}{lost}{cuts}; {duplicated}"),
+    };
+    format!("links: {links}\nnodes: {nodes}\n")
 }
 
 /// Describes the crashes of `nodes`. `all` is the total number of nodes.
@@ -222,7 +231,7 @@ fn up_to(count: u32, what: &str) -> String {
 }
 
 /// The limits on failures that apply to liveness properties but not to safety properties. If
-/// `is_any` holds, the verdict on safety does not depend on the number of failures.
+/// `is_any` holds, the verdict on safety does not depend on the failures of links.
 pub fn conditions(
     deployment: &Deployment,
     network: Network,
@@ -254,16 +263,8 @@ pub fn conditions(
         }
         (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
     });
-    let crashed = is_any.then(|| match (crash, chosen(&deployment.environment.crashes.nodes)) {
-        (0, _) => "no node crashes".to_owned(),
-        (1, None) => "at most 1 node crashes".to_owned(),
-        (crash, None) => format!("nodes crash at most {crash} times"),
-        (crash, Some(nodes)) => {
-            format!("only {nodes} may crash, at most {}", counted(crash, "time"))
-        }
-    });
     // A crash cuts connections, and only `drop` lets their messages get lost.
     let kept = (links == Links::Fifo && crash > 0)
         .then(|| "a crash loses no further message between nodes".to_owned());
-    [ordered, timed, few, lost, duplicated, stopped, crashed, kept].into_iter().flatten().collect()
+    [ordered, timed, few, lost, duplicated, stopped, kept].into_iter().flatten().collect()
 }

@@ -9,7 +9,7 @@ use evc_sim::assuming;
 use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
 
 use super::case::Case;
-use super::covered::{clients, conditions, environment, failures, incomplete};
+use super::covered::{clients, conditions, environment, failures, incomplete, proved_environment};
 use super::explanation::steps;
 use super::{mixed, unreduced};
 use crate::answer::Answer;
@@ -246,7 +246,7 @@ impl Case {
             },
         };
         let covered = match self.is_for_any_network() {
-            true => "for any loss, duplication, delay and crash".into(),
+            true => proved_environment(self.scope.bounds.network),
             false => format!("in every state, {environment}"),
         };
         let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());

@@ -104,11 +104,11 @@ fn more_local_transitions_prove_more() {
         configuration: config.toml
         round: 1 state, 0 transitions, depth 0; 1000 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n` may stop, or crash and restart, any number of times
+        nodes: `n` may stop; none restarts
         compiled as defined: 1000 local transitions, all that were searched
         invariant small: held at each node by itself
         never happens: the message `done`
-        verified: for any loss, duplication, delay and crash
+        verified: for any loss, duplication and delay
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
 }

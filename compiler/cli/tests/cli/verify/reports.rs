@@ -89,26 +89,26 @@ fn the_ring_of_three_is_verified() {
         configuration: five.toml
         leader_ring: 119 states, 127 transitions, depth 27; 79 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop, or crash and restart, any number of times
+        nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop; none restarts
         compiled as defined: 79 local transitions, all that were searched
         invariant leaders_vote: held at each node by itself
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
-        verified: for any loss, duplication, delay and crash
+        verified: for any loss, duplication and delay
 
         configuration: three.toml
         leader_ring: 39 states, 38 transitions, depth 11; 37 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n1`, `n2` and `n3` may each stop, or crash and restart, any number of times
+        nodes: `n1`, `n2` and `n3` may each stop; none restarts
         compiled as defined: 37 local transitions, all that were searched
         invariant leaders_vote: held at each node by itself
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
-        verified: for any loss, duplication, delay and crash
+        verified: for any loss, duplication and delay
     "#]]
     .assert_eq(&ended.out);
 }
