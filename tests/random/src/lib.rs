@@ -28,6 +28,7 @@ pub use protocols::additions::{add_global_invariants, add_keyed_calls, add_local
 pub use protocols::bare::bare;
 pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
+pub use protocols::restarting::restarting;
 pub use protocols::{Protocol, protocol, reducible, stateful};
 pub use specifications::{
     Size, Spelling, near_copies, specification, specification_in, specification_of, substitutions,

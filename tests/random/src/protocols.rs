@@ -11,6 +11,7 @@ pub mod bare;
 pub mod keyed;
 pub mod leases;
 pub mod reducible;
+pub mod restarting;
 pub mod stateful;
 
 /// What `evc verify` is given.

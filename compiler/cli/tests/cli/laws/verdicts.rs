@@ -40,6 +40,7 @@ mod oracle;
 mod pairs;
 mod reductions;
 mod relations;
+mod restarts;
 mod translation;
 mod unreached;
 mod verification;
@@ -65,6 +66,8 @@ const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
 const UPGRADES: Comparison =
     Comparison { generate: evc_random::bare, compare: relations::check_upgrades };
+const RESTARTS: Comparison =
+    Comparison { generate: evc_random::restarting, compare: restarts::check };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
 const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::monitors };
@@ -200,6 +203,7 @@ mod first_seed {
         monitors: MONITORS,
         reductions: REDUCTIONS,
         residuals: RESIDUALS,
+        restarts: RESTARTS,
         truths: TRUTHS,
         unreached: UNREACHED,
         verdicts: VERDICTS,
@@ -254,6 +258,18 @@ fn each_timed_simulation_is_a_run_of_the_checker() {
     for word in [deadlines::RESTRICTED, deadlines::NEEDS_DRIFT] {
         assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_laws_of_restarts_hold() {
+    let tally = compare(0..PROTOCOLS, "restarts", RESTARTS);
+    assert_eq!(tally.differences, 0, "see above");
+    for law in [restarts::CRASH, restarts::LIAR] {
+        let word = format!("{}: {}", law.name, relations::VIOLATED);
+        assert!(tally.verdicts.contains_key(&word), "{word}: {tally:?}");
+    }
+    assert!(tally.verdicts.contains_key(restarts::ANY_NUMBER), "{tally:?}");
 }
 
 #[test]
@@ -499,6 +515,12 @@ fn unreached_for_long() {
 #[ignore = "campaign"]
 fn laws_for_long() {
     compare_for_long("laws-for-long", RELATIONS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn crashes_for_long() {
+    compare_for_long("crashes-for-long", RESTARTS);
 }
 
 #[test]

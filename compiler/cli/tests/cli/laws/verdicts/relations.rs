@@ -48,7 +48,7 @@ pub fn check_upgrades(case: &Case) -> Compared<Vec<String>> {
 }
 
 /// The same for some instances, each with its index and its law.
-fn check_instances(
+pub fn check_instances(
     case: &Case,
     instances: impl IntoIterator<Item = (usize, (Law, Instance))>,
 ) -> Compared<Vec<String>> {
