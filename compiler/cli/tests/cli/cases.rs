@@ -132,6 +132,7 @@ evc_tests::test_each! {
     refined_choice,
     refined_outputs,
     replay,
+    restarts,
     #[ignore = "slow"]
     shortest_runs,
     silent_processes,
