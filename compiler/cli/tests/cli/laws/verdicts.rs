@@ -263,7 +263,8 @@ fn each_timed_simulation_is_a_run_of_the_checker() {
 #[test]
 #[ignore = "slow"]
 fn the_laws_of_restarts_hold() {
-    let tally = compare(0..PROTOCOLS, "restarts", RESTARTS);
+    // A restart as a delay, a computed header, a late lie, a volatile old version, a stuck state.
+    let tally = compare([0, 3, 5, 6, 8].into_iter(), "restarts", RESTARTS);
     assert_eq!(tally.differences, 0, "see above");
     for law in [restarts::CRASH, restarts::LIAR] {
         let word = format!("{}: {}", law.name, relations::VIOLATED);

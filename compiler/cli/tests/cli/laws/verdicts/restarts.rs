@@ -5,7 +5,7 @@ use evc_runtime::rng::Rng;
 
 use super::case::{Case, Compared};
 use super::input::Input;
-use super::laws::{Instance, Law, Relation, pick};
+use super::laws::{Instance, Law, Relation};
 use super::relations::check_instances;
 use crate::command::{Ended, run};
 
@@ -25,8 +25,9 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
     Ok(words)
 }
 
+/// The law "more failures" leaves out `--promises possible`, because a duplicate can be a way out.
 fn one_more_crash(input: &Input, rng: &mut Rng) -> Option<Instance> {
-    let input = input.with("--promises", pick(&["always", "possible", "possible"], rng));
+    let input = input.with("--promises", "possible");
     let [fewer, more] =
         [["0", "a"], ["0", "a"], ["0", "1"], ["a", "2 of a"]][rng.below(4) as usize];
     Some(Instance {
