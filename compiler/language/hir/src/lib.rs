@@ -107,13 +107,6 @@ impl Hir {
         self.enables.iter().any(|enable| enable.is_deadline)
     }
 
-    /// Whether a node notices that it restarts with its state: the text has volatile state, or
-    /// declares the input for a restart.
-    pub fn notices_restarts(&self) -> bool {
-        let is_restart = |tokens: &[SmolStr]| tokens == Message::RESTARTED;
-        self.messages.iter().any(|message| message.header.literal().is_some_and(is_restart))
-    }
-
     /// Whether `Local` occurs in the main class or in a definition.
     pub fn has_local(&self) -> bool {
         let mut found = false;
