@@ -112,7 +112,7 @@ fn a_property_that_stays_possible_is_verified_under_the_assumption() {
         s: 51 states, 141 transitions, depth 12
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a`, `b` and `c` may each stop; none restarts
-        compiled as defined: a sample of 1770 local transitions, and every branch that was searched
+        compiled as defined: a sample of 1555 local transitions, and every branch that was searched
         guarantee ends: held
         guarantee once: held
         verified: in every state, with messages delayed or lost; liveness properties can still be fulfilled from every state if `a:b` may be cut, no message is lost otherwise and no node stops; this assumes that what `[verify.forget]` forgets makes no difference, as tested up to round 31
