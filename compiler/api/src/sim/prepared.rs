@@ -83,7 +83,7 @@ impl<'a> Prepared<'a> {
         let system = match settings.engine {
             Engine::Interp | Engine::Native | Engine::All => Some(lower(analysis)?),
             Engine::Reference => {
-                let runnable = evc_driver::runnable(analysis);
+                let runnable = evc_driver::runnable_by_definition(analysis);
                 runnable.map_err(|found| Diagnostics::new(&analysis.sources, found))?;
                 None
             }

@@ -204,8 +204,11 @@ impl<'h> Flow<'h> {
                 args.extend(inputs.iter().map(|input| self.unobserved(input)));
                 self.feed(function, &args);
             }
-            ExprKind::State(_, _, transitions) => {
+            ExprKind::State(_, _, transitions, reset) => {
                 let state = self.origin(class);
+                if let Some(reset) = reset {
+                    self.feed(&reset.function, &[Origin::data(), state.clone()]);
+                }
                 for (function, input) in transitions {
                     let args = [Origin::data(), self.unobserved(input), state.clone()];
                     self.feed(function, &args);

@@ -7,7 +7,8 @@ use std::ptr::from_ref;
 use evc_base::{SourceMap, Span};
 use evc_hir::ty::{Con, View};
 use evc_hir::{
-    Component, Connective, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Quantifier, StateKind,
+    Component, Connective, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Quantifier, Reset,
+    StateKind,
 };
 use evc_prove::Refusal;
 
@@ -88,6 +89,7 @@ pub(crate) struct Machine<'h> {
     pub(crate) initial: &'h Expr,
     /// Each function with the class of its inputs.
     pub(crate) transitions: &'h [(Expr, Expr)],
+    pub(crate) reset: Option<&'h Reset>,
 }
 
 /// The parts of a proof.
@@ -446,7 +448,9 @@ impl<'h> Outline<'h> {
             return;
         }
         let is_same = |it: &Machine<'_>| {
-            it.initial == machine.initial && it.transitions == machine.transitions
+            it.initial == machine.initial
+                && it.transitions == machine.transitions
+                && it.reset == machine.reset
         };
         let known = self.machines.iter().position(is_same);
         self.classes.insert(address, known.unwrap_or(self.machines.len()));
@@ -467,8 +471,13 @@ fn machines<'h>(hir: &'h Hir, roots: impl Iterator<Item = &'h Expr>) -> Vec<Mach
     let mut machines = Vec::new();
     for root in roots {
         each_reached(hir, root, &mut |part| {
-            if let ExprKind::State(_, initial, transitions) = &part.kind {
-                machines.push(Machine { class: part, initial, transitions });
+            if let ExprKind::State(_, initial, transitions, reset) = &part.kind {
+                machines.push(Machine {
+                    class: part,
+                    initial,
+                    transitions,
+                    reset: reset.as_deref(),
+                });
             }
         });
     }

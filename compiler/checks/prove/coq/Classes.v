@@ -28,7 +28,8 @@ Variables Loc Msg : Type.
 
 (** * Syntax
 
-    Bags are lists, in the order that all engines keep. *)
+    Bags are lists, in the order that all engines keep. The reset [r] of a state is the identity,
+    unless the state is volatile and the message is that of a restart. *)
 
 Inductive class : Type -> Type :=
 | Base T (body : Msg -> option T) : class T                                     (* m'base *)
@@ -38,8 +39,10 @@ Inductive class : Type -> Type :=
     (X : class A) (Y : class B) : class T
 | Feedback A T (f : Loc -> A -> T -> list T) (X : class A)       (* f o (X, Prior (self) ? b) *)
     (b : Loc -> list T) : class T
-| State A T (i : Loc -> T) (t : Loc -> A -> T -> T) (X : class A) : class T
-| Memory A T (i : Loc -> T) (t : Loc -> A -> T -> T) (X : class A) : class T
+| State A T (i : Loc -> T) (r : Loc -> Msg -> T -> T) (t : Loc -> A -> T -> T) (X : class A)
+    : class T
+| Memory A T (i : Loc -> T) (r : Loc -> Msg -> T -> T) (t : Loc -> A -> T -> T) (X : class A)
+    : class T
 | Parallel T (X Y : class T) : class T                                          (* X || Y *)
 | At T (X : class T) (among : Loc -> bool) : class T                            (* X @ ls *)
 | Delegate A T (X : class A) (F : A -> class T) : class T                       (* X >>= F *)
@@ -79,8 +82,11 @@ Definition skip T (X : meaning (list T)) past m := if nonempty past then X past 
 Definition update A T (t : A -> T -> T) xs states :=
   otherwise (flat_map (fun x => map (t x) states) xs) states.
 
-Fixpoint memory A T (i : T) t (X : meaning (list A)) past :=
-  match past with [] => [i] | m :: past => update t (X past m) (memory i t X past) end.
+Fixpoint memory A T (i : T) (r : Msg -> T -> T) t (X : meaning (list A)) past :=
+  match past with
+  | [] => [i]
+  | m :: past => update t (X past m) (map (r m) (memory i r t X past))
+  end.
 
 (** The last nonempty bag of a composition with [Prior (self)]: see [feedback_equation]. *)
 Fixpoint latest A T (f : A -> T -> list T) b (X : meaning (list A)) past :=
@@ -114,8 +120,8 @@ Fixpoint denote (l : Loc) T (X : class T) : meaning (list T) :=
   | ComposeBags F X Y => fun past m => F l (denote l X past m) (denote l Y past m)
   | Feedback f X b => fun past m =>
       cross (f l) (denote l X past m) (otherwise (latest (f l) (b l) (denote l X) past) (b l))
-  | State i t X => fun past m => memory (i l) (t l) (denote l X) (m :: past)
-  | Memory i t X => fun past m => memory (i l) (t l) (denote l X) past
+  | State i r t X => fun past m => memory (i l) (r l) (t l) (denote l X) (m :: past)
+  | Memory i r t X => fun past m => map (r l m) (memory (i l) (r l) (t l) (denote l X) past)
   | Parallel X Y => fun past m => denote l X past m ++ denote l Y past m
   | At X among => fun past m => if among l then denote l X past m else []
   | Delegate X F => fun past m =>
@@ -166,9 +172,12 @@ Fixpoint compile (l : Loc) T (X : class T) : process (list T) :=
   | Feedback f X b =>
       mealy (fun old _ xs => let new := cross (f l) xs (otherwise old (b l)) in
                              (new, otherwise new old)) [] (compile l X)
-  | State i t X =>
-      mealy (fun old _ xs => let new := update (t l) xs old in (new, new)) [i l] (compile l X)
-  | Memory i t X => mealy (fun old _ xs => (old, update (t l) xs old)) [i l] (compile l X)
+  | State i r t X =>
+      mealy (fun old m xs => let new := update (t l) xs (map (r l m) old) in (new, new))
+            [i l] (compile l X)
+  | Memory i r t X =>
+      mealy (fun old m xs => let old := map (r l m) old in (old, update (t l) xs old))
+            [i l] (compile l X)
   | Parallel X Y => zip (@app _) (compile l X) (compile l Y)
   | At X among => if among l then compile l X else nothing _
   | Delegate X F =>
@@ -251,15 +260,15 @@ Proof. intros H subs m. induction subs; cbn; [easy|]. f_equal; [apply H | easy].
 
 Theorem compile_correct T (X : class T) : forall l, realizes (compile l X) (denote l X).
 Proof.
-  induction X as [| | |? ? f X IH b|? ? i t X IH|? ? i t X IH| |? X IH among|? ? X IH F IHF
+  induction X as [| | |? ? f X IH b|? ? i r t X IH|? ? i r t X IH| |? X IH among|? ? X IH F IHF
     |? ? X IHX Y IHY v|? ? X IHX Y IHY|? X IH| | | | | | |? X IH there inner];
     intro l; cbn [compile denote].
   - (* Base *) apply stateless_correct.
   - (* Compose *) now apply zip_correct.
   - (* ComposeBags *) now apply zip_correct.
   - (* Feedback *) now apply (mealy_correct (latest (f l) (b l) (denote l X)) _ _ (IH l)).
-  - (* State *) now apply (mealy_correct (memory (i l) (t l) (denote l X)) _ _ (IH l)).
-  - (* Memory *) now apply (mealy_correct (memory (i l) (t l) (denote l X)) _ _ (IH l)).
+  - (* State *) now apply (mealy_correct (memory (i l) (r l) (t l) (denote l X)) _ _ (IH l)).
+  - (* Memory *) now apply (mealy_correct (memory (i l) (r l) (t l) (denote l X)) _ _ (IH l)).
   - (* Parallel *) now apply zip_correct.
   - (* At *) destruct (among l); [apply IH | apply stateless_correct].
   - (* Delegate *)

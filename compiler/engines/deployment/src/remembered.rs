@@ -209,6 +209,7 @@ impl Conditions {
             ty: Ty::Bool,
             fields: Vec::new(),
             init: Some(condition.clone()),
+            is_volatile: false,
             doc: None,
             span: condition.span,
         });

@@ -58,7 +58,7 @@ impl Here<'_> {
             Form::State(StateKind::State, state) => self.after(state, class, o, e)?,
             Form::State(StateKind::Memory, state) => {
                 self.after(state, class, o, e)?;
-                self.before(state, class, o, e)?
+                self.memory(state, class, o, e)?
             }
             Form::Parallel(x, y) => self.parallel(x, y, o, e)?,
             // At other locations it has halted.
@@ -173,7 +173,7 @@ impl Here<'_> {
         if let Some(Known::Bag(states)) = self.past.known(e, &key) {
             return Ok(states);
         }
-        let pre = self.before(state, class, o, e)?;
+        let pre = self.memory(state, class, o, e)?;
         let mut pending = Vec::new();
         for (transition, input) in &state.pairs {
             let place = transition.span;
@@ -195,7 +195,27 @@ impl Here<'_> {
         Ok(states)
     }
 
-    /// Memory: `Memory(i, t1, X1, …)(e) = Pre(e) = {i loc(e)}` if `first(e)`, else
+    /// Memory: `Memory(i, t1, X1, …)(e) = Pre(e) = {r loc(e) s | s ∈ Stored(e)}` if the state is
+    /// volatile with the reset `r` and `e` is a restart, else `Stored(e)`.
+    fn memory(
+        &mut self,
+        state: &State,
+        class: &Class,
+        o: &Arc<Order>,
+        e: usize,
+    ) -> Result<Bag, Fault> {
+        let stored = self.before(state, class, o, e)?;
+        let Some((restart, reset)) = &state.reset else { return Ok(stored) };
+        if self.base(*restart, class, o, e)?.is_empty() {
+            return Ok(stored);
+        }
+        self.reference.note(|| Some(Note::Handler(reset.span)));
+        let reset = self.reference.eval(reset, &class.env)?;
+        let reset = self.reference.apply(&reset, Meaning::loc(o.loc), class.span)?;
+        stored.iter().map(|old| self.reference.apply(&reset, old.clone(), class.span)).collect()
+    }
+
+    /// The states between two events: `Stored(e) = {i loc(e)}` if `first(e)`, else
     /// `State(i, t1, X1, …)(pred(e))`. A [takeover](crate::upgrade) may give it another value.
     pub fn before(
         &mut self,

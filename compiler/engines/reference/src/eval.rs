@@ -224,10 +224,11 @@ impl Reference {
             ExprKind::ComposeBags(function, inputs) => {
                 Form::ComposeBags(shared(function), parts(inputs)?)
             }
-            ExprKind::State(kind, init, pairs) => {
+            ExprKind::State(kind, init, pairs, reset) => {
                 let pairs = pairs.iter().map(|(tr, input)| Ok((shared(tr), part(input)?)));
                 let pairs = pairs.collect::<Result<_, Fault>>()?;
-                Form::State(*kind, State { init: shared(init), pairs })
+                let reset = reset.as_ref().map(|reset| (reset.message(), shared(&reset.function)));
+                Form::State(*kind, State { init: shared(init), pairs, reset })
             }
             ExprKind::Parallel(x, y) => Form::Parallel(part(x)?, part(y)?),
             ExprKind::At(x, locations) => {

@@ -56,7 +56,9 @@ impl Reference {
 /// Collects the classes after `on` from one of the definitions that a process stands for.
 fn handled<'e>(expr: &'e Expr, classes: &mut Vec<&'e Expr>) {
     match &expr.kind {
-        ExprKind::State(_, _, transitions) => classes.extend(transitions.iter().map(|(_, it)| it)),
+        ExprKind::State(_, _, transitions, _) => {
+            classes.extend(transitions.iter().map(|(_, it)| it))
+        }
         ExprKind::Compose(_, inputs, _) => classes.extend(inputs.first()),
         ExprKind::Let(_, _, outputs) => handled(outputs, classes),
         ExprKind::Parallel(x, y) => [x, y].into_iter().for_each(|part| handled(part, classes)),

@@ -26,7 +26,7 @@ pub(crate) fn check(hir: &Hir, system: &System) -> Vec<Diagnostic> {
             .iter()
             .find(|def| def.kind == DefKind::ProcessState && def.span == process.span);
         let (state, _) = memory.expect("a process has a memory").body.under_lambdas();
-        let changes = matches!(&state.kind, ExprKind::State(_, _, handlers) if !handlers.is_empty())
+        let changes = matches!(&state.kind, ExprKind::State(_, _, pairs, _) if !pairs.is_empty())
             && !matches!(hir.types.view(hir.value_type(state)), View::Con(Con::Unit, _));
         let mut variables = system.machines.iter().flat_map(|machine| &machine.vars);
         let is_kept = variables.any(|variable| {

@@ -29,6 +29,7 @@ pub use compile::{
 };
 pub use evc_spec::{
     Analysis, FewerPasses, Silent, constructors, in_place, lower, lower_observed, runnable,
+    runnable_by_definition,
 };
 pub use files::Files;
 pub use include::format;

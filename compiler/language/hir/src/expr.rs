@@ -276,8 +276,8 @@ pub enum ExprKind {
     Compose(Box<Expr>, Vec<Expr>, Option<SelfReference>),
     /// `F O (X1, …, Xn)`: the function gets the bags.
     ComposeBags(Box<Expr>, Vec<Expr>),
-    /// `State (i, t1, X1, …)` or `Memory (i, t1, X1, …)`
-    State(StateKind, Box<Expr>, Vec<(Expr, Expr)>),
+    /// `State (i, t1, X1, …)` or `Memory (i, t1, X1, …)`, with its reset if it is volatile.
+    State(StateKind, Box<Expr>, Vec<(Expr, Expr)>, Option<Box<Reset>>),
     /// `X || Y`
     Parallel(Box<Expr>, Box<Expr>),
     /// `X @ ls`
@@ -323,6 +323,32 @@ pub struct SelfReference {
     pub default: Option<Box<Expr>>,
     /// Its place.
     pub span: Span,
+}
+
+/// The effect of a restart on a volatile state. It precedes the event, so the transitions and the
+/// `Memory` get its result.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Reset {
+    /// The base class of the input for a restart.
+    pub restart: Expr,
+    /// The volatile fields; `None` if the whole state is volatile.
+    pub fields: Option<Vec<SmolStr>>,
+    /// The function of the location and the state that gives these parts their first values.
+    pub function: Expr,
+    /// Whether the layout of stored states counts the reset as one more transition. It does unless
+    /// the class of a transition reads the restart. Data folders depend on this rule.
+    pub counts_in_layout: bool,
+}
+
+impl Reset {
+    /// The input for a restart.
+    ///
+    /// # Panics
+    /// If [`Self::restart`] is no base class.
+    pub fn message(&self) -> MessageId {
+        let ExprKind::Component(id, _) = self.restart.kind else { panic!("it is a base class") };
+        id
+    }
 }
 
 /// The name that `letrec` gives a function.

@@ -28,7 +28,7 @@ use smol_str::SmolStr;
 pub use crate::connective::{Connective, Spelling};
 pub use crate::expr::{
     AbstractFunction, Builtin, Component, DataFunction, Expr, ExprKind, FunctionName, Operation,
-    Pat, PatKind, SelfReference,
+    Pat, PatKind, Reset, SelfReference,
 };
 pub use crate::ids::{ConstantId, DefId, IncludeId, LocalId, MessageId, ParamId, PropertyId};
 pub use crate::library::LibraryType;

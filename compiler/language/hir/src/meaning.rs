@@ -176,9 +176,12 @@ impl Hir {
             ExprKind::Lambda(pat, body) => {
                 ExprKind::Lambda(pat.clone(), self.state_of_memory(body)?.into())
             }
-            ExprKind::State(StateKind::Memory, initial, transitions) => {
-                ExprKind::State(StateKind::State, initial.clone(), transitions.clone())
-            }
+            ExprKind::State(StateKind::Memory, initial, transitions, reset) => ExprKind::State(
+                StateKind::State,
+                initial.clone(),
+                transitions.clone(),
+                reset.clone(),
+            ),
             _ => return None,
         };
         Some(Expr { kind, ty: class.ty, span: class.span })

@@ -81,12 +81,13 @@ impl Expr {
                 inputs.iter().for_each(&mut *visit);
                 prior.iter().filter_map(|prior| prior.default.as_deref()).for_each(visit);
             }
-            ExprKind::State(_, init, transitions) => {
+            ExprKind::State(_, init, transitions, reset) => {
                 visit(init);
                 for (transition, class) in transitions {
                     visit(transition);
                     visit(class);
                 }
+                reset.iter().flat_map(|it| [&it.function, &it.restart]).for_each(visit);
             }
             ExprKind::Case(value, arms) => {
                 visit(value);
@@ -141,9 +142,10 @@ impl Expr {
                 let default = prior.iter_mut().filter_map(|prior| prior.default.as_deref_mut());
                 std::iter::once(&mut **function).chain(inputs).chain(default).collect()
             }
-            ExprKind::State(_, init, transitions) => {
+            ExprKind::State(_, init, transitions, reset) => {
                 let parts = transitions.iter_mut().flat_map(|(change, class)| [change, class]);
-                std::iter::once(&mut **init).chain(parts).collect()
+                let reset = reset.iter_mut().flat_map(|it| [&mut it.function, &mut it.restart]);
+                std::iter::once(&mut **init).chain(parts).chain(reset).collect()
             }
             ExprKind::Case(value, arms) => {
                 let arms = arms.iter_mut().map(|(_, arm)| arm);

@@ -35,7 +35,7 @@ pub struct Storage {
 impl Storage {
     /// Describes the states of a system that was lowered from these sources.
     pub fn of(system: &System, sources: &SourceMap) -> Self {
-        let kinds = kinds(system);
+        let kinds = kinds(system, system.root);
         let shape = shape(system, &kinds);
         let mut description = Description::new(system, &kinds);
         if shape.is_ok() {
@@ -52,9 +52,9 @@ fn digest(sources: &SourceMap) -> u128 {
     evc_base::digest(sources.own_texts().flat_map(|text| text.split_whitespace().chain(["\n"])))
 }
 
-/// The machine of a location, and those that it may spawn, directly or indirectly.
-fn kinds(system: &System) -> Vec<MachineId> {
-    let mut found = vec![system.root];
+/// A machine, and those that it may spawn, directly or indirectly.
+pub fn kinds(system: &System, first: MachineId) -> Vec<MachineId> {
+    let mut found = vec![first];
     let mut next = 0;
     while let Some(id) = found.get(next).copied() {
         next += 1;

@@ -333,6 +333,9 @@ pub struct StateVar {
     /// Its initial value, a function of the location, the parameters and the variables before it.
     /// `None` for an argument, which is set when the machine is spawned and never changes.
     pub init: Option<Expr>,
+    /// Whether a restart resets it, or some of its fields. The action for the restart has the code
+    /// for that, and uses only the value after the reset.
+    pub is_volatile: bool,
     /// Its documentation.
     pub doc: Option<String>,
     /// Where it is declared.

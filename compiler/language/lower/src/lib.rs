@@ -34,6 +34,7 @@ mod naturals;
 pub mod observe;
 mod offers;
 mod program;
+mod volatile;
 
 #[cfg(test)]
 mod tests;
@@ -72,6 +73,9 @@ pub struct Passes {
     pub specialise: bool,
     /// States have a single value, unless several transitions may fire together.
     pub cardinality: bool,
+    /// A reset counts as one of these transitions where data folders require it: see
+    /// [`hir::Reset::counts_in_layout`].
+    pub stored_layout: bool,
     /// Small functions are inlined.
     pub inline: bool,
     /// Spawned machines whose classes have halted are removed.
@@ -90,6 +94,7 @@ impl Passes {
         merge: true,
         specialise: true,
         cardinality: true,
+        stored_layout: true,
         inline: true,
         death: true,
         simplify: ir::simplify::Passes::ALL,
@@ -101,7 +106,7 @@ impl Passes {
 
     /// The passes for proofs. A mistake in the keys for sharing must not turn a claim into the code
     /// that it speaks of, or affect both sides of a comparison.
-    const FOR_PROOFS: Self = Self { merge: false, ..Self::USUAL };
+    const FOR_PROOFS: Self = Self { merge: false, stored_layout: false, ..Self::USUAL };
 
     /// No passes.
     pub const NONE: Self = Self {
@@ -109,6 +114,7 @@ impl Passes {
         merge: false,
         specialise: false,
         cardinality: false,
+        stored_layout: false,
         inline: false,
         death: false,
         simplify: ir::simplify::Passes::NONE,
@@ -206,9 +212,9 @@ fn lower_here(
     if cfg!(debug_assertions) {
         assert_well_formed(&system, "lowering");
     }
-    let signatures = foreign::signatures(&system);
-    if !signatures.is_empty() {
-        return Err(signatures);
+    let refused = [foreign::signatures(&system), volatile::inside_local(&system)].concat();
+    if !refused.is_empty() {
+        return Err(refused);
     }
     for pass in passes.simplify.sequence() {
         pass.run(&mut system);

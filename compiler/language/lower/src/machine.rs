@@ -233,7 +233,7 @@ impl<'a> Lowering<'a> {
         let slots = std::mem::take(&mut self.scope().slots);
         let mut vars = Vec::new();
         let mut names = Names::default();
-        for (slot, guard) in slots.into_iter().zip(guards) {
+        for ((slot, guard), id) in slots.into_iter().zip(guards).zip(0..) {
             let init = slot.init.map(|init| self.guarded(init, guard.as_ref()));
             let (init, ty) = match (init, slot.is_bag) {
                 (Some(init), true) => {
@@ -249,6 +249,7 @@ impl<'a> Lowering<'a> {
                 fields: Vec::new(),
                 ty,
                 init,
+                is_volatile: self.scope().resets.contains_key(&VarId(id)),
                 doc: slot.doc,
                 span: slot.span,
             });

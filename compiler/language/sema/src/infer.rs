@@ -159,8 +159,6 @@ struct Infer {
     hiding: hiding::Hiding,
     /// The handlers whose branches give different parts.
     branches: branches::Branches,
-    /// The places of the names of the processes and classes that have volatile state.
-    volatile: BTreeSet<Span>,
     /// The state of earlier declarations that properties need.
     properties: property::Context,
 }
@@ -262,7 +260,6 @@ pub fn analyse(program: &ast::Program) -> (Hir, Vec<Diagnostic>) {
 pub fn analyse_with(program: &ast::Program, others: Others<'_>) -> (Hir, Vec<Diagnostic>) {
     let mut infer = Infer::program(program, others);
     infer.settle_program();
-    infer.refuse_forgotten_reads();
     infer.complete_refinements();
     (infer.hir, infer.diagnostics)
 }

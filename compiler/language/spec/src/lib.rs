@@ -109,6 +109,21 @@ pub fn runnable(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
     if missing.is_empty() { Ok(()) } else { Err(missing) }
 }
 
+/// Like [`runnable`], for a run by the definition of the language, which needs no IR.
+///
+/// # Errors
+/// As [`runnable`]; also volatile state inside `Local`, which only lowering finds.
+pub fn runnable_by_definition(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
+    runnable(analysis)?;
+    if analysis.hir.has_local()
+        && let Err(found) = lower(analysis)
+        && found.iter().any(|it| it.code == evc_base::codes::BAD_VOLATILE)
+    {
+        return Err(found);
+    }
+    Ok(())
+}
+
 /// The last component of a path, which does not depend on where the file is.
 fn base_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)

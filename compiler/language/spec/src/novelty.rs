@@ -25,7 +25,7 @@ type Name = (Option<String>, String);
 /// The definitions of a text on which its processes depend.
 struct Running<'a> {
     hir: &'a Hir,
-    /// The name and the digest of the words of each.
+    /// The name and the digest of the words of each, followed by its volatile parts.
     definitions: BTreeMap<DefId, (Name, String)>,
     /// The places at which they are applied to arguments.
     applications: Vec<Application<'a>>,
@@ -50,7 +50,7 @@ pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
     let has_lost_class = old.classes().any(|id| new.named(old.name(id)).is_none());
     let novelty = |id: DefId| {
         let mut used = hir.definitions_in(family(hir, id).map(|id| &hir[id].body));
-        used.insert(id);
+        used.extend(family(hir, id));
         let found = used.iter().filter_map(|id| own.get(id)).copied().max()?;
         let is_known = old.named(new.name(id)).is_some();
         Some((id, if has_lost_class || is_known { Novelty::Altered } else { found }))
@@ -70,6 +70,16 @@ fn family(hir: &Hir, id: DefId) -> impl Iterator<Item = DefId> {
     })
 }
 
+/// The parts of a definition's state that a restart resets, as a text. Another declaration names
+/// them, so the words of the definition do not show them.
+fn volatile_parts(body: &Expr) -> String {
+    let ExprKind::State(.., Some(reset)) = &body.under_lambdas().0.kind else {
+        return String::new();
+    };
+    let fields: BTreeSet<_> = reset.fields.iter().flatten().collect();
+    format!(" volatile {fields:?}")
+}
+
 impl<'a> Running<'a> {
     fn of(analysis: &'a Analysis) -> Self {
         let hir = &analysis.hir;
@@ -85,7 +95,7 @@ impl<'a> Running<'a> {
             let Def { span: head, body, include, name, .. } = &hir[id];
             let span = if head.file == body.span.file { head.to(body.span) } else { body.span };
             let name = (include.map(|id| hir[id].name.to_string()), name.to_string());
-            definitions.insert(id, (name, digest(span)));
+            definitions.insert(id, (name, digest(span) + &volatile_parts(body)));
             exprs.push(body);
         }
         let mut applications = Vec::new();

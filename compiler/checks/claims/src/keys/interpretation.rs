@@ -158,11 +158,12 @@ impl<'h> Interpreter<'h> {
                 let args = self.arguments(inputs, scope);
                 self.result(function, &args, scope)
             }
-            ExprKind::State(_, initial, transitions) => {
+            ExprKind::State(_, initial, transitions, reset) => {
                 let step = |(function, input): &'h (Expr, Expr)| {
                     (function, self.arguments(std::slice::from_ref(input), scope))
                 };
-                let steps: Vec<_> = transitions.iter().map(step).collect();
+                let reset = reset.iter().map(|reset| (&reset.function, location.to_vec()));
+                let steps: Vec<_> = transitions.iter().map(step).chain(reset).collect();
                 let first = self.result(initial, &location, scope);
                 self.recurrence(first, &steps, scope)
             }

@@ -268,6 +268,22 @@ impl<'h> Evaluator<'h> {
         }
         self.assume_authentic(&body.clone().into());
         self.path.event.message = Some((id, body));
+        self.reset_states(id)
+    }
+
+    /// Resets the volatile states with which the event begins, if its message is that of a restart.
+    fn reset_states(&mut self, message: MessageId) -> Evaluated<'h, ()> {
+        let outline = self.outline;
+        for (at, machine) in outline.machines.iter().enumerate() {
+            let Some(reset) = machine.reset.filter(|it| it.message() == message) else { continue };
+            let args = [&self.path.node.location, &self.path.event.before[at]];
+            let args = args.map(|term| Value::from(term.clone()));
+            self.path.event.before[at] = self.stating(|this| {
+                let function = this.value(&reset.function, &Env::default())?;
+                let state = this.apply_all(&function, &args)?;
+                this.packed(&state)
+            })?;
+        }
         Ok(())
     }
 
@@ -316,6 +332,9 @@ impl<'h> Evaluator<'h> {
             Origin::Observed(Observed::Named(id)) => {
                 each_outside_states(self.hir, &self.hir[id].body, &mut |part| {
                     inputs.message |= matches!(part.kind, ExprKind::Component(_, Component::Base));
+                    // A volatile memory has another value at a restart.
+                    inputs.message |=
+                        matches!(part.kind, ExprKind::State(StateKind::Memory, .., Some(_)));
                     inputs.new_state |= matches!(part.kind, ExprKind::State(StateKind::State, ..));
                 })
             }
@@ -340,6 +359,7 @@ impl<'h> Evaluator<'h> {
                 event.message = Some((id, self.unknown("body", &sort)));
             }
             self.path.event = event;
+            message.into_iter().try_for_each(|id| self.reset_states(id))?;
         } else {
             self.receive(message)?;
         }

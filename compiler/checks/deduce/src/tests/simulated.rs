@@ -127,7 +127,7 @@ impl Machines {
         let machine = |own: &Machine<'_>| {
             let is_it = |id: &DefId| {
                 let class = &outline.hir[*id].body;
-                matches!(&class.kind, ExprKind::State(StateKind::State, initial, all)
+                matches!(&class.kind, ExprKind::State(StateKind::State, initial, all, _)
                     if **initial == *own.initial && all == own.transitions)
             };
             let mut ids = (0..outline.hir.defs.len() as u32).map(DefId);

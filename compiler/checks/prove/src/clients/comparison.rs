@@ -113,7 +113,7 @@ impl<'h> Comparison<'h> {
                 let second = self.facts(second, scope);
                 Facts { subset: &first.equal & &second.subset, ..self.joined(&[first, second]) }
             }
-            ExprKind::State(_, _, pairs) => {
+            ExprKind::State(_, _, pairs, _) => {
                 let inputs = self.each(pairs.iter().map(|(_, input)| input), scope);
                 self.stateful(Facts { empty: Messages::new(), ..inputs })
             }

@@ -145,7 +145,7 @@ impl<'a> Classes<'a> {
             let inputs: Vec<_> = node.inputs.iter().map(|id| reaction.bags[*id].clone()).collect();
             let memory = reaction.memories.get_mut(&id);
             let bag = encoder.under(&status.live[id], |encoder| match memory {
-                Some(memory) => self.with_memory(encoder, &node.form, inputs, memory),
+                Some(memory) => self.with_memory(encoder, &node.form, inputs, received, memory),
                 None => self.without_memory(encoder, &node.form, inputs, received),
             })?;
             reaction.bags.push(encoder.choose(&status.halted[id], Value::empty(), bag));
@@ -219,8 +219,22 @@ impl<'a> Classes<'a> {
         encoder: &mut Encoder<'a>,
         form: &Form,
         mut inputs: Vec<Value<'a>>,
+        received: Option<&Received<'a>>,
         memory: &mut Value<'a>,
     ) -> Translated<Value<'a>> {
+        if let Form::State { kind, reset: Some((restart, function)), .. } = *form
+            && received.is_some_and(|received| received.message == restart)
+        {
+            let this = self.clone();
+            let reset: Function<'a> = Rc::new(move |encoder, state| {
+                this.apply(encoder, function, &[state]).map(Value::one)
+            });
+            let mut states = encoder.each(memory, &reset)?;
+            let bag = self.with_memory(encoder, form, inputs, None, &mut states)?;
+            // The new states are empty only if the old ones are, but the solver cannot know that.
+            *memory = otherwise(encoder, &states, |_| Ok(memory.clone()))?;
+            return Ok(if kind == StateKind::State { memory.clone() } else { bag });
+        }
         let before = memory.clone();
         match form {
             Form::State { kind, transitions, .. } => {

@@ -46,6 +46,8 @@ pub(super) enum Form {
         kind: StateKind,
         init: Pure,
         transitions: Vec<Pure>,
+        /// For a volatile state, the input for a restart and the function that resets the state.
+        reset: Option<(MessageId, Pure)>,
     },
     Parallel,
     /// `X @ ls`, with the locations.
@@ -251,11 +253,14 @@ impl Builder {
                 inputs.extend(classes);
                 Form::ComposeBags(self.applied(function, env, classes.len()))
             }
-            ExprKind::State(kind, init, pairs) => {
+            ExprKind::State(kind, init, pairs, reset) => {
                 inputs.extend(pairs.iter().map(|(_, class)| class));
                 let init = self.applied(init, env, 0);
+                let reset = reset.as_ref().map(|reset| {
+                    (MessageId(reset.message().0), self.applied(&reset.function, env, 1))
+                });
                 let transitions = pairs.iter().map(|(function, _)| self.applied(function, env, 2));
-                Form::State { kind: *kind, init, transitions: transitions.collect() }
+                Form::State { kind: *kind, init, transitions: transitions.collect(), reset }
             }
             ExprKind::Parallel(left, right) => {
                 inputs.extend([&**left, &**right]);

@@ -149,7 +149,7 @@ fn without(seed: u64) -> (Passes, &'static str) {
         9 => (Passes { death: false, ..all }, "death"),
         11 => (simplify(simplify::Passes { tidy: false, ..own }), "tidying"),
         13 => (simplify(simplify::Passes { unused: false, ..own }), "what is unused removed"),
-        14 => (Passes { merge: false, ..all }, "merging"),
+        14 => (Passes { merge: false, stored_layout: false, ..all }, "merging and stored layouts"),
         15 => (simplify(simplify::Passes { order: false, ..own }), "order"),
         17 => (simplify(simplify::Passes { index: false, ..own }), "indexes"),
         18 => (simplify(simplify::Passes { single: false, ..own }), "states without bags"),

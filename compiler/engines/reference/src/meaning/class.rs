@@ -75,6 +75,8 @@ pub(crate) enum Form {
 pub(crate) struct State {
     pub init: Arc<Expr>,
     pub pairs: Vec<(Arc<Expr>, Part)>,
+    /// For a volatile state, the input for a restart, and the function `r` that resets the state.
+    pub reset: Option<(MessageId, Arc<Expr>)>,
 }
 
 /// The `X` of `X @ ls` or of `Local(X, l, h)`, which is made only where it runs.

@@ -29,7 +29,7 @@ impl<'a> Lowering<'a> {
                 let ty = self.scope().get(id).ty.clone();
                 let asked = self.asked(id, shared.plan);
                 let mut first = Block::new();
-                let bag = self.emit(id, shared, &mut first)?;
+                let bag = self.emit_stored(id, shared, &mut first)?;
                 let bag = self.materialize(bag, &ty, &mut first)?;
                 let bag = self.evaluate_shared_if(asked, Part::new(first, bag), &ty, out)?;
                 shared.bags.insert(id, bag);
@@ -85,6 +85,22 @@ impl<'a> Lowering<'a> {
     /// Returns what a class produces at the current trigger. Use the result exactly once, unless
     /// [`Bag::must_run`] is false.
     pub(crate) fn emit(
+        &mut self,
+        id: NodeId,
+        shared: &mut SharedBags<'_, 'a>,
+        out: &mut Block,
+    ) -> Lowered<Bag<'a>> {
+        let bag = self.emit_stored(id, shared, out)?;
+        let Form::Before(state) = self.scope().get(id).form else { return Ok(bag) };
+        let Form::State(var, _) = self.scope().get(state).form else {
+            panic!("a memory has a state")
+        };
+        self.after_reset(var, bag, out)
+    }
+
+    /// Like [`Self::emit`], but a memory has the value of its variable, also at a restart. That
+    /// value can be shared without a further variable.
+    fn emit_stored(
         &mut self,
         id: NodeId,
         shared: &mut SharedBags<'_, 'a>,

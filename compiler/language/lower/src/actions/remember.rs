@@ -1,11 +1,12 @@
 //! Classes with memory: states, and the last non-empty bag of another class.
 
+use evc_hir::Reset;
 use evc_ir::{Expr, ExprKind, Stmt, StmtKind, Ty, VarId};
 
 use crate::actions::SharedBags;
 use crate::actions::bag::Bag;
-use crate::classes::NodeId;
-use crate::program::value::{Deferred, Value};
+use crate::classes::{Form, NodeId};
+use crate::program::value::{Deferred, Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
@@ -57,8 +58,7 @@ impl<'a> Lowering<'a> {
         let ty = slot.ty.clone();
         let span = slot.span;
         let is_bag = slot.is_bag;
-        let bag_ty = Ty::Bag(ty.clone().into());
-        let old = Expr::new(ExprKind::When(var), if is_bag { bag_ty } else { ty.clone() }, span);
+        let stored = self.read(var, ExprKind::When);
         let mut parts = Vec::new();
         for (transition, input) in transitions {
             let weight = self.expr_weight(transition.expr);
@@ -67,26 +67,42 @@ impl<'a> Lowering<'a> {
             parts.push(self.bind_bag(bag, weight, &of, out, &mut |this, value, out| {
                 let function = this.eval(transition.expr, &transition.env, out)?;
                 let args = [this.here(), value];
-                if !is_bag {
-                    let args = args.into_iter().chain([Value::Dynamic(old.clone())]);
+                let states = this.after_reset(var, stored.clone(), out)?;
+                if let Bag::Elements(only) = states {
+                    let args = args.into_iter().chain(only);
                     let new = this.apply_all(function, args, span, out)?;
                     return Ok(Bag::Elements(vec![new]));
                 }
                 let change = this.apply_all(function, args, span, out)?;
                 let change = this.bind_once(ANONYMOUS, change, out);
-                let states = Bag::Dynamic(old.clone());
                 this.bind_bag(states, weight, &ty, out, &mut |this, state, out| {
                     let new = this.apply(change.clone(), state, span, out)?;
                     Ok(Bag::Elements(vec![new]))
                 })
             })?);
         }
-        let new = Bag::joined(parts);
+        // The result of the reset stays if no transition fires.
+        let reset = self.due_reset(var).filter(|_| !self.has_handler(transitions));
+        let may_fire = parts.iter().any(|part| part.size().1 != Some(0));
+        let mut is_stored_as_bag = false;
+        let new = match reset {
+            None => Bag::joined(parts),
+            Some(_) if !may_fire => {
+                parts.push(self.after_reset(var, stored, out)?);
+                Bag::joined(parts)
+            }
+            Some((reset, _)) => {
+                is_stored_as_bag = self.passes.stored_layout && reset.counts_in_layout;
+                // That layout also has the scratch variables of a sum of bags.
+                let fired = if is_stored_as_bag { Bag::Joined(parts) } else { Bag::joined(parts) };
+                self.otherwise(fired, &ty, out, |this, out| this.after_reset(var, stored, out))?
+            }
+        };
         if is_bag {
             let new = self.remember(new, &ty, var, out)?;
             return self.evaluate_bag_for_faults(new, out);
         }
-        if new.size().1.is_none_or(|most| most > 1) {
+        if is_stored_as_bag || new.size().1.is_none_or(|most| most > 1) {
             // The variable must be able to hold the states of several transitions.
             self.scope().again = true;
             if let Some(slot) = self.scope().slots.get_mut(var.index()) {
@@ -99,6 +115,39 @@ impl<'a> Lowering<'a> {
             this.charge_expr(&value)?;
             out.push(Stmt { kind: StmtKind::Set(var, value), span });
             Ok(())
+        })
+    }
+
+    /// Whether the class of some transition is the base class of the current message.
+    fn has_handler(&mut self, transitions: &[(Deferred<'a>, NodeId)]) -> bool {
+        let trigger = self.action.trigger;
+        transitions.iter().any(|(_, input)| {
+            matches!(self.scope().get(*input).form, Form::Base(id, false) if Some(id) == trigger)
+        })
+    }
+
+    /// The reset of a variable, if the variable is volatile and the current event is a restart.
+    fn due_reset(&mut self, var: VarId) -> Option<(&'a Reset, Env<'a>)> {
+        let trigger = self.action.trigger;
+        self.scope().resets.get(&var).filter(|(reset, _)| Some(reset.message()) == trigger).cloned()
+    }
+
+    /// The states with which the current event begins, given those that a variable has stored.
+    pub(crate) fn after_reset(
+        &mut self,
+        var: VarId,
+        stored: Bag<'a>,
+        out: &mut Block,
+    ) -> Lowered<Bag<'a>> {
+        let Some((Reset { function, .. }, env)) = self.due_reset(var) else { return Ok(stored) };
+        let slot = self.scope().slot(var);
+        let ty = slot.ty.clone();
+        let span = slot.span;
+        let weight = self.expr_weight(function);
+        self.bind_bag(stored, weight, &ty, out, &mut |this, state, out| {
+            let function = this.eval(function, &env, out)?;
+            let args = [this.here(), state];
+            Ok(Bag::Elements(vec![this.apply_all(function, args, span, out)?]))
         })
     }
 

@@ -309,7 +309,7 @@ impl<'a> Lowering<'a> {
 
     /// A new state variable with its transitions.
     fn state_form(&mut self, expr: &'a hir::Expr, ty: &Ty, env: &Env<'a>) -> Lowered<Form<'a>> {
-        let hir::ExprKind::State(_, init, transitions) = &expr.kind else {
+        let hir::ExprKind::State(_, init, transitions, reset) = &expr.kind else {
             return Err(self.mistaken(expr.span, "this class"));
         };
         let mut driven = Vec::new();
@@ -317,7 +317,11 @@ impl<'a> Lowering<'a> {
             let transition = Deferred { expr: transition, env: env.clone() };
             driven.push((transition, self.class(class, env)?));
         }
-        Ok(Form::State(self.state(expr, init, ty, env)?, driven))
+        let var = self.state(expr, init, ty, env)?;
+        if let Some(reset) = reset {
+            self.scope().resets.insert(var, (reset, env.clone()));
+        }
+        Ok(Form::State(var, driven))
     }
 
     fn simple_form(

@@ -199,8 +199,10 @@ impl<'a> Lowering<'a> {
             ExprKind::Apply(function, operand) => {
                 format!("{} {}", self.expr_name(function, env, depth), argument(name(operand)))
             }
-            ExprKind::State(_, _, transitions) => {
-                format!("State({})", list(&mut transitions.iter().map(|(_, input)| input)))
+            ExprKind::State(_, _, transitions, reset) => {
+                let inputs = transitions.iter().map(|(_, input)| input);
+                let restart = reset.iter().filter(|it| it.counts_in_layout).map(|it| &it.restart);
+                format!("State({})", list(&mut inputs.chain(restart)))
             }
             ExprKind::Compose(function, inputs, _) | ExprKind::ComposeBags(function, inputs) => {
                 format!("{} o ({})", operand(name(function)), list(&mut inputs.iter()))

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use evc_base::Span;
+use evc_hir::Reset;
 use evc_ir::{self as ir, Expr, GroupId, PartName, Ty, VarId};
 use smol_str::SmolStr;
 
@@ -12,6 +13,7 @@ use crate::classes::{Node, NodeId};
 use crate::conditions::truth;
 use crate::names::Names;
 use crate::program::key::NodeKey;
+use crate::program::value::Env;
 
 /// A variable of the machine.
 #[derive(Clone, Debug)]
@@ -103,6 +105,8 @@ pub(crate) struct Scope<'a> {
     /// The uses of values that are not computed everywhere, in order.
     pub demands: Vec<Demand>,
     pub slots: Vec<Slot>,
+    /// The volatile variables, each with its reset and the environment of its class.
+    pub resets: BTreeMap<VarId, (&'a Reset, Env<'a>)>,
     pub groups: Vec<ir::Group>,
     group_names: Names,
     /// The classes that offer actions, in the order of their declarations.

@@ -124,9 +124,12 @@ impl<'a> Lowering<'a> {
                     all.of(&[*inner], false)
                 }
                 // A state has a value at every event.
-                Form::State(_, transitions) => {
-                    let inputs: Vec<_> = transitions.iter().map(|(_, input)| *input).collect();
-                    all.of(&inputs, false).with_a_value()
+                Form::State(var, _) => {
+                    let mut concern = all.of(&node.inputs(), false).with_a_value();
+                    if let Some((reset, _)) = self.scope().resets.get(var) {
+                        concern.triggers = concern.triggers.or(&Triggers::message(reset.message()));
+                    }
+                    concern
                 }
                 Form::Before(inner) => all.0.get(inner.0 as usize).cloned().unwrap_or(Concern::ALL),
                 Form::Prior(inner, _) => all.of(&[*inner], false).with_a_value(),
@@ -162,8 +165,10 @@ impl<'a> Lowering<'a> {
                 Concern { triggers: Triggers::message(*id), is_silent: true }
             }
             hir::ExprKind::Compose(_, inputs, _) => each(&inputs.iter().collect::<Vec<_>>(), true),
-            hir::ExprKind::State(_, _, transitions) => {
-                let inputs: Vec<_> = transitions.iter().map(|(_, input)| input).collect();
+            hir::ExprKind::State(_, _, transitions, reset) => {
+                let restart = reset.iter().map(|reset| &reset.restart);
+                let inputs: Vec<_> =
+                    transitions.iter().map(|(_, input)| input).chain(restart).collect();
                 each(&inputs, false).with_a_value()
             }
             hir::ExprKind::Parallel(a, b)

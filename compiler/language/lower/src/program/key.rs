@@ -99,8 +99,14 @@ enum Static {
 /// A [`ClassValue`].
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
-    /// A state with its operands, and the type of its values.
-    State(StateKind, Vec<Code>, Ty),
+    /// A state with its operands, and the type of its values. The operands end with those of the
+    /// reset if the state is volatile.
+    State {
+        kind: StateKind,
+        is_volatile: bool,
+        operands: Vec<Code>,
+        ty: Ty,
+    },
     /// Another class, with the type of its values: `Output (\l. {})` can have any type.
     Other(Code, Ty),
     Recursive(Code, Static),
@@ -185,7 +191,7 @@ impl<'a> Lowering<'a> {
 
     fn class_key(&mut self, class: &ClassValue<'a>) -> Class {
         match class {
-            ClassValue::Form(code, env) if let ExprKind::State(kind, _, _) = code.kind => {
+            ClassValue::Form(code, env) if let ExprKind::State(kind, ..) = code.kind => {
                 self.state_class(kind, code, env)
             }
             ClassValue::Form(code, env) | ClassValue::Choice(code, env) => {
@@ -200,7 +206,8 @@ impl<'a> Lowering<'a> {
     fn state_class(&mut self, kind: StateKind, code: &'a hir::Expr, env: &Env<'a>) -> Class {
         let mut operands = Vec::new();
         code.each_child(&mut |operand| operands.push(self.code_key(operand, env)));
-        Class::State(kind, operands, self.element_ty(code.ty, env))
+        let is_volatile = matches!(code.kind, ExprKind::State(.., Some(_)));
+        Class::State { kind, is_volatile, operands, ty: self.element_ty(code.ty, env) }
     }
 
     fn closure_key(&mut self, Closure { code, env }: &Closure<'a>) -> Code {

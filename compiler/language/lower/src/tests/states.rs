@@ -1,8 +1,10 @@
 //! State variables.
 
+use evc_base::SourceMap;
+use evc_ir::storage::Storage;
 use expect_test::expect;
 
-use super::kit::check_ir;
+use super::kit::{check_ir, try_lower};
 
 #[test]
 fn state_is_read_after_and_memory_before() {
@@ -247,4 +249,26 @@ fn a_state_of_some_places_lives_only_there() {
               only a sends ou
         "#]],
     );
+}
+
+/// The expected lines are those of evc 0.1.1. Its data folders have these names and types.
+#[test]
+fn volatile_states_have_their_released_layout() {
+    let text = r"class Sum n = State (\l. n, \l.\x.\s. s + x, a'base) ;;
+        class Events = State (\l. 0, \l.\x.\s. s + x, Once (Skip (Sum (p + 1)))) ;;
+        volatile Sum, Events ;;
+        main (\l.\x.\s.\t. {ou'send c (s + t)}) o (a'base, Sum (p + 2), Events)";
+    let storage = Storage::of(&try_lower(text).unwrap(), &SourceMap::new());
+    let released = [
+        "machine main",
+        "  constant _ : Int",
+        "  state State(a'base, restarted'base) in Sum #1 : Int",
+        "  constant _ : Int",
+        "  state State(a'base, restarted'base) in Sum #2 : Int",
+        "  state Once(Skip(Sum (_ p 1))) : Bool = false",
+        "  state Events : Int Bag = {0}",
+        "  constant _ : Int Bag = {}",
+        "  constant _ : Int Bag = {}",
+    ];
+    assert_eq!(storage.description[1..], released);
 }

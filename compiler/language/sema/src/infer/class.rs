@@ -418,7 +418,7 @@ impl Infer {
         for (transition, input) in transitions {
             checked.push(self.transition(span, init.span, state, transition, input));
         }
-        Expr { kind: ExprKind::State(kind, init.into(), checked), ty: class, span }
+        Expr { kind: ExprKind::State(kind, init.into(), checked, None), ty: class, span }
     }
 
     /// A transition of a state with the class that triggers it.

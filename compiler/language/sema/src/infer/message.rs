@@ -12,7 +12,7 @@ use crate::ty::{Con, TyId, Types};
 
 impl Infer {
     /// The input for a restart, if a text has it so far.
-    pub(super) fn known_restart(&self) -> Option<MessageId> {
+    fn known_restart(&self) -> Option<MessageId> {
         self.headers.get(&Message::RESTARTED.map(SmolStr::from)[..]).copied()
     }
 

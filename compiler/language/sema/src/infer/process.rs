@@ -73,7 +73,7 @@ impl Infer {
         self.refuse_double_transitions(&parts);
         let ty = self.hir.types.con(Con::Class, [state]);
         let [memory, after] = [StateKind::Memory, StateKind::State].map(|kind| {
-            let kind = ExprKind::State(kind, init.clone().into(), parts.transitions.clone());
+            let kind = ExprKind::State(kind, init.clone().into(), parts.transitions.clone(), None);
             Expr { kind, ty, span: item.span }
         });
         let outputs = self.producing(item.span, parts.outputs, memory.clone(), produced);

@@ -33,27 +33,3 @@ pub fn no_volatile_field(
         None => found.help(format!("write `volatile {} ;;` to forget the whole state", class.text)),
     }
 }
-
-/// A volatile `Memory` that a class reads at a restart.
-pub fn forgotten_read(span: Span, restart: Span, name: &str) -> Diagnostic {
-    let title = format!("a node cannot read `{name}` at a restart");
-    let help = match name.strip_suffix("'memory") {
-        Some(process) => format!("read `{process}'state`, the state after the restart"),
-        None => {
-            "read a `State (…)` with the same transitions, and make it volatile, too".to_owned()
-        }
-    };
-    Diagnostic::error(codes::BAD_VOLATILE, span, title)
-        .here("this is the state before the restart, of which a part is forgotten")
-        .label(restart, "the composition produces at a restart")
-        .help(help)
-}
-
-/// A handler of a volatile state for a class that produces at a restart, but is not its base class.
-pub fn shared_restart(span: Span, volatile: Span) -> Diagnostic {
-    let title = "a restart needs a handler of its own in a volatile state";
-    Diagnostic::error(codes::BAD_VOLATILE, span, title)
-        .here("this class produces at a restart, but is more than its base class")
-        .label(volatile, "a restart resets this state")
-        .help("handle the restart separately, and let both handlers call one function")
-}

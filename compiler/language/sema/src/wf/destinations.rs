@@ -57,7 +57,7 @@ impl<'h> Inside<'h> {
             | ExprKind::Form(ClassForm::Output | ClassForm::OnLoc, function) => {
                 self.given_location(hir, function);
             }
-            ExprKind::State(_, init, transitions) => {
+            ExprKind::State(_, init, transitions, _) => {
                 self.given_location(hir, init);
                 transitions.iter().for_each(|(each, _)| self.given_location(hir, each));
             }

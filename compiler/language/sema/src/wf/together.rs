@@ -16,7 +16,7 @@ pub(super) fn check<'h>(hir: &'h Hir, firings: &mut Firings<'h>) -> Vec<Diagnost
     let mut found = Vec::new();
     for root in own_exprs(hir) {
         root.each(&mut |expr| {
-            if let ExprKind::State(_, _, transitions) = &expr.kind {
+            if let ExprKind::State(_, _, transitions, _) = &expr.kind {
                 found.extend(state(hir, firings, transitions));
             }
         });

@@ -269,9 +269,10 @@ fn variables(
     let mut crowded = BTreeSet::new();
     for expr in hir.defs.iter().skip(hir.library).map(|def| &def.body).chain(&hir.main) {
         expr.each(&mut |part| {
-            if let ExprKind::State(_, _, transitions) = &part.kind {
+            if let ExprKind::State(_, _, transitions, reset) = &part.kind {
                 states.insert(part.span);
-                crowded.extend((transitions.len() > 1).then_some(part.span));
+                let resets = reset.iter().filter(|reset| reset.counts_in_layout).count();
+                crowded.extend((transitions.len() + resets > 1).then_some(part.span));
             }
         });
     }
