@@ -73,11 +73,13 @@ pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
     let send = pick(&["x'send (next slf)", "y'send slf", "out'send ann"], rng);
     let mut states = vec![pick(&["Life.other", "Life.other", "Life"], rng)];
     states.extend(["P", "R.one", "R.other", "K"].into_iter().filter(|_| rng.below(2) == 0));
+    let if_forgotten = "((\\slf. \\(). \\p. {() | p = 0}) o (restarted'base, P'memory))";
+    let restart = pick(&["restarted", "restarted", "(Once (restarted'base))", if_forgotten], rng);
     let declarations = format!(
         "input restarted, ``evc restarted`` : Unit\n\
          process Life = \\slf. {{one := 0; other := 0}}\n\
          on go slf n s = {{s with other := n}}\n\
-         on restarted slf () s =\n\
+         on {restart} slf () s =\n\
          ({{s with one := wrap (s.one + 1)}}, {{{send} (wrap (s.one + s.other))}}) ;;\n\
          volatile {} ;;\n\
          ordering lives on x then y in Life'state == x.one <= y.one /\\ x.other <= y.other ;;\n",

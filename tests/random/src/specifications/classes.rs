@@ -217,7 +217,7 @@ impl Writer<'_> {
         self.composed(&inputs, ty, if *ty == Ty::Instruction { 2 } else { 1 })
     }
 
-    fn composed(&mut self, inputs: &[Typed], ty: &Ty, depth: u32) -> String {
+    pub fn composed(&mut self, inputs: &[Typed], ty: &Ty, depth: u32) -> String {
         let (classes, types): (Vec<_>, Vec<_>) = inputs.iter().cloned().unzip();
         format!("({} o ({}))", self.of_values(&types, ty, depth), classes.join(", "))
     }

@@ -33,13 +33,18 @@ impl Writer<'_> {
         let mut main = Vec::new();
         if has_process {
             lines.push(format!("output shown : {state}"));
-            let is_volatile = size == Size::Small && self.one_in(5);
+            // `Local` has this message, and refuses volatile state.
+            let has_local = self.messages.iter().any(|message| message.name == "step");
+            let is_volatile = size == Size::Small && self.one_in(5) && !has_local;
             if is_volatile {
                 lines.push("input restarted, ``evc restarted`` : Unit".to_owned());
             }
             let (declaration, class) = self.process(&state, is_volatile);
             lines.push(declaration);
-            main.push(class);
+            main.push(match is_volatile && self.one_in(3) {
+                true => format!("(Once(go'base) >> _ >> {class})"),
+                false => class,
+            });
         }
         lines.extend(self.enables());
         // The code of a class that produces at every event is repeated for each message.
@@ -226,6 +231,8 @@ impl Writer<'_> {
     /// The declaration of a process, and the class of its instructions.
     fn process(&mut self, state: &Ty, is_volatile: bool) -> (String, String) {
         let argument = self.one_in(6).then(|| self.element_type());
+        // A handler can stand for `volatile` only if nothing else reads the memory at a restart.
+        let has_twin = is_volatile && self.one_in(2);
         let mut messages = self.messages.clone();
         messages.retain(|message| message.direction != Direction::Output);
         let text = self.scoped(|this| {
@@ -238,12 +245,25 @@ impl Writer<'_> {
             for Message { name, ty, .. } in &messages {
                 lines.push(this.handler(name, ty, state, true));
             }
-            if this.one_in(6) {
+            if is_volatile && !has_twin {
+                let inputs = [("restarted'base".to_owned(), Ty::Unit), this.any_class(1)];
+                let class = match this.below(4) {
+                    0 => "Once(restarted'base)".to_owned(),
+                    1 => "Output(\\slf. {()})".to_owned(),
+                    _ => this.composed(&inputs, &Ty::Unit, 1),
+                };
+                lines.push(this.handler(&format!("({class})"), &Ty::Unit, state, true));
+            }
+            if this.one_in(6) && !has_twin {
                 let (class, ty) = this.any_class(1);
                 lines.push(this.handler(&format!("({class})"), &ty, state, false));
             }
             lines.push("  on out0 slf _ s = {shown'send c s}".to_owned());
-            lines.push(if is_volatile { this.volatile(&first, state) } else { "  ;;".to_owned() });
+            lines.push(if is_volatile {
+                this.volatile(&first, state, has_twin)
+            } else {
+                "  ;;".to_owned()
+            });
             lines.join("\n")
         });
         let class = match &argument {
@@ -251,7 +271,8 @@ impl Writer<'_> {
             None => "Server".to_owned(),
         };
         for (name, is_memory) in [("Server'memory", true), ("Server'state", false)] {
-            if is_memory || self.one_in(2) {
+            let is_used = if is_memory { !has_twin } else { self.one_in(2) };
+            if is_used {
                 let argument = argument.clone();
                 self.classes.push(Class {
                     name: name.into(),

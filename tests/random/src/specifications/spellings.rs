@@ -56,7 +56,8 @@ impl Writer<'_> {
 
     /// The end of the process `Server`, whose state a restart resets, as a whole or in one field.
     /// `first` is its function for the first state. The process may also handle the restart.
-    pub fn volatile(&mut self, first: &str, state: &Ty) -> String {
+    /// Only if it `has_twin`, the long spelling resets the state in that handler.
+    pub fn volatile(&mut self, first: &str, state: &Ty, has_twin: bool) -> String {
         let fields = match state {
             Ty::Record(record) => record.fields.iter().map(|(name, _)| name.to_string()).collect(),
             _ => Vec::new(),
@@ -77,7 +78,8 @@ impl Writer<'_> {
             })
         });
         let head = "  on restarted slf _";
-        match (self.spelling, handler) {
+        let spelling = if has_twin { self.spelling } else { Spelling::Short };
+        match (spelling, handler) {
             (Spelling::Short, None) => format!("  ;;\nvolatile Server{part} ;;"),
             (Spelling::Short, Some((old, body))) => {
                 format!("{head} {old} = {body} ;;\nvolatile Server{part} ;;")
