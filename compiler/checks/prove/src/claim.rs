@@ -173,6 +173,7 @@ impl Translation {
             assumed,
             section,
             conclusions: Vec::new(),
+            nodes: None,
         };
         if !self.is_lemma {
             claim.conclusions = self.conclusions(&claim);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
+use std::slice::from_ref;
 
 use evc_base::Span;
 use evc_ir::{MessageId, Ty};
@@ -14,7 +15,7 @@ use crate::model::Model;
 use crate::obligation::Condition;
 use crate::query::{Answer, Effort, Query};
 use crate::state::Step;
-use crate::term::{Term, names};
+use crate::term::{Term, Variable, names};
 use crate::value::Value;
 
 /// A counterexample to induction. The state before its step may be unreachable.
@@ -60,6 +61,9 @@ pub struct Row {
 /// The maximum number of earlier messages of one kind that are listed.
 const EARLIER_MAX: usize = 3;
 
+/// The maximum number of nodes of a map that are listed, besides the one that takes the step.
+const NODES_MAX: usize = 6;
+
 /// A row whose terms the solver has still to evaluate.
 struct PendingRow {
     name: String,
@@ -84,6 +88,7 @@ impl Induction<'_, '_> {
         &mut self,
         failure: &Failure,
         named: &[Named],
+        nodes: Option<Nodes>,
     ) -> io::Result<Counterexample> {
         let (mut query, attempt) = self.failed_query(failure);
         let unknown =
@@ -97,6 +102,9 @@ impl Induction<'_, '_> {
 
         let mut locations = vec![step.loc.clone()];
         locations.extend(named.iter().filter(|it| it.ty == Ty::Loc).map(|it| it.term.clone()));
+        if let Some(nodes) = nodes {
+            self.list_nodes(&nodes, &mut query, &mut locations, attempt.effort())?;
+        }
         let body = message.zip(step.body.clone()).map(|(message, body)| PendingRow {
             name: String::new(),
             ty: message.ty.clone(),
@@ -161,6 +169,32 @@ impl Induction<'_, '_> {
         let query = Query { requested: Vec::new(), ..query.clone() };
         let answer = query.ask(self.solver, &self.theory.context.symbols, effort)?;
         Ok(!matches!(answer, Answer::Unsat(_)))
+    }
+
+    /// Adds as few constants as possible to `locations`, and the constraint that all nodes are
+    /// among them. It changes nothing if the failure needs too many nodes.
+    fn list_nodes(
+        &mut self,
+        Nodes { node, is_node }: &Nodes,
+        query: &mut Query,
+        locations: &mut Vec<Term>,
+        effort: Effort,
+    ) -> io::Result<()> {
+        let mut others = Vec::new();
+        while others.len() <= NODES_MAX {
+            let listed = locations.iter().chain(names(&others));
+            let is_listed = Term::any(listed.map(|location| node.name.equals(location)));
+            let mut bounded = query.clone();
+            bounded.facts.push(Term::forall(from_ref(node), &is_node.implies(&is_listed)));
+            bounded.constants.extend(others.iter().cloned());
+            if self.is_possible(&bounded, effort)? {
+                *query = bounded;
+                locations.extend(names(&others).cloned());
+                break;
+            }
+            others.push(self.theory.context.variable("node", &Ty::Loc));
+        }
+        Ok(())
     }
 
     /// The query with the constraint that `locations` have at most `others` values besides the
@@ -322,6 +356,13 @@ pub(crate) struct Named {
     pub(crate) name: String,
     pub(crate) ty: Ty,
     pub(crate) term: Term,
+}
+
+/// The nodes of an invariant about a map. The claim has no variables for them.
+pub(crate) struct Nodes {
+    pub(crate) node: Variable,
+    /// The condition that `node` is one of them.
+    pub(crate) is_node: Term,
 }
 
 /// The text of a message, from the rows that [`Induction::sent`] asks for, if it is sent.

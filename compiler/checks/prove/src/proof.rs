@@ -13,7 +13,7 @@ use crate::candidates::{Candidate, CandidateGenerator, Origin};
 use crate::claim::{Claim, Formula, Intrinsic, Predicate, Refusal, Relation};
 use crate::contracts;
 use crate::control::{Control, OTHER_LEMMAS, Progress};
-use crate::counterexample::{Counterexample, Named};
+use crate::counterexample::{Counterexample, Named, Nodes};
 use crate::encoding::{FormulaEncoder, LoweredClaims, View};
 use crate::induction::{Failure, Induction, Supervision};
 use crate::obligation::{Assumptions, Condition};
@@ -336,7 +336,7 @@ fn unstable(
         term: variable.name.clone(),
     };
     let names: Vec<Named> = params.iter().zip(&atom.variables).map(named).collect();
-    let verdict = Verdict::NotProved(induction.counterexample(failure, &names)?.into());
+    let verdict = Verdict::NotProved(induction.counterexample(failure, &names, None)?.into());
     Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
 
@@ -528,7 +528,15 @@ fn verdict(
     let failure = views.find(is_cause).unwrap_or(&failures[at]);
     let candidate = &candidates[failure.candidate];
     let names = names(induction.theory, problem.lowered(), claim, candidate);
-    let counterexample = induction.counterexample(failure, &names)?;
+    let nodes = claim.nodes.as_ref().map(|(id, formula)| {
+        let node = induction.theory.context.variable("node", &Ty::Loc);
+        let before = &induction.transitions.before;
+        let is_node =
+            FormulaEncoder::new(induction.theory, problem.lowered(), before, &BTreeMap::new())
+                .open(&[(*id, node.clone())], formula);
+        Nodes { node, is_node }
+    });
+    let counterexample = induction.counterexample(failure, &names, nodes)?;
     let (query, _) = induction.failed_query(failure);
     let symbols = &induction.theory.context.symbols;
     (control.progress)(Progress::Failed {

@@ -64,6 +64,8 @@ pub(crate) struct Claim {
     pub(crate) section: Section,
     /// The indices of the predicates that are made from its conclusion.
     pub(crate) conclusions: Vec<usize>,
+    /// For an invariant about a map of nodes, a variable with the condition that it is one of them.
+    pub(crate) nodes: Option<(LocalId, Formula)>,
 }
 
 impl Formula {
@@ -108,6 +110,7 @@ impl Claim {
             assumed: Vec::new(),
             section: Section::Claims,
             conclusions: Vec::new(),
+            nodes: None,
         }
     }
 

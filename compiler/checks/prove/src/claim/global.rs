@@ -1,24 +1,40 @@
 //! Global invariants as claims.
 //!
-//! The theory has the current value of a state at each location, `value-at`. It does not know which
-//! locations are nodes. So an invariant about two nodes that does not name them has to hold for
-//! any locations.
+//! The theory has the stored state of each location. It does not know which locations are nodes. So
+//! an invariant about two nodes that does not name them has to hold for any locations.
 
 use evc_hir::normal::NormalForm;
 use evc_hir::scope::{Scope, bind};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Builtin, Expr, ExprKind, Property};
 
-use super::{Atom, Formula, Translated, Translation, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, refuse};
 
 impl Translation {
+    /// The claim of a global invariant under some assumptions.
+    pub(super) fn global_invariant(
+        &mut self,
+        property: &Property,
+        assumed: &[Expr],
+    ) -> Translated<Claim> {
+        let mut claim = self.claim(assumed, |this| this.global_clause(property))?;
+        if let (Some(_), Some(nodes)) = (&property.tabulation, &property.nodes) {
+            let loc = self.hir.types.atom(Con::Loc);
+            let node = self.new_value(loc, property.span, &mut Vec::new())?;
+            let is_node =
+                Atom::Member { value: self.identities[&node], list: self.function(nodes)? };
+            claim.nodes = Some((node, Formula::Literal(is_node, true)));
+        }
+        Ok(claim)
+    }
+
     /// The clause of a global invariant.
-    pub(super) fn global_invariant(&mut self, property: &Property) -> Translated {
+    fn global_clause(&mut self, property: &Property) -> Translated {
         if !property.is_state && self.hir.state_of_memory(&property.class).is_none() {
             let reason = "proofs know the current value only of a process, a `State` or a `Memory`";
             return refuse(property.class.span, reason);
         }
-        let value_at = self.value_at(&property.class)?;
+        let state = self.stored_state(property)?;
         let loc = self.hir.types.atom(Con::Loc);
         let mut scope = Scope::new();
         let mut parts = Vec::new();
@@ -27,14 +43,14 @@ impl Translation {
                 let reason = "a proof needs the nodes of the map: write `@` and their bag here";
                 return refuse(property.class.span, reason);
             };
-            let map = self.applied(tabulation.clone(), [value_at, nodes]);
+            let map = self.applied(tabulation.clone(), [state, nodes]);
             bind(&self.hir, &property.first, map, &mut scope);
         } else {
             let one = self.universal(loc, "node", property)?;
             let other = self.universal(loc, "other", property)?;
             let patterns = [&property.first].into_iter().chain(&property.second);
             for (pattern, node) in patterns.zip([&one, &other]) {
-                let value = self.applied(value_at.clone(), [node.clone()]);
+                let value = self.applied(state.clone(), [node.clone()]);
                 bind(&self.hir, pattern, value, &mut scope);
                 if let Some(nodes) = &property.nodes {
                     let value = self.function(node)?;

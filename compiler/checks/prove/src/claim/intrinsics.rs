@@ -5,7 +5,7 @@
 
 use evc_hir::semantics::parameters;
 use evc_hir::ty::{Con, View};
-use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, TypeDefKind};
+use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, Property, TypeDefKind};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::{Translated, Translation, Usage, refuse};
@@ -190,9 +190,13 @@ impl Translation {
         Ok(Intrinsic::Class { relation, class, span })
     }
 
-    /// `value-at class`, for a class of the specification.
-    pub(super) fn value_at(&mut self, class: &Expr) -> Translated<Expr> {
-        let intrinsic = self.of_class(Relation::Value, class)?;
+    /// The function from a location to the state that it stores for the class of a property. That
+    /// is the state before the next event: even an event without a message may change a `State`.
+    pub(super) fn stored_state(&mut self, property: &Property) -> Translated<Expr> {
+        let class = &property.class;
+        let index = self.class(class, property.is_state, Usage::Current)?;
+        let intrinsic =
+            Intrinsic::Class { relation: Relation::Value, class: index, span: class.span };
         let loc = self.hir.types.atom(Con::Loc);
         let value = self.hir.value_type(class);
         let mut function = Expr { ty: self.hir.types.arrow(loc, value), ..class.clone() };

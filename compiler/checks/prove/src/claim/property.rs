@@ -27,7 +27,7 @@ impl Translation {
     /// The claim of a property under some assumptions.
     pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Translated<Claim> {
         if property.kind.is_global_invariant() {
-            return self.claim(assumed, |this| this.global_invariant(property));
+            return self.global_invariant(property, assumed);
         }
         let Some(hypotheses) = property.hypotheses() else {
             return refuse(property.span, "it is about the end of a run");
