@@ -11,6 +11,7 @@ use evc_runtime::remote::Remote;
 
 use crate::failure::{Outcome, environment};
 use crate::package::Files;
+use crate::package::cache::{Cache, Sharing};
 use crate::stepped::{Stepped, cannot_run};
 use crate::variant::Variant;
 use crate::{deployment, package};
@@ -31,9 +32,11 @@ pub fn with<T>(
     let modules =
         Modules { system, rust: &rust, old: None, variant: Variant::Default, is_release: false };
     let package = package(&modules, file, None, deployment.config.tls.is_some())?;
-    let binary = package.compile()?;
+    let Compiled { program: binary, lock } = package.compile()?;
     let config = package.configuration(deployment, deployment.config.file.as_ref())?;
-    Stepped::start(&binary, &config).map_err(|error| cannot_run(&binary, error))?.with(use_it)
+    let stepped = Stepped::start(&binary, &config).map_err(|error| cannot_run(&binary, error))?;
+    drop(lock);
+    stepped.with(use_it)
 }
 
 /// Generates Rust from a specification. Fails for constructs that have no translation.
@@ -50,6 +53,15 @@ pub struct Package {
     /// Its folder.
     pub folder: PathBuf,
     files: Files,
+}
+
+/// The program of a package.
+pub struct Compiled {
+    /// Its path.
+    pub program: PathBuf,
+    /// The lock of its folder. Without it, another evc could replace the program before this one
+    /// has confirmed or started it.
+    pub lock: Cache,
 }
 
 /// The default folder for packages.
@@ -135,8 +147,12 @@ impl Package {
         deployment::for_program(deployment, path, &self.folder)
     }
 
-    /// Compiles the package with cargo, whose progress is shown, and returns the program's path.
-    pub fn compile(&self) -> Outcome<PathBuf> {
-        package::compile(&self.folder, &self.files)
+    /// Compiles the package with cargo, whose progress is shown.
+    pub fn compile(&self) -> Outcome<Compiled> {
+        let target = self.folder.join("target");
+        let lock = Cache::lock(&target, Sharing::Private).map_err(|error| {
+            environment(format!("cannot write to `{}`: {error}", target.display()))
+        })?;
+        Ok(Compiled { program: package::compile(&self.folder, &self.files)?, lock })
     }
 }

@@ -1,6 +1,6 @@
 //! The contents of the cargo packages that `evc build` and `evc new` write.
 
-mod cache;
+pub mod cache;
 mod compile;
 mod files;
 mod lock;

@@ -171,7 +171,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             if arguments.no_compile {
                 return print(&format!("{}\n", package.folder.display()));
             }
-            announce(&package.compile()?, confirmation.as_ref())
+            let compiled = package.compile()?;
+            announce(&compiled.program, confirmation.as_ref())
         }
     }
 }

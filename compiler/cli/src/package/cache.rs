@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use walkdir::WalkDir;
 
-/// The size to which a cache shrinks before a build. An entry begins with about 200 MB.
+/// The size to which a cache shrinks before a build. An entry begins with about 150 MB.
 pub const BYTES_MAX: u64 = 2 << 30;
 
 /// The file in an entry that each successful build writes.
@@ -104,5 +104,14 @@ fn is_entry(path: &Path) -> bool {
 }
 
 fn size(folder: &Path) -> io::Result<u64> {
-    WalkDir::new(folder).into_iter().map(|file| Ok(file?.metadata()?.len())).sum()
+    WalkDir::new(folder).into_iter().map(|file| Ok(share(&file?.metadata()?))).sum()
+}
+
+/// The bytes that one name of a file accounts for. Cargo gives each program two hard links.
+fn share(file: &fs::Metadata) -> u64 {
+    #[cfg(unix)]
+    let links = std::os::unix::fs::MetadataExt::nlink(file).max(1);
+    #[cfg(not(unix))]
+    let links = 1;
+    file.len() / links
 }

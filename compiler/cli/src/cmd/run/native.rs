@@ -22,7 +22,7 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     };
     let package =
         generated::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
-    let binary = package.compile()?;
+    let binary = package.compile()?.program;
     let mut command = std::process::Command::new(&binary);
     command.arg("--config").arg(package.configuration(deployment, &arguments.config)?);
     for name in &arguments.node {

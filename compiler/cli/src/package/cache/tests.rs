@@ -11,6 +11,8 @@ fn the_least_recently_used_entries_go_first_and_the_needed_one_last() {
         let target = cache.entry(runtime).join("target");
         fs::create_dir_all(&target).unwrap();
         File::create(target.join("library")).unwrap().set_len(1_000_000).unwrap();
+        #[cfg(unix)]
+        fs::hard_link(target.join("library"), target.join("the same library")).unwrap();
         let used = File::create(cache.entry(runtime).join(USED)).unwrap();
         used.set_modified(SystemTime::UNIX_EPOCH + Duration::from_hours(runtime as u64)).unwrap();
     }

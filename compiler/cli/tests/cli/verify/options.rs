@@ -89,7 +89,10 @@ fn no_option_is_ignored() {
         for order in ["depth", "random", "swarm"] {
             let coverage = |part| {
                 let options = ["--plain", "--search", order, "--max-states", "300", "--part", part];
-                let ended = run_in(&project.0, &[&["verify", "f.evml", "-c", "f.toml"], &options[..]].concat());
+                let ended = run_in(
+                    &project.0,
+                    &[&["verify", "f.evml", "-c", "f.toml"], &options[..]].concat(),
+                );
                 let (_, rest) = ended.out.split_once("collect: ").expect("it has a report");
                 rest.split_once(", depth").expect("the report has a size").0.to_owned()
             };
