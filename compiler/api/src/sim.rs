@@ -76,10 +76,11 @@ pub fn survey(
 }
 
 impl SurveyReport {
-    /// [`Answer::No`] if a run violates a claim, and otherwise [`Answer::Yes`]. That does not say
-    /// that each claim held: see [`Survey::is_evaluated`].
+    /// [`Answer::No`] if a run violates a claim, and [`Answer::Unknown`] if evc refuses one.
+    /// [`Answer::Yes`] does not say that each claim held: see [`Survey::is_evaluated`].
     pub fn answer(&self) -> Answer {
-        self.worst.as_ref().map_or(Answer::Yes, Report::answer)
+        let otherwise = if self.survey.has_refusal() { Answer::Unknown } else { Answer::Yes };
+        self.worst.as_ref().map_or(otherwise, Report::answer)
     }
 
     /// The numbers of verdicts, and the shortest run with a violation.

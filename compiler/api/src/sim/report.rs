@@ -40,11 +40,14 @@ pub(super) enum Order {
 }
 
 impl Report {
-    /// [`Answer::No`] if the run violates a claim, and otherwise [`Answer::Yes`]. That does not say
-    /// that each claim held: the [verdicts](Self::verdicts) tell which were not evaluated.
+    /// [`Answer::No`] if the run violates a claim, and [`Answer::Unknown`] if evc refuses one.
+    /// [`Answer::Yes`] does not say that each claim held: the [verdicts](Self::verdicts) tell which
+    /// this run leaves open.
     pub fn answer(&self) -> Answer {
+        let mut all = self.verdicts().into_iter().flat_map(Verdicts::all);
         match self.verdicts().and_then(verdicts::violated) {
             Some(_) => Answer::No,
+            None if all.any(|verdict| verdict.is_refusal()) => Answer::Unknown,
             None => Answer::Yes,
         }
     }

@@ -54,6 +54,9 @@ pub struct Survey {
     #[serde(default)]
     assumptions: Vec<String>,
     counts: Vec<Count>,
+    /// A verdict that refuses its claim. The line of a part has only its count.
+    #[serde(skip)]
+    refusal: Option<String>,
     /// The shortest run with a violation.
     pub worst: Option<Counterexample>,
 }
@@ -75,6 +78,9 @@ impl Survey {
             };
             *count += 1;
         }
+        if let Some(refusal) = verdicts.iter().find(|verdict| verdict.is_refusal()) {
+            self.refusal = Some(refusal.to_string());
+        }
         let events = summary.events;
         let is_shorter =
             self.worst.as_ref().is_none_or(|worst| (events, seed) < (worst.events, worst.seed));
@@ -85,7 +91,8 @@ impl Survey {
 
     /// Adds the results of other runs of the same simulation.
     pub fn join(&mut self, other: Self) {
-        let Self { runs, events, faulty, cut, names, assumptions, counts, worst } = other;
+        let Self { runs, events, faulty, cut, names, assumptions, counts, refusal, worst } = other;
+        self.refusal = self.refusal.take().or(refusal);
         self.runs += runs;
         self.events += events;
         self.faulty += faulty;
@@ -108,6 +115,11 @@ impl Survey {
     /// Whether each claim has a verdict in each run.
     pub fn is_evaluated(&self) -> bool {
         self.counts.iter().all(|count| count.not_evaluated == 0)
+    }
+
+    /// Whether evc refuses a claim, so that no run can decide it.
+    pub fn has_refusal(&self) -> bool {
+        self.refusal.is_some()
     }
 
     /// Notes on the claims that were vacuous in every run, one per line.
@@ -145,6 +157,7 @@ impl Survey {
             let assuming = assuming.map_or("", String::as_str);
             text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
         }
+        text.extend(self.refusal.iter().map(|refusal| format!("{refusal}\n")));
         if let Some(Counterexample { events, seed, .. }) = &self.worst {
             text.push_str(&format!(
                 "the shortest run with a violation has {events} events: --seed {seed}\n"

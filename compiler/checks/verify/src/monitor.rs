@@ -177,6 +177,12 @@ impl ClaimMonitor {
         Ok(Some(faulting))
     }
 
+    /// Whether its only claim is a global invariant. A search then goes on after an observed fault,
+    /// because a run without that fault may violate the invariant.
+    pub(crate) fn has_one_invariant(&self) -> bool {
+        self.claims.is_empty() && self.invariants.all.len() == 1
+    }
+
     /// Runs an analysis whose steps need not occur in any run. They prove neither an observed fault
     /// nor that a claim applies to a run.
     pub(crate) fn speculate<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
@@ -342,7 +348,8 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
     fn has_enough(&self, states: u64) -> bool {
         let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
         let starts_again = self.lacks_marks && self.restart_schedule.is_over(states);
-        is_over || self.observations.fault.is_some() || starts_again
+        let has_fault = self.observations.fault.is_some() && !self.has_one_invariant();
+        is_over || has_fault || starts_again
     }
 
     fn work(&self) -> u64 {

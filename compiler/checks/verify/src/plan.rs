@@ -401,7 +401,7 @@ impl<'a> Plan<'a> {
                 return self.begin(Reason::NewValues);
             }
             let is_again = |next: &Round| round.claims.iter().any(|it| next.claims.contains(it));
-            if self.rounds.front().is_some_and(is_again) {
+            if self.rounds.iter().any(is_again) {
                 // This was the trial of the invariants alone.
                 self.shared = Shared::default();
             } else {
@@ -449,8 +449,11 @@ impl<'a> Plan<'a> {
     }
 
     /// Repeats a round without the claims that read a class with a fault. A run without that fault
-    /// may still violate them, so each claim about events gets a search of its own.
+    /// may still violate them, so each gets a search of its own.
     fn leave_out(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
+        let mut invariants: Vec<Claim> = faulting.iter().map(|(claim, _)| *claim).collect();
+        invariants
+            .retain(|it| round.claims.len() > 1 && self.task().reference.is_global_invariant(*it));
         round.claims.retain(|claim| faulting.iter().all(|(other, _)| other != claim));
         let reference = &self.task().reference;
         let evidence = |(claim, fault)| match round.question {
@@ -463,8 +466,10 @@ impl<'a> Plan<'a> {
             ..Searched::default()
         };
         self.record(searched);
-        let again = self.round(round.question, round.claims);
-        self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
+        for claims in invariants.into_iter().map(|it| vec![it]).chain([round.claims]) {
+            let again = self.round(round.question, claims);
+            self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
+        }
     }
 
     /// Adds the round that repeats another one.

@@ -261,7 +261,12 @@ impl Arguments {
             )
             .help("use `--runs` or `--time`"));
         }
-        if self.part.is_some() && matches!(self.search, Search::Auto | Search::Breadth) {
+        let is_breadth_first = matches!(self.search, Search::Auto | Search::Breadth);
+        if self.disk.is_some() && !is_breadth_first {
+            return Err(Error::environment("only a breadth-first search moves states to a disk")
+                .help("leave out `--disk` or `--search`"));
+        }
+        if self.part.is_some() && is_breadth_first {
             return Err(Error::environment("a breadth-first search has no parts")
                 .help("add `--search mixed`, `--search swarm` or `--search random`"));
         }

@@ -67,9 +67,18 @@ pub(crate) fn parts_at(reference: &Reference, loc: Loc) -> Option<Vec<Span>> {
         let mut heard = Heard { at: Some((reference, loc)), ..Heard::default() };
         heard.class(reference.hir(), &*reference.main().ok()?);
         reference.offering().ok()?.iter().for_each(|class| heard.class(reference.hir(), class));
-        let bodies = heard.definitions.iter().map(|id| reference.hir()[*id].body.span);
-        (!heard.simulates).then(|| bodies.chain(heard.classes.values().copied()).collect())
+        (!heard.simulates).then(|| heard.places(reference.hir()))
     })
+}
+
+/// The places of the classes and definitions that some classes can consist of, at any location.
+pub(crate) fn places_in<'c>(
+    reference: &Reference,
+    classes: impl Iterator<Item = &'c Part>,
+) -> Vec<Span> {
+    let mut heard = Heard::default();
+    classes.for_each(|class| heard.class(reference.hir(), class));
+    heard.places(reference.hir())
 }
 
 impl Reference {
@@ -125,6 +134,11 @@ impl Reference {
 }
 
 impl Heard<'_> {
+    fn places(&self, hir: &Hir) -> Vec<Span> {
+        let bodies = self.definitions.iter().map(|id| hir[*id].body.span);
+        bodies.chain(self.classes.values().copied()).collect()
+    }
+
     /// Whether this is the first visit.
     fn is_new<T>(&mut self, what: &T, env: &Env) -> bool {
         self.known.insert((from_ref(what).addr(), env.address()))

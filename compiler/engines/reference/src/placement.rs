@@ -5,20 +5,29 @@
 //! an auxiliary variable: it only records events for a claim.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use evc_base::Span;
 use evc_runtime::{Fault, Loc};
 
 use crate::equality::structure;
+use crate::heard::places_in;
 use crate::meaning::{Class, Form, Meaning, Part};
 use crate::past::Past;
 use crate::{Reference, stack};
 
-/// The nodes at which the values of a class are those of real or auxiliary variables.
-pub(crate) enum Placement {
-    Nodes(BTreeSet<Loc>),
-    /// There are none: the main class has one of its states only in a sub-process, in a simulated
-    /// location, or until some event.
+/// Whether a node has a state, or a composition of states. Later variants take precedence.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Presence {
+    /// Only other nodes run it, or none.
+    Absent,
+    /// The node runs it, or it is an auxiliary variable.
+    Present,
+    /// The node runs only some of the composed states, and handles a message of another one.
+    Partial,
+    /// The node runs it with arguments that may be others.
+    Doubtful,
+    /// The node has it only in a sub-process, in a simulated location, or until some event.
     Transient,
 }
 
@@ -31,34 +40,67 @@ impl Reference {
         Ok(self.running(node)?.iter().flatten().any(|class| class.span == place))
     }
 
-    /// The placement of a state, or of a composition of states, among some locations. A node counts
-    /// if it runs one of the states. Each node with a process has an auxiliary variable.
-    pub(crate) fn placement(&self, class: &Part, locs: BTreeSet<Loc>) -> Result<Placement, Fault> {
+    /// The presence of a state, or of a composition of states, at each location with a process.
+    pub(crate) fn placement(
+        &self,
+        class: &Part,
+        locs: BTreeSet<Loc>,
+    ) -> Result<BTreeMap<Loc, Presence>, Fault> {
         let mut processes = BTreeMap::new();
         for loc in locs {
             processes.extend(self.running(loc)?.map(|running| (loc, running)));
         }
-        let everywhere = || processes.values().flatten();
+        let anywhere: Vec<&Part> = processes.values().flatten().collect();
         let is_state = |part: &Class| matches!(part.form, Form::State(..));
-        let mut nodes = BTreeSet::new();
+        let mut placement = BTreeMap::new();
         for (node, running) in &processes {
-            let mut states = self.parts(vec![class.clone()], *node, is_state)?;
-            states.retain(|part| is_state(part));
-            let is_transient = |state: &Part| {
-                everywhere().all(|other| other.span != state.span) && self.main_has(state.span)
-            };
-            if states.iter().any(is_transient) {
-                return Ok(Placement::Transient);
+            let mut presences = Vec::new();
+            let mut changes_absent = false;
+            let parts = self.parts(vec![class.clone()], *node, is_state)?;
+            for state in parts.iter().filter(|part| is_state(part)) {
+                let presence = self.presence(state, running, &anywhere);
+                let is_input = |part: &Part| match part.form {
+                    Form::Base(id) | Form::Verify(id) => self.hears(state, self.header(id)),
+                    _ => false,
+                };
+                changes_absent |= presence == Presence::Absent && running.iter().any(is_input);
+                presences.push(presence);
             }
-            let is_here = |state: &Part| {
-                let is_it = |other: &Part| are_one_state(state, other);
-                running.iter().any(is_it) || !everywhere().any(is_it)
+            let presence = match presences.into_iter().max() {
+                Some(Presence::Present) if changes_absent => Presence::Partial,
+                presence => presence.unwrap_or(Presence::Present),
             };
-            if states.is_empty() || states.iter().any(is_here) {
-                nodes.insert(*node);
-            }
+            placement.insert(*node, presence);
         }
-        Ok(Placement::Nodes(nodes))
+        Ok(placement)
+    }
+
+    /// The presence of one state at a node, given the classes that run there and `anywhere`.
+    fn presence(&self, state: &Class, running: &[Part], anywhere: &[&Part]) -> Presence {
+        let is_it = |other: &Part| are_one_state(state, other);
+        let ends = |class: &&Part| {
+            use Form::{Delegate, Once, Recursive, Simulated, Until};
+            matches!(class.form, Until(..) | Once(_) | Simulated(..) | Delegate(..) | Recursive(..))
+        };
+        let is_run = |other: &Part| is_it(other) == Some(true);
+        let is_unused = || !anywhere.iter().copied().any(is_run) && !self.main_has(state.span);
+        if running.iter().any(is_run) || is_unused() {
+            Presence::Present
+        } else if places_in(self, running.iter().filter(ends))
+            .iter()
+            .any(|it| it.contains(state.span))
+        {
+            Presence::Transient
+        } else if running.iter().any(|other| is_it(other).is_none()) {
+            Presence::Doubtful
+        } else if anywhere.iter().any(|other| other.span == state.span)
+            && anywhere.iter().all(|other| is_it(other) == Some(false))
+        {
+            // The main class gives the definition only other arguments.
+            Presence::Present
+        } else {
+            Presence::Absent
+        }
     }
 
     /// The classes that the process of a location evaluates at all its events; `None` if there is
@@ -117,19 +159,39 @@ impl Reference {
     }
 }
 
-/// Whether two classes are known to come from one declaration with equal arguments. The classes of
-/// a `process` have its place, also the one that stands for a process which sends nothing.
-fn are_one_state(one: &Class, other: &Class) -> bool {
-    let is_equal = |local| match (one.env.get(local), other.env.get(local)) {
-        (Some(Meaning::Class(one)), Some(Meaning::Class(other))) => one.id == other.id,
-        (Some(one), Some(other)) => structure(&one).is_some_and(|it| Some(it) == structure(&other)),
-        _ => false,
-    };
+/// Whether two classes come from one declaration with equal arguments, if that is known. The
+/// classes of a `process` have its place, also the one that stands for a process which sends
+/// nothing.
+fn are_one_state(one: &Class, other: &Class) -> Option<bool> {
     // Two includes of a file have the same places, but different variables.
     let is_one_include = || match (&one.form, &other.form) {
         (Form::State(_, one), Form::State(_, other)) => one.init == other.init,
         (_, other) => matches!(other, Form::ComposeBags(..)),
     };
-    one.id == other.id
-        || one.span == other.span && is_one_include() && one.env.locals().all(is_equal)
+    if one.id == other.id || one.span != other.span || !is_one_include() {
+        return Some(one.id == other.id);
+    }
+    let is_equal = |local| match one.env.get(local).zip(other.env.get(local)) {
+        Some((one, other)) => are_equal(&one, &other),
+        None => Some(false),
+    };
+    let arguments: Vec<Option<bool>> = one.env.locals().map(is_equal).collect();
+    if arguments.contains(&Some(false)) {
+        return Some(false);
+    }
+    (!arguments.contains(&None)).then_some(true)
+}
+
+/// Whether two arguments are equal, if that is known. Two texts may denote one function or class.
+fn are_equal(one: &Meaning, other: &Meaning) -> Option<bool> {
+    match (one, other) {
+        (Meaning::Class(one), Meaning::Class(other)) => match (&one.form, &other.form) {
+            (Form::Base(one), Form::Base(other)) => Some(one == other),
+            _ => (one.id == other.id).then_some(true),
+        },
+        (Meaning::Closure(one), Meaning::Closure(other)) => (Arc::ptr_eq(&one.code, &other.code)
+            && one.env.address() == other.env.address())
+        .then_some(true),
+        _ => Some(structure(one)? == structure(other)?),
+    }
 }

@@ -122,7 +122,9 @@ impl JudgedRun {
                     entry.status = Status::Unsupposed(reason.to_string());
                 }
                 (Verdict::Violated(_), status) => {
-                    let end = if is_safety(entry) { End::Any } else { End::Over };
+                    let is_prefix =
+                        is_safety(entry) || task.reference.is_global_invariant(entry.claim);
+                    let end = if is_prefix { End::Any } else { End::Over };
                     let claim = Some(entry.claim);
                     let suspect =
                         Suspect { network, claim, end, choices: &choices, is_shortest: false };

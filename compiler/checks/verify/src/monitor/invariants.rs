@@ -9,6 +9,9 @@ use evc_search::StateJudge;
 
 use crate::system::process::DifferentialProcess;
 
+/// The number that stands for the valuation of a process after an observed fault.
+const UNKNOWN: u32 = u32::MAX;
+
 /// A global invariant with the results of its tests.
 #[derive(Clone)]
 pub(crate) struct MonitoredInvariant {
@@ -45,8 +48,7 @@ impl Invariants {
 
 impl StateJudge<DifferentialProcess> for Invariants {
     fn observe(&mut self, _: Loc, process: &DifferentialProcess) -> Option<u32> {
-        // A process loses its valuation at an observed fault, after which the round is repeated.
-        let valuation = process.valuation()?;
+        let Some(valuation) = process.valuation() else { return Some(UNKNOWN) };
         let number =
             |it: &mut MonitoredInvariant| it.predicate.number(valuation.of(it.invariant.claim));
         let numbers: Vec<u32> = self.all.iter_mut().map(number).collect();
@@ -57,6 +59,6 @@ impl StateJudge<DifferentialProcess> for Invariants {
     }
 
     fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool {
-        self.violated(observed).is_none()
+        observed.iter().any(|(_, number)| *number == UNKNOWN) || self.violated(observed).is_none()
     }
 }

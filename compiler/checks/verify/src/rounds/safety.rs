@@ -208,7 +208,10 @@ impl Safety {
             *self = Self::analysed(self.observable.clone(), monitor, local);
             return Ok(Ending::Again(Reason::Analysed));
         }
-        if let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())? {
+        if self.monitor.observations.fault.is_some()
+            && !self.avoids_observed_faults(&report.verdict)
+            && let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())?
+        {
             return Ok(Ending::Without(faulting));
         }
         let report = match (&report.verdict, round.method) {
@@ -233,6 +236,16 @@ impl Safety {
             return Ok(Ending::Again(Reason::AnyRun));
         }
         self.conclude(task, report, meter)
+    }
+
+    /// Whether a search for one global invariant has found a violation beside its observed faults.
+    fn avoids_observed_faults(&self, verdict: &Verdict<Message>) -> bool {
+        self.monitor.has_one_invariant()
+            && match verdict {
+                Verdict::Violated(run) => !self.observable.has_observed_fault(&run.choices),
+                Verdict::Unshown(_, Limit::Reduced) | Verdict::Incomplete(Limit::Misled) => true,
+                _ => false,
+            }
     }
 
     /// Keeps the report of a violation while the next round looks for a run to it.

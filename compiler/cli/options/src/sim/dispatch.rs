@@ -102,7 +102,7 @@ impl<F: Frontend> Command<'_, F> {
             let origin = Origin { deployment, arguments: program.arguments(), network };
             frontend.print(&part.line(origin, &report.survey))?;
         }
-        report.worst.map_or(Ok(Answer::Yes), |worst| self.show(&worst))
+        report.worst.as_ref().map_or(Ok(report.answer()), |worst| self.show(worst))
     }
 
     /// Makes some mixed runs, writes the files of the run that they find, and prints the results.

@@ -100,6 +100,7 @@ fn no_option_is_ignored() {
         }
         assert_eq!(number(&project.cut("mixed", &["--depth", "3"]), "/mixed/steps"), 9, "{claim}");
         assert_eq!(project.verify("mixed", &["--max-states", "100"]).status, Some(2));
+        assert_eq!(project.verify("depth", &["--disk", "."]).status, Some(2));
         assert_eq!(project.verify("breadth", &["--part", "0/2"]).status, Some(2));
     }
 }

@@ -141,6 +141,13 @@ pub enum Obstacle {
     Sample(Vec<Sample>),
 }
 
+impl Verdict {
+    /// Whether the text keeps the claim from being evaluated, whatever happens in a run.
+    pub fn is_refusal(&self) -> bool {
+        matches!(self, Self::NotEvaluated(Obstacle::Refined(_)))
+    }
+}
+
 impl Vacuity {
     /// The violation of the hypothesis.
     pub fn violation(&self) -> Option<&Violation> {

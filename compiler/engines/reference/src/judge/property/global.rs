@@ -22,7 +22,7 @@ use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Violation, WORK_MAX
 use crate::meaning::{Bag, Env, Form, Meaning, Part};
 use crate::partial::Gap;
 use crate::past::{Here, Past};
-use crate::placement::Placement;
+use crate::placement::Presence;
 use crate::run::Run;
 use crate::{Reference, stack};
 
@@ -267,23 +267,42 @@ impl Judge<'_> {
     /// The nodes of an invariant: the honest ones after its `@`, or else all that have its class.
     fn nodes_of(&self, property: &Property, class: &Part) -> Decided<BTreeSet<Loc>> {
         let name = &property.text.class;
-        let Placement::Nodes(placed) = self.reference.placement(class, self.run.nodes())? else {
-            return Err(Trouble::Unplaced(format!(
-                "no node runs `{name}` from its first event to its last: keep the value in a \
-                 process outside `>>=`, `until`, `Once` and `Local`, or state the claim about events"
-            )));
+        let mut placement = self.reference.placement(class, self.run.nodes())?;
+        placement.retain(|_, presence| *presence != Presence::Absent);
+        let nodes: BTreeSet<Loc> = match &property.nodes {
+            Some(listed) => {
+                let bag = self.reference.eval(listed, &Env::default())?;
+                let bag = bag.as_bag().expect("`@` takes a bag");
+                let listed = bag.iter().map(|node| node.as_loc().expect("`@` takes locations"));
+                listed.filter(|node| !self.run.is_liar(*node)).collect()
+            }
+            None if placement.is_empty() => {
+                return Err(Trouble::Unplaced(format!("no honest node runs `{name}`")));
+            }
+            None => placement.keys().copied().collect(),
         };
-        let Some(listed) = &property.nodes else { return Ok(placed) };
-        let bag = self.reference.eval(listed, &Env::default())?.as_bag().expect("`@` takes a bag");
-        let listed = bag.iter().map(|node| node.as_loc().expect("`@` takes locations"));
-        let honest: BTreeSet<Loc> = listed.filter(|node| !self.run.is_liar(*node)).collect();
-        if let Some(other) = honest.difference(&placed).next() {
-            return Err(Trouble::Unplaced(format!(
-                "`{other}` does not run `{name}`: leave it out after `@`, or state the claim about \
-                 the messages that it receives"
-            )));
+        for node in &nodes {
+            return Err(Trouble::Unplaced(match placement.get(node) {
+                Some(Presence::Present) => continue,
+                Some(Presence::Absent) | None => format!(
+                    "`{node}` does not run `{name}`: leave it out after `@`, or state the claim \
+                     about the messages that it receives"
+                ),
+                Some(Presence::Partial) => format!(
+                    "`{node}` does not run one of the states in `{name}`, but gets its messages: \
+                     give that state its nodes and a default, as in `(X @ nodes) ? (\\slf. {{0}})`"
+                ),
+                Some(Presence::Doubtful) => format!(
+                    "evc cannot tell whether `{node}` runs `{name}` with these arguments: name \
+                     each function or class among them, and use these names in `main`, too"
+                ),
+                Some(Presence::Transient) => format!(
+                    "`{node}` does not run `{name}` from its first event to its last: keep the \
+                     value outside `>>=`, `until`, `Once` and `Local`, or state the claim about events"
+                ),
+            }));
         }
-        Ok(honest)
+        Ok(nodes)
     }
 
     /// Stores a violation by the values of some nodes. Each value is shown at the event that has
