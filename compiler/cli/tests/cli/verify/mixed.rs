@@ -36,7 +36,8 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
     assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
     assert_eq!(one.out, three.out);
 
-    let again = run(deep, &["--search", "mixed", "--runs", "1", "--seed", seed(&one.out)]);
+    let mixed = "verify lease.evml -c deep.toml --search mixed";
+    let again = run(mixed, &["--runs", "1", "--seed", seed(&one.out)]);
     assert!(!explanation(&one.out).is_empty());
     assert_eq!(explanation(&again.out), explanation(&one.out));
 }
