@@ -178,7 +178,9 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
     let numbers = snapshot.counts.next_numbers();
-    let restart_notes = stored.renew(&folder, &numbers, store.notes(), is_founder)?;
+    // A node that has handled an event was admitted, even if its folder has lost the note about it.
+    let is_founding = is_founder && snapshot.events == 0;
+    let restart_notes = stored.renew(&folder, &numbers, store.notes(), is_founding)?;
     let is_new = kept.run.is_none();
     if is_new {
         info!("{at}: keeps its state in `{shown}`");

@@ -231,3 +231,16 @@ async fn a_founder_asks_again_until_its_peer_has_stored_its_run() {
     fs::remove_dir(obstacle).unwrap();
     assert_eq!(second.propose(2).await, Ok(1));
 }
+
+#[tokio::test]
+async fn a_founder_without_its_note_origin_does_not_wait_for_all_founders_again() {
+    let cluster = Cluster::new(3);
+    let logs = cluster.trio().await;
+    for log in &logs {
+        log.read(|_| ()).await.unwrap();
+    }
+    stop(logs).await;
+    fs::remove_file(cluster.folder.path().join("s1/node/s1/origin")).unwrap();
+    let [first, _second] = [cluster.list("s1").await, cluster.list("s2").await];
+    assert_eq!(first.propose(7).await, Ok(1));
+}

@@ -46,7 +46,7 @@ impl Stored {
         path: &Path,
         sent: &BTreeMap<Loc, u64>,
         mut notes: Notes<Disk>,
-        is_founder: bool,
+        is_founding: bool,
     ) -> Result<RestartNotes, StoreError> {
         let Self { mut starts, peers: found, origin, refusal } = self;
         starts.begin(MessageId::begin().run, sent.clone());
@@ -58,7 +58,7 @@ impl Stored {
             }
         }
         let unconfirmed = match (origin, creation(path)) {
-            (None, created) if is_founder => Some((Unconfirmed::New, created.unwrap_or_default())),
+            (None, created) if is_founding => Some((Unconfirmed::New, created.unwrap_or_default())),
             (Some(origin), Some(created)) if origin != created => {
                 Some((Unconfirmed::Copy, created))
             }
