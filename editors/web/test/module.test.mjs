@@ -24,8 +24,9 @@ function same(line, folder = root) {
   return expected;
 }
 
-for (const { id, isStep, folder, specification, configurations } of catalog().entries) {
-  if (isStep) continue;
+for (const { id, kind, folder, specification, configurations } of catalog().entries) {
+  // Steps of the tutorial and blocks of the manual have no folder on the disk.
+  if (kind !== "example") continue;
   test(`the example ${id}`, () => {
     const files = `${specification} --config ${configurations[0]}`;
     assert.match(same(`sim ${files} --seed 3 --steps 40`, root + folder).stdout, /events?/);
