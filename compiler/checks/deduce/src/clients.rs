@@ -5,7 +5,7 @@
 //! may miss a transition there, and reach a state that no process has.
 
 use evc_hir::{Component, Direction, ExprKind};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use crate::outline::{Machine, Outline, refusal};
 use crate::theory::Theory;

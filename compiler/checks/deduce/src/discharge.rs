@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use evc_prove::{Dialogue, Solver};
+use evc_solver::{Dialogue, Solver};
 
 use crate::obligation::Obligation;
 use crate::script::Script;

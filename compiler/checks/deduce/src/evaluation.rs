@@ -26,7 +26,7 @@ pub(crate) use effects::Update;
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Component, Connective, DefId, Expr, ExprKind, Hir, PatKind};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 use paths::{Path, Scope};
 pub(crate) use steps::Unit;
 

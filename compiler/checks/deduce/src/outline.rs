@@ -10,7 +10,7 @@ use evc_hir::{
     Component, Connective, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Quantifier, Reset,
     StateKind,
 };
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use crate::types::{Generics, Sorts};
 use crate::words::{Word, Words, each_reached};

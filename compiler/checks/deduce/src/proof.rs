@@ -7,7 +7,7 @@ use std::io;
 use evc_base::{Diagnostic, SourceMap, Span, codes};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Direction, Expr, Hir, MessageId};
-use evc_prove::{
+use evc_solver::{
     Assumption, Control, Counterexample, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError,
     Refusal, Solver, Task, Verdict,
 };

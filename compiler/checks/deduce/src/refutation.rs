@@ -16,10 +16,10 @@ use std::collections::BTreeSet;
 use std::slice::from_ref;
 
 use evc_hir::{Direction, Expr, MessageId};
-use evc_prove::Task;
 use evc_runtime::trace::{Happening, Record, Recovery, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Map, Value};
+use evc_solver::Task;
 use falsity::{Instance, false_instance};
 use replay::{FalseCondition, Halt, Replay};
 use rules::Rules;

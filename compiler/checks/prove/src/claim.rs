@@ -13,6 +13,7 @@ use evc_hir::scope::{Scope, bind, reduced, resolved};
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{Builtin, DefId, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
 use evc_lower::observe::Function;
+use evc_solver::Refusal;
 use smol_str::SmolStr;
 
 mod contract;
@@ -33,15 +34,6 @@ pub(crate) use stable::{Predicate, Source};
 
 /// The maximum number of subformulas of a claim, with its definitions unfolded.
 const PARTS_MAX: u32 = 2000;
-
-/// The reason why the prover cannot translate a claim or a class.
-#[derive(Clone, Debug)]
-pub struct Refusal {
-    /// The span of the unsupported text.
-    pub span: Span,
-    /// The reason.
-    pub reason: String,
-}
 
 pub(crate) type Translated<T = Formula> = Result<T, Refusal>;
 

@@ -9,13 +9,13 @@ use std::io;
 use std::slice::from_ref;
 
 use evc_hir::LocalId;
+use evc_solver::Solver;
 
 use crate::claim::{Atom, EnsuresClause, Formula, Translated, refuse};
 use crate::context::{Context, Contract, ListFold, Recursive};
 use crate::encoding::{FormulaEncoder, LoweredClaims};
 use crate::postcondition::{Conjunct, Postcondition};
 use crate::problem::WrittenContract;
-use crate::process::Solver;
 use crate::query::{Answer, Effort, Query};
 use crate::state::GlobalState;
 use crate::symbols::AxiomGroup;

@@ -1,11 +1,10 @@
 //! Counterexamples to induction, with as few processes and messages as possible.
 
-use std::collections::BTreeSet;
 use std::io;
 use std::slice::from_ref;
 
-use evc_base::Span;
 use evc_ir::{MessageId, Ty};
+use evc_solver::{Change, Counterexample, Row};
 
 use crate::claim::Section;
 use crate::effects::Send;
@@ -17,46 +16,6 @@ use crate::query::{Answer, Effort, Query};
 use crate::state::Step;
 use crate::term::{Term, Variable, names};
 use crate::value::Value;
-
-/// A counterexample to induction. The state before its step may be unreachable.
-#[derive(Clone, Debug)]
-pub struct Counterexample {
-    /// The name of the message of the step; `None` if the claim fails at the start.
-    pub message: Option<String>,
-    /// The values in the step, unless the solver has given up.
-    pub change: Option<Change>,
-    /// The expressions in the step or the claim whose values the theory does not know.
-    pub unknown: BTreeSet<Span>,
-}
-
-/// The values in a step, as evml text. The process that takes the step is listed first.
-#[derive(Clone, Debug)]
-pub struct Change {
-    /// The processes that the step and the claim mention.
-    pub processes: Vec<String>,
-    /// The body of the message; `None` for the boot message.
-    pub body: Option<String>,
-    /// The parameters that are functions of a location, and the state variables before the step.
-    pub before: Vec<Row>,
-    /// The state variables that the step changes.
-    pub after: Vec<Row>,
-    /// The messages that were sent before the step, each with its destination: as few as
-    /// the failure needs, and at most three of a kind.
-    pub earlier: Vec<String>,
-    /// The messages that the step sends, each with its destination. A broadcast is listed once.
-    pub sends: Vec<String>,
-    /// The other parameters that name a location, and the variables of the claim.
-    pub variables: Vec<Row>,
-}
-
-/// A name with its values: one for each process, or a single one.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
-    /// The name.
-    pub name: String,
-    /// The values.
-    pub values: Vec<String>,
-}
 
 /// The maximum number of earlier messages of one kind that are listed.
 const EARLIER_MAX: usize = 3;

@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::mem::take;
 
+use evc_solver::Solver;
+
 use crate::candidates::{Candidate, Origin};
 use crate::method::{Attempt, Method, triggers};
 use crate::obligation::{Assumptions, Condition, Obligation};
-use crate::process::Solver;
 use crate::query::{Answer, GOAL, Query};
 use crate::stable;
 use crate::state::Transitions;

@@ -32,6 +32,7 @@ mod text;
 
 use std::io;
 
+use evc_solver::{Control, Program, ProveError, Solver, Task, Verdict};
 use evc_spec::Analysis;
 
 use self::abstraction::Abstraction;
@@ -42,10 +43,8 @@ use self::search::Search;
 use self::session::Session;
 use self::text::{LIBRARY, Writer};
 use crate::claim::{Predicate, Source};
-use crate::control::Control;
-use crate::problem::{Conjecture, Problem, Task};
-use crate::process::{Program, Solver};
-use crate::proof::{ProveError, Verdict, prove};
+use crate::problem::{Conjecture, Problem};
+use crate::proof::prove;
 
 /// The maximum number of predicates.
 const PREDICATES_MAX: usize = 200;

@@ -8,7 +8,7 @@
 //! The theory over-approximates the runs of the specification: an expression that it cannot state
 //! becomes an unknown value. So a proof may fail for a true claim, but never succeeds for a false
 //! one. [`same`] compares the IR with the equations of the classes, and [`learn`] searches for the
-//! lemmas of a proof. Only [`Solver`] does I/O.
+//! lemmas of a proof.
 //!
 //! | term | is |
 //! |---|---|
@@ -38,8 +38,7 @@
 //!
 //! Reading order:
 //!
-//! 1. `problem`, `claim` and `accessors` translate the text, with `assumption`, `base_classes`
-//!    and `visibility`.
+//! 1. `problem`, `claim` and `accessors` translate the text, with `base_classes` and `visibility`.
 //! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms.
 //!    `substitution`, `triggers`, `stable` and `postcondition` give formulas the form that a solver
 //!    needs.
@@ -49,9 +48,9 @@
 //!    into a term about a state.
 //! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
 //! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into
-//!    a `query`, and `reply` reads the solver's answer.
+//!    a `query`.
 //! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
-//!    `model`. With a `control`, it tries only a part of the proof.
+//!    `model`. With a [`Control`], it tries only a part of the proof.
 
 #![expect(
     clippy::indexing_slicing,
@@ -61,17 +60,14 @@
 
 mod access_paths;
 mod accessors;
-mod assumption;
 mod base_classes;
 mod candidates;
 mod claim;
 mod clients;
 mod context;
 mod contracts;
-mod control;
 mod counterexample;
 mod counting;
-mod dialogue;
 mod effects;
 mod encoding;
 mod evaluation;
@@ -84,12 +80,10 @@ mod model;
 mod obligation;
 mod postcondition;
 mod problem;
-mod process;
 mod proof;
 mod query;
 mod reaction;
 mod refinement;
-mod reply;
 mod same;
 #[cfg(test)]
 mod simulated;
@@ -107,13 +101,11 @@ mod vacuity;
 mod value;
 mod visibility;
 
-pub use assumption::Assumption;
-pub use claim::Refusal;
-pub use control::{Control, OTHER_LEMMAS, Progress};
-pub use counterexample::{Change, Counterexample, Row};
-pub use dialogue::Dialogue;
+// The signatures of `evc-api` were released with these paths.
+pub use evc_solver::{
+    Assumption, Cache, Change, Control, Counterexample, Findings, Judgement, OTHER_LEMMAS, Program,
+    Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
+};
 pub use learn::{complete, learn};
-pub use problem::Task;
-pub use process::{Cache, Program, Solver};
-pub use proof::{Findings, Judgement, ProveError, Verdict, prove};
+pub use proof::prove;
 pub use same::{Aspect, Mismatch, Occasion, Sameness, same};

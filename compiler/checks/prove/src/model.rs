@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use evc_ir::Ty;
+use evc_solver::SExpr;
 
 use crate::context::{Context, entry};
-use crate::reply::SExpr;
 
 /// The text for a value that has none in evml, such as a map with infinitely many keys.
 const UNPRINTABLE: &str = "…";

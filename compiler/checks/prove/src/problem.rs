@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
+use evc_base::{Diagnostic, Span, codes};
 use evc_hir::{Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
+use evc_solver::{Assumption, REFINES, Refusal, Task};
 
 use crate::accessors::{InstanceAccessor, RefinedPart};
-use crate::assumption::Assumption;
 use crate::claim::{
-    Claim, EnsuresClause, Formula, Hosts, Intrinsic, Refusal, Translated, Translation, refuse,
+    Claim, EnsuresClause, Formula, Hosts, Intrinsic, Translated, Translation, refuse,
 };
 use crate::clients::Clients;
 use crate::counting::Sets;
@@ -20,24 +20,6 @@ use crate::state::Transitions;
 use crate::term::Term;
 use crate::theory::Theory;
 use crate::visibility::{Place, ProofFiles, Visibility, places};
-
-/// The keyword of a refinement.
-pub(crate) const REFINES: &str = "refines";
-
-/// A specification with the claims to be proved.
-#[derive(Clone, Copy)]
-pub struct Task<'t> {
-    /// The specification, with its proof.
-    pub hir: &'t Hir,
-    /// Their texts.
-    pub sources: &'t SourceMap,
-    /// The text of the specification.
-    pub file: FileId,
-    /// The text of the proof, if there is one.
-    pub proof: Option<FileId>,
-    /// The names of the claims to be proved; all of them if it is empty.
-    pub selected: &'t [String],
-}
 
 /// A conjecture: a declared claim or lemma, with its formula or the reason why it has none.
 pub(crate) struct Conjecture {

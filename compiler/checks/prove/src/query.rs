@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::io;
 
-use crate::process::{Program, Solver};
-use crate::reply::{Reply, SExpr, Satisfiability};
+use evc_solver::{Program, Reply, SExpr, Satisfiability, Solver};
+
 use crate::symbols::{Declared, Symbols};
 use crate::term::{Term, Variable};
 

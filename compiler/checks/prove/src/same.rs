@@ -41,10 +41,9 @@ use evc_base::{FileId, Span};
 use evc_hir::Hir;
 use evc_ir::{Function, FunctionId, MessageId, System, Ty};
 use evc_lower::observe::lower_with_functions;
+use evc_solver::{ProveError, Refusal, Solver};
 
-use crate::claim::{Refusal, Translated, refuse};
-use crate::process::Solver;
-use crate::proof::ProveError;
+use crate::claim::{Translated, refuse};
 use conditions::{Case, Condition, Sides};
 use frame::Code;
 use graph::Graph;

@@ -16,6 +16,7 @@ use evc_interp::{Machine, Message};
 use evc_ir::{Direction, MessageId, ParamId, System};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Value};
+use evc_solver::Satisfiability;
 use expect_test::expect;
 
 use self::literals::Literals;
@@ -23,7 +24,6 @@ use crate::Solver;
 use crate::context::Interpretation;
 use crate::contracts::establish;
 use crate::query::Effort;
-use crate::reply::Satisfiability;
 use crate::state::Transitions;
 use crate::symbols::{AxiomGroup, Declared};
 use crate::term::Term;

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use evc_hir::{DefId, Expr, MessageId};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use super::{Evaluated, Evaluator, Stop};
 use crate::sort::Sort;

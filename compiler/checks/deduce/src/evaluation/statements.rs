@@ -4,7 +4,7 @@ use std::slice::from_ref;
 
 use evc_hir::ty::TyId;
 use evc_hir::{DefId, DefKind, Expr, FunctionName};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use super::{Evaluated, Evaluator, Stop};
 use crate::outline::{Contract, Form, Instance};

@@ -1,7 +1,7 @@
 //! The units of a proof, and the obligations of each.
 
 use evc_hir::{Component, Direction, Expr, ExprKind, MessageId, StateKind};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use super::paths::Event;
 use super::{Evaluated, Evaluator, Stop};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{DefId, Expr, ExprKind};
-use evc_prove::Refusal;
+use evc_solver::Refusal;
 
 use super::effects::{Outcome, Update};
 use super::{Evaluated, Evaluator, Stop};

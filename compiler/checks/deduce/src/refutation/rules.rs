@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use evc_hir::{DefId, Expr};
-use evc_prove::Task;
 use evc_reference::Reference;
 use evc_reference::observing::ObservedClass;
 use evc_reference::probing::Probes;
 use evc_runtime::Value;
+use evc_solver::Task;
 
 use crate::evaluation::Evaluator;
 use crate::evaluation::templates::{Effect, Promise};

@@ -4,7 +4,7 @@ use std::fs;
 use std::ops::Range;
 
 use evc_driver::Memory;
-use evc_prove::{Control, Solver, Task, Verdict};
+use evc_solver::{Control, Solver, Task, Verdict};
 
 use super::kit::solver;
 use super::mistakes::{self, Mistake};

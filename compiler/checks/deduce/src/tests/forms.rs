@@ -2,7 +2,7 @@
 
 use evc_base::Span;
 use evc_driver::Analysis;
-use evc_prove::{Assumption, Judgement, ProveError, Verdict};
+use evc_solver::{Assumption, Judgement, ProveError, Verdict};
 
 use super::kit::{analysed, deduced, solver};
 

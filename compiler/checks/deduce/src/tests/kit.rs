@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
 use evc_driver::{Analysis, Memory};
-use evc_prove::{Control, Program, ProveError, Solver, Task};
+use evc_solver::{Control, Program, ProveError, Solver, Task};
 
 use crate::Deduction;
 

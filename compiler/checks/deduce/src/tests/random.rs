@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use evc_driver::Analysis;
-use evc_prove::{Solver, Verdict};
 use evc_reference::{Reference, ReferenceProcess, Run};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rng::Rng;
 use evc_runtime::trace::{Cause, Summary, Trace};
 use evc_runtime::{Effects, Header, Loc, Process, Record, Signed, Value};
+use evc_solver::{Solver, Verdict};
 
 use super::announcers::{Case, Gain, Ghost, Mistake, Over, Work, pick};
 use super::kit::{analysed, deduced, solver, task};

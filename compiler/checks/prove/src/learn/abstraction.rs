@@ -5,6 +5,7 @@ use std::io;
 use std::ops::Range;
 
 use evc_ir::Ty;
+use evc_solver::Solver;
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
@@ -13,7 +14,6 @@ use crate::claim::Claim;
 use crate::induction::Induction;
 use crate::method::selection::SELECTION;
 use crate::problem::{Conjecture, Problem};
-use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
 use crate::state::When;
 use crate::symbols::{AxiomGroup, Declared};

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use crate::process::Solver;
-use crate::reply::{SExpr, Satisfiability};
+use evc_solver::{SExpr, Satisfiability, Solver};
+
 use crate::term::Term;
 
 /// The maximum work for one query, in the units of z3.

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use evc_ir::Ty;
+use evc_solver::Solver;
 
 use super::abstraction::{Abstraction, Element};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
 use super::samples::Samples;
 use super::session::{Answer, Session, activation, assertion};
-use crate::process::Solver;
 use crate::state::When;
 use crate::term::Term;
 

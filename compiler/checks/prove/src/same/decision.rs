@@ -6,7 +6,8 @@
 
 use std::io;
 
-use crate::process::Solver;
+use evc_solver::Solver;
+
 use crate::query::{Answer, Effort, Query};
 use crate::same::conditions::{Condition, Conditions};
 use crate::same::symbolic::{Encoder, Loop};

@@ -3,8 +3,7 @@
 use std::fmt::{self, Display};
 
 use evc_base::Span;
-
-use crate::claim::Refusal;
+use evc_solver::Refusal;
 
 /// The result of translation validation: the comparison of a system with the classes of its
 /// specification.

@@ -5,7 +5,7 @@ use std::fmt;
 
 use evc_hir::Expr;
 
-/// A statement on which a proof rests.
+/// A statement on which a proof rests. `evc-api` has released this type, so it gets no new variant.
 #[derive(Clone, Debug)]
 pub enum Assumption {
     /// The constraint of a parameter holds.

@@ -89,9 +89,9 @@ pub struct Solver {
     replies: Receiver<io::Result<Reply>>,
     deadline: Option<Instant>,
     /// The seed of its random choices. A proof should not depend on it.
-    pub(crate) seed: u32,
+    pub seed: u32,
     /// The limit of the work for any query, besides the query's own limit.
-    pub(crate) work_max: u64,
+    pub work_max: u64,
     /// The earlier answers, with the text that identifies the build of the solver.
     cache: Option<(Arc<dyn Cache>, String)>,
 }
@@ -161,7 +161,10 @@ impl Solver {
     }
 
     /// Replaces a solver that has ended by a new one.
-    pub(crate) fn restart(&mut self) -> io::Result<()> {
+    ///
+    /// # Errors
+    /// If the program does not start.
+    pub fn restart(&mut self) -> io::Result<()> {
         let mut new = Self::start_until(self.program, self.deadline)?;
         new.seed = self.seed;
         new.work_max = self.work_max;
@@ -195,13 +198,19 @@ impl Solver {
     }
 
     /// Sends commands that take little work, and returns all that the solver prints for them.
-    pub(crate) fn exchange(&mut self, commands: &str) -> io::Result<Reply> {
+    ///
+    /// # Errors
+    /// If the solver has ended, or does not answer in time.
+    pub fn exchange(&mut self, commands: &str) -> io::Result<Reply> {
         self.solve(commands, 0)
     }
 
     /// Like [`Self::exchange`], for commands that may take `work` units.
+    ///
+    /// # Errors
+    /// If the solver has ended, or does not answer in time.
     #[expect(clippy::disallowed_methods, reason = "a deadline is a time of the clock")]
-    pub(crate) fn solve(&mut self, commands: &str, work: u64) -> io::Result<Reply> {
+    pub fn solve(&mut self, commands: &str, work: u64) -> io::Result<Reply> {
         let timeout = match self.deadline {
             Some(deadline) => deadline.saturating_duration_since(Instant::now()),
             None => REPLY_TIMEOUT + TIMEOUT_PER_WORK * u32::try_from(work).unwrap_or(u32::MAX),

@@ -14,13 +14,16 @@ const DEPTH_MAX: usize = 2000;
 
 /// An S-expression that the solver has printed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum SExpr {
+pub enum SExpr {
+    /// A symbol, a number or a string.
     Atom(String),
+    /// The expressions between two brackets.
     List(Vec<SExpr>),
 }
 
 impl SExpr {
-    pub(crate) fn parts(&self) -> &[Self] {
+    /// The elements of a list. An atom has none.
+    pub fn parts(&self) -> &[Self] {
         match self {
             Self::Atom(_) => &[],
             Self::List(parts) => parts,
@@ -28,7 +31,7 @@ impl SExpr {
     }
 
     /// Its symbol and the arguments. The symbol is empty if the function is no symbol.
-    pub(crate) fn application(&self) -> Option<(&str, &[Self])> {
+    pub fn application(&self) -> Option<(&str, &[Self])> {
         match self {
             Self::Atom(symbol) => Some((symbol, &[])),
             Self::List(parts) => match parts.split_first()? {
@@ -41,23 +44,32 @@ impl SExpr {
 
 /// The reply to `check-sat`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Satisfiability {
+pub enum Satisfiability {
+    /// The assertions have a model.
     Sat,
+    /// The assertions contradict each other.
     Unsat,
+    /// The solver has given up.
     Unknown,
 }
 
 /// All that a solver has printed for some commands.
-pub(crate) struct Reply(pub(crate) String);
+pub struct Reply(pub String);
 
 impl Reply {
     /// Reads the reply to commands that have none.
-    pub(crate) fn nothing(&self) -> io::Result<()> {
+    ///
+    /// # Errors
+    /// If the reply has another form.
+    pub fn nothing(&self) -> io::Result<()> {
         if self.0.trim().is_empty() { Ok(()) } else { Err(self.unexpected("no answer")) }
     }
 
     /// Reads the reply to `check-sat`.
-    pub(crate) fn satisfiability(&self) -> io::Result<Satisfiability> {
+    ///
+    /// # Errors
+    /// If the reply has another form.
+    pub fn satisfiability(&self) -> io::Result<Satisfiability> {
         match self.0.trim() {
             "sat" => Ok(Satisfiability::Sat),
             "unsat" => Ok(Satisfiability::Unsat),
@@ -68,7 +80,10 @@ impl Reply {
 
     /// Reads the reply to `get-unsat-core`. Each name must be `prefix` followed by a number that
     /// `is_asked` accepts.
-    pub(crate) fn core(
+    ///
+    /// # Errors
+    /// If the reply has another form.
+    pub fn core(
         &self,
         prefix: &str,
         is_asked: impl Fn(usize) -> bool,
@@ -84,7 +99,10 @@ impl Reply {
     }
 
     /// Reads the reply to `get-value` for a number of terms.
-    pub(crate) fn values(&self, count: usize) -> io::Result<Vec<SExpr>> {
+    ///
+    /// # Errors
+    /// If the reply has another form.
+    pub fn values(&self, count: usize) -> io::Result<Vec<SExpr>> {
         let value = |pair: &SExpr| match pair.parts() {
             [_, value] => Some(value.clone()),
             _ => None,
@@ -95,7 +113,10 @@ impl Reply {
     }
 
     /// Reads the reply to `get-info :rlimit`: the work that z3 has counted.
-    pub(crate) fn work(&self) -> io::Result<u64> {
+    ///
+    /// # Errors
+    /// If the reply has another form.
+    pub fn work(&self) -> io::Result<u64> {
         let work = match self.list().as_deref() {
             Some([SExpr::Atom(key), SExpr::Atom(work)]) if key == ":rlimit" => work.parse().ok(),
             _ => None,
@@ -104,18 +125,18 @@ impl Reply {
     }
 
     /// Whether it is one error and nothing else.
-    pub(crate) fn is_error(&self) -> bool {
+    pub fn is_error(&self) -> bool {
         matches!(self.list().as_deref(), Some([SExpr::Atom(head), _]) if head == "error")
     }
 
     /// The first line and the rest, for two commands.
-    pub(crate) fn split(&self) -> [Self; 2] {
+    pub fn split(&self) -> [Self; 2] {
         let (first, rest) = self.0.split_once('\n').unwrap_or((&self.0, ""));
         [first, rest].map(|text| Self(text.to_owned()))
     }
 
     /// The error for a reply of another form.
-    pub(crate) fn unexpected(&self, expected: &str) -> io::Error {
+    pub fn unexpected(&self, expected: &str) -> io::Error {
         let text = self.0.split_whitespace().collect::<Vec<_>>().join(" ");
         let found = match text.char_indices().nth(QUOTED_MAX) {
             _ if text.is_empty() => "no answer".to_owned(),

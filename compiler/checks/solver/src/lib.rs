@@ -1,0 +1,21 @@
+//! The base of both provers: the process of an SMT solver, and the task and the verdicts of a
+//! proof. It has no terms and no theory, so that a mistake in those of one prover is not also in
+//! the other. Only [`Solver`] does I/O.
+
+mod assumption;
+mod control;
+mod counterexample;
+mod dialogue;
+mod process;
+mod reply;
+mod task;
+mod verdict;
+
+pub use assumption::Assumption;
+pub use control::{Control, OTHER_LEMMAS, Progress};
+pub use counterexample::{Change, Counterexample, Row};
+pub use dialogue::Dialogue;
+pub use process::{Cache, Program, Solver};
+pub use reply::{Reply, SExpr, Satisfiability};
+pub use task::Task;
+pub use verdict::{Findings, Judgement, ProveError, REFINES, Refusal, Verdict};
