@@ -444,6 +444,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             fault: None,
             offer_fault: None,
         });
+        let is_restart = self.totals.recovered > 0 && self.schema.header(&msg).is_restarted();
         let mut fx = std::mem::take(&mut self.fx);
         let node = self.node_mut(to);
         let mut has_changed = false;
@@ -468,6 +469,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         if has_changed {
             let offer_fault = self.offer(to, action.is_some());
             made.iter_mut().for_each(|made| made.offer_fault.clone_from(&offer_fault));
+            if is_restart {
+                self.offers.expire(to, self.now_ms);
+            }
         }
         if let (Some(made), Some(record)) = (made, record) {
             record(made);

@@ -110,8 +110,9 @@ pub(crate) enum Move {
 pub struct System<P: Process> {
     initial: State<P>,
     pub(crate) boot: Option<P::Msg>,
-    /// Whether a node that restarts with its state handles the boot message again.
-    has_reboots: bool,
+    /// The test whether the next boot of a process is a restart with its state; `None` if nodes do
+    /// not boot again after such a restart.
+    is_reboot: Option<fn(&P) -> bool>,
     pub(crate) network: Network,
     failures: Arc<Failures>,
     pub(crate) outputs: Outputs,
@@ -156,7 +157,7 @@ impl<P: Process> System<P> {
         let mut system = Self {
             initial: state,
             boot,
-            has_reboots: false,
+            is_reboot: None,
             network,
             failures: Arc::default(),
             outputs,
@@ -188,10 +189,10 @@ impl<P: Process> System<P> {
     }
 
     /// The same system, in which a node that restarts with its state first handles `boot`. That is
-    /// also the boot message, if the model has one.
+    /// also the boot message, if the model has one. `is_reboot` tells the two apart by the process.
     #[must_use]
-    pub fn with_reboots(self, boot: P::Msg) -> Self {
-        Self { boot: Some(boot), has_reboots: true, ..self }
+    pub fn with_reboots(self, boot: P::Msg, is_reboot: fn(&P) -> bool) -> Self {
+        Self { boot: Some(boot), is_reboot: Some(is_reboot), ..self }
     }
 
     /// The same system, in which some actions are deadlines if its network has a drift.
@@ -226,6 +227,9 @@ impl<P: Process> System<P> {
                 // Without a boot, the restart can be the first step, before any deadline is listed.
                 let may_be_first = self.reboots(*loc) && !self.initial.boots(*loc);
                 let after = may_be_first.then_some(before);
+                Some(deadlines.step(*loc, Trigger::Recovery, before, after))
+            }
+            Choice::Boot(loc) if self.is_reboot.is_some_and(|is_reboot| is_reboot(before)) => {
                 Some(deadlines.step(*loc, Trigger::Recovery, before, after))
             }
             _ if choice.is_step() => {
@@ -331,12 +335,14 @@ impl<P: Process> System<P> {
     pub(crate) fn may_crash(&self, node: Loc) -> bool {
         let Failures { crashing, kept, .. } = &*self.failures;
         crashing.as_ref().is_none_or(|nodes| nodes.contains(&node))
-            && (self.network.links == Links::Fifo || self.has_reboots || !kept.contains(&node))
+            && (self.network.links == Links::Fifo
+                || self.is_reboot.is_some()
+                || !kept.contains(&node))
     }
 
     /// Whether a node may restart with its state, and then handles the boot message.
     pub(crate) fn reboots(&self, node: Loc) -> bool {
-        self.has_reboots
+        self.is_reboot.is_some()
             && self.network.crash > 0
             && self.may_crash(node)
             && self.recovery(node) == Recovery::Kept

@@ -7,7 +7,8 @@
 //! The timer does not wait for the deadline itself, since the node of the deadline may be paused or
 //! down. Apart from that, deadlines and timers happen at any time, and messages take any time.
 //!
-//! When a node restarts with its state, the deadlines that it had are due.
+//! When a node restarts with its state, the deadlines that it had are due, and so are those that it
+//! has after its event `restarted`.
 //!
 //! A deadline that faults is over, as in the simulator: it begins again with the next event.
 
@@ -60,7 +61,7 @@ pub(crate) enum Trigger<M> {
     Boot,
     /// The node has crashed, and begins with its initial state.
     Restart,
-    /// The node has crashed, and goes on with the state that it had.
+    /// The node has crashed, and goes on with the state that it had. Or it handles `restarted`.
     Recovery,
 }
 

@@ -128,7 +128,11 @@ impl Setup<'_> {
             outputs: Outputs::Forgotten,
         };
         let system = System::new(model).map_err(input)?;
-        let system = if restart.is_some() { system.with_reboots(schema.boot()) } else { system };
+        let system = if restart.is_some() {
+            system.with_reboots(schema.boot(), DifferentialProcess::boot_is_restart)
+        } else {
+            system
+        };
         let system = self.environment(system)?;
         let system = match lies {
             Some(lies) => system.with_lies(lies.clone()).map_err(input)?,
