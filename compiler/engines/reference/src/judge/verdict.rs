@@ -142,9 +142,9 @@ pub enum Obstacle {
 }
 
 impl Verdict {
-    /// Whether the text keeps the claim from being evaluated, whatever happens in a run.
+    /// Whether the text keeps the claim from being evaluated, however the run goes on.
     pub fn is_refusal(&self) -> bool {
-        matches!(self, Self::NotEvaluated(Obstacle::Refined(_)))
+        matches!(self, Self::NotEvaluated(Obstacle::Refined(_) | Obstacle::Fault(_)))
     }
 }
 
