@@ -15,7 +15,7 @@ use evc_base::{Diagnostic, Span};
 use evc_syntax::ast;
 
 use super::Infer;
-use crate::hir::{Constructor, DataFunction, TypeDefId, TypeDefKind};
+use crate::hir::{DataFunction, TypeDefId, TypeDefKind};
 use crate::names::Entry;
 use crate::problems;
 use crate::ty::{Con, GenericId, TyId, View};
@@ -154,7 +154,10 @@ impl Infer {
         let can_fail = constructors.len() > 1;
         let warning = |help: &str| problems::hidden_constructor(*span, name, help);
         let found = match variable.binder {
-            Binder::Pattern if is_meant && can_fail && is_unlike_variable(constructor) => {
+            // A name in lower case, such as `request`, is a natural one for an unused argument.
+            Binder::Pattern
+                if is_meant && can_fail && constructor.name.starts_with(char::is_uppercase) =>
+            {
                 let test = if is_in_scope && *name == constructor.name {
                     format!("is_{name} x")
                 } else {
@@ -226,10 +229,4 @@ const RENAME_OR_MATCH: &str = "choose another name; to match the constructor, us
 
 fn is_option_name(name: &str) -> bool {
     matches!(name, "some" | "none")
-}
-
-/// Whether the name of a constructor alone reads as that constructor. With `request of Int`, the
-/// name `request` is a natural one for an argument.
-fn is_unlike_variable(constructor: &Constructor) -> bool {
-    constructor.is_constant || constructor.name.starts_with(char::is_uppercase)
 }
