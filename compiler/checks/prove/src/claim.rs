@@ -23,6 +23,7 @@ mod hosts;
 mod intrinsics;
 mod property;
 mod stable;
+mod transience;
 mod witness;
 
 pub(crate) use contract::EnsuresClause;

@@ -8,13 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use evc_base::Span;
-use evc_runtime::{Fault, Loc};
+use evc_hir::{Direction, MessageId};
+use evc_runtime::{Fault, Loc, Value};
 
 use crate::equality::structure;
 use crate::heard::places_in;
 use crate::meaning::{Class, Form, Meaning, Part};
 use crate::past::Past;
 use crate::{Reference, stack};
+
+/// The arguments of a state, as far as they are values.
+type Arguments = Vec<Option<Value>>;
 
 /// Whether a node has a state, or a composition of states. Later variants take precedence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,6 +27,8 @@ pub(crate) enum Presence {
     Absent,
     /// The node runs it, or it is an auxiliary variable.
     Present,
+    /// It is an auxiliary variable that records outputs, which arrive at clients.
+    External,
     /// The node runs only some of the composed states, and handles a message of another one.
     Partial,
     /// The node runs it with arguments that may be others.
@@ -32,12 +38,34 @@ pub(crate) enum Presence {
 }
 
 impl Reference {
-    /// Whether the process of a node runs the state that is defined at a place, for its whole life.
+    /// The arguments with which a node runs the state that is defined at a place, from its first
+    /// event on. A function or a class is `None`, and only lists with such an argument repeat.
     ///
     /// # Errors
     /// A fault while the locations of classes are computed.
-    pub fn runs_state(&self, node: Loc, place: Span) -> Result<bool, Fault> {
-        Ok(self.running(node)?.iter().flatten().any(|class| class.span == place))
+    pub fn state_arguments(&self, node: Loc, place: Span) -> Result<Vec<Arguments>, Fault> {
+        let mut found = Vec::new();
+        let mut seen = BTreeSet::new();
+        let mut open = self.running(node)?.unwrap_or_default();
+        while let Some(class) = open.pop() {
+            if !seen.insert(class.id) {
+                continue;
+            }
+            let ending = match &class.form {
+                Form::Until(x, y) => vec![x.clone(), y.clone()],
+                Form::Once(x) => vec![x.clone()],
+                _ => Vec::new(),
+            };
+            open.extend(stack::ample_at(node, || self.parts(ending, node, |_| false))?);
+            if class.span == place {
+                let argument = |local| structure(&class.env.get(local)?);
+                let arguments: Arguments = class.env.locals().map(argument).collect();
+                if arguments.contains(&None) || !found.contains(&arguments) {
+                    found.push(arguments);
+                }
+            }
+        }
+        Ok(found)
     }
 
     /// The presence of a state, or of a composition of states, at each location with a process.
@@ -84,8 +112,17 @@ impl Reference {
         };
         let is_run = |other: &Part| is_it(other) == Some(true);
         let is_unused = || !anywhere.iter().copied().any(is_run) && !self.main_has(state.span);
-        if running.iter().any(is_run) || is_unused() {
+        let is_output = |id: MessageId| {
+            let handles = |class: &&Part| matches!(class.form, Form::Base(it) if it == id);
+            self.hir()[id].direction == Direction::Output && !anywhere.iter().any(handles)
+        };
+        let mut messages = (0..).map(MessageId).take(self.hir().messages.len());
+        let hears_output = messages.any(|id| is_output(id) && self.hears(state, self.header(id)));
+        let auxiliary = if hears_output { Presence::External } else { Presence::Present };
+        if running.iter().any(is_run) {
             Presence::Present
+        } else if is_unused() {
+            auxiliary
         } else if places_in(self, running.iter().filter(ends))
             .iter()
             .any(|it| it.contains(state.span))
@@ -97,7 +134,7 @@ impl Reference {
             && anywhere.iter().all(|other| is_it(other) == Some(false))
         {
             // The main class gives the definition only other arguments.
-            Presence::Present
+            auxiliary
         } else {
             Presence::Absent
         }

@@ -8,6 +8,7 @@ use evc_hir::scope::{Scope, bind};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Builtin, Expr, ExprKind, Property};
 
+use super::transience::is_transient;
 use super::{Atom, Claim, Formula, Translated, Translation, refuse};
 
 impl Translation {
@@ -32,6 +33,11 @@ impl Translation {
     fn global_clause(&mut self, property: &Property) -> Translated {
         if !property.is_state && self.hir.state_of_memory(&property.class).is_none() {
             let reason = "proofs know the current value only of a process, a `State` or a `Memory`";
+            return refuse(property.class.span, reason);
+        }
+        if is_transient(&self.hir, &property.class) {
+            let reason = "no node surely runs this state from its first event to its last: keep \
+                          the value outside `>>=`, `until`, `Once` and `Local`";
             return refuse(property.class.span, reason);
         }
         let state = self.stored_state(property)?;

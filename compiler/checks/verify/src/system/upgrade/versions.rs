@@ -145,10 +145,10 @@ impl Upgrade {
             let is_it = |var: &&StateVar| var.parts.iter().any(|it| variable.names.contains(it));
             let Some(was) = old_system[old_system.root].vars.iter().find(is_it) else { continue };
             for node in new.config.internal() {
-                let ran = before.reference.runs_state(node, was.span).map_err(input)?;
-                let runs = after.reference.runs_state(node, variable.span).map_err(input)?;
-                variable.started.extend((runs && !ran).then_some(node));
-                variable.ended.extend((ran && !runs).then_some(node));
+                let ran = before.reference.state_arguments(node, was.span).map_err(input)?;
+                let runs = after.reference.state_arguments(node, variable.span).map_err(input)?;
+                variable.started.extend(has_more(&runs, &ran).then_some(node));
+                variable.ended.extend(has_more(&ran, &runs).then_some(node));
             }
         }
         Ok(Arc::new(Self {
@@ -296,4 +296,10 @@ fn variables(
         }
     });
     variables.collect()
+}
+
+/// Whether a list has some element more often than another list.
+fn has_more<T: PartialEq>(one: &[T], other: &[T]) -> bool {
+    let count = |list: &[T], element| list.iter().filter(|it| *it == element).count();
+    one.iter().any(|element| count(one, element) > count(other, element))
 }

@@ -288,6 +288,10 @@ impl Judge<'_> {
                     "`{node}` does not run `{name}`: leave it out after `@`, or state the claim \
                      about the messages that it receives"
                 ),
+                Some(Presence::External) => format!(
+                    "`{name}` records outputs, and their clients have no state: state the claim \
+                     about events, with `observes`"
+                ),
                 Some(Presence::Partial) => format!(
                     "`{node}` does not run one of the states in `{name}`, but gets its messages: \
                      give that state its nodes and a default, as in `(X @ nodes) ? (\\slf. {{0}})`"
