@@ -20,6 +20,9 @@ use crate::style::Style;
 /// The maximum number of unknown values whose places are listed.
 const UNKNOWN_MAX: usize = 3;
 
+/// The maximum length of an expression that a note quotes.
+const QUOTED_MAX: usize = 40;
+
 /// The maximum number of the events of a run that are shown for a false lemma.
 const SHOWN_EVENTS_MAX: u64 = 40;
 
@@ -332,8 +335,11 @@ fn failure(
         ),
     };
     for span in unknown.iter().take(UNKNOWN_MAX) {
-        text +=
-            &format!("\n  note: the solver does not know the value at {}", place(*span, sources));
+        let code = sources.text(*span);
+        let is_short = code.len() <= QUOTED_MAX && !code.contains('\n');
+        let value = if is_short { format!("value of `{code}`") } else { "value".to_owned() };
+        let place = place(*span, sources);
+        text += &format!("\n  note: the solver does not know the {value} at {place}");
     }
     if unknown.is_empty() && failed.is_some_and(|it| it.is_vague) {
         text += "\n  note: the solver knows only the members of a computed list, and little about the \

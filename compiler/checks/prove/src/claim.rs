@@ -83,6 +83,8 @@ pub(crate) struct Translation {
     /// For each value variable, the identity function on it. Lowering that function gives the
     /// variable's type in the IR.
     pub(crate) identities: BTreeMap<LocalId, usize>,
+    /// The patterns by which properties name some of these variables.
+    pub(crate) patterns: BTreeMap<LocalId, Span>,
     /// For each event variable, the variable for the event's location.
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
     /// The intrinsics, by the names of the parameters that replace them.
@@ -119,6 +121,7 @@ impl Translation {
             classes: Vec::new(),
             functions: Vec::new(),
             identities: BTreeMap::new(),
+            patterns: BTreeMap::new(),
             locations: BTreeMap::new(),
             intrinsics: BTreeMap::new(),
             stable: Vec::new(),

@@ -224,6 +224,8 @@ impl<'s, 'a> Evaluation<'s, 'a> {
             ExprKind::Real(_) | ExprKind::Authentic | ExprKind::Childless(_) => {
                 return self.abstracted(expr);
             }
+            // A fault in a claim is a likely reason for a failure, so the report names it.
+            ExprKind::Fault(_) if self.process.is_none() => return self.abstracted(expr),
             ExprKind::Fault(_) => return self.scope.unknown(ty),
         };
         self.scope.value(ty, term)

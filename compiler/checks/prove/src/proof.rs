@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::slice::from_ref;
 
-use evc_base::{Diagnostic, codes};
+use evc_base::{Diagnostic, SourceMap, codes};
 use evc_hir::LocalId;
 use evc_ir::Ty;
 use evc_solver::{
@@ -126,9 +126,15 @@ pub fn prove(
         let is_used = conjecture.is_lemma && search.has_used_lemmas && !control.is_alone;
         if is_selected(conjecture) || is_used {
             let verdict = match &conjecture.claim {
-                Ok(claim) => {
-                    verdict(&mut induction, &problem, index, claim, &search.failures, control)?
-                }
+                Ok(claim) => verdict(
+                    &mut induction,
+                    &problem,
+                    index,
+                    claim,
+                    &search.failures,
+                    task.sources,
+                    control,
+                )?,
                 Err(refusal) => Verdict::NotEvaluated(refusal.clone()),
             };
             let Conjecture { kind, is_lemma, is_about_runs, .. } = *conjecture;
@@ -391,6 +397,7 @@ fn verdict(
     index: usize,
     claim: &Claim,
     failures: &[Failure],
+    sources: &SourceMap,
     control: &Control<'_>,
 ) -> io::Result<Verdict> {
     let conjectures = &problem.conjectures;
@@ -428,7 +435,7 @@ fn verdict(
     let mut views = failures.iter().filter(|failure| origin(failure) == Origin::View(index));
     let failure = views.find(is_cause).unwrap_or(&failures[at]);
     let candidate = &candidates[failure.candidate];
-    let names = names(induction.theory, problem.lowered(), claim, candidate);
+    let names = names(induction.theory, problem.lowered(), claim, candidate, sources);
     let nodes = claim.nodes.as_ref().map(|(id, formula)| {
         let node = induction.theory.context.variable("node", &Ty::Loc);
         let before = &induction.transitions.before;
@@ -455,10 +462,14 @@ fn names(
     lowered: LoweredClaims<'_>,
     claim: &Claim,
     candidate: &Candidate,
+    sources: &SourceMap,
 ) -> Vec<Named> {
     let ids = lowered.variables(theory, &claim.variables, &candidate.views);
     let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
-        let name = lowered.translation.hir[*id].name.to_string();
+        let name = match lowered.translation.patterns.get(id) {
+            Some(pattern) => sources.text(*pattern).to_owned(),
+            None => lowered.translation.hir[*id].name.to_string(),
+        };
         if !lowered.translation.locations.contains_key(id) {
             return Named { name, ty: variable.ty.clone(), term: variable.name.clone() };
         }

@@ -96,6 +96,7 @@ impl Translation {
         self.classes[class].has_history = true;
         let variable = self.new_value(ty, span, &mut clause.variables)?;
         if let Some(pattern) = pattern {
+            self.patterns.insert(variable, pattern.span);
             let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };
             bind(&self.hir, pattern, value, &mut clause.scope);
         }
