@@ -11,6 +11,7 @@ mod interim;
 mod json;
 mod report;
 mod runs;
+mod searched;
 mod steps;
 mod text;
 mod trial;

@@ -20,7 +20,11 @@ struct Proof<'a> {
     /// The text of the lemmas that a written proof lacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     guessed: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    method: Option<String>,
     claims: Vec<Claim<'a>>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    searched: &'a [String],
     assumptions: Vec<String>,
     impossible: &'a [String],
     /// The sentence about the search for a violation of a proved claim.
@@ -70,6 +74,8 @@ impl Report {
             compiled: compiled.as_deref().map(Words::of),
             learned: self.learned.as_ref().map(|learned| &*learned.path),
             guessed: self.guessed.as_ref().map(|guessed| &*guessed.text),
+            method: self.verdicts.as_ref().and_then(text::method),
+            searched: self.verdicts.as_ref().map_or(&[], |verdicts| &verdicts.searched),
             claims: self
                 .verdicts
                 .iter()

@@ -67,7 +67,7 @@ impl Report {
         match (self.search(), &self.verdicts, &self.sameness) {
             _ if self.given_up.is_some() => Answer::Unknown,
             (Some(search), ..) => search.answer().max(Answer::Unknown),
-            (None, Some(verdicts), _) => text::conclusion(&verdicts.findings).0,
+            (None, Some(verdicts), _) => text::conclusion(verdicts).0,
             (None, None, Some(sameness)) => text::sameness(sameness, &self.sources).0,
             (None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
         }
@@ -142,8 +142,8 @@ impl Report {
             Section::Conclusion => match (&self.given_up, self.search()) {
                 (Some(reason), _) => Some(text::given_up(reason, &self.interim, palette)),
                 (None, Some(search)) => Some(format!("\n{}", search.text(style))),
-                (None, None) => self.findings().map(|findings| {
-                    let (answer, words) = text::conclusion(findings);
+                (None, None) => self.verdicts.as_ref().map(|verdicts| {
+                    let (answer, words) = text::conclusion(verdicts);
                     text::styled(answer, &words, palette)
                 }),
             },

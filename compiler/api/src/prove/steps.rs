@@ -16,6 +16,7 @@ use evc_runtime::stack;
 use super::interim::Interim;
 use super::report::{Learned, Report, Section};
 use super::runs::{FalseLemma, RUNS, Runs};
+use super::searched::leave_out;
 use super::text;
 use super::trial::{Subject, Trial};
 use super::verdicts::{Verdicts, withdraw};
@@ -165,6 +166,10 @@ impl Prover<'_> {
             let warnings = diagnostics.iter().filter(|found| is_proof_warning(sources, found));
             self.host.warn(&Diagnostics::new(sources, warnings.cloned().collect()));
         }
+        let searched = match &mut proof {
+            Some(proof) if settings.check.is_empty() => leave_out(proof)?,
+            _ => Vec::new(),
+        };
         let searches = !draft.is_alone && !draft.stops_at_failure;
         let mut false_lemma = None;
         if let Some(proof) = &proof
@@ -172,7 +177,8 @@ impl Prover<'_> {
         {
             // In a plain proof, the other lemmas and claims may not need this one.
             let goes_on = searches && !evc_deduce::applies(&proof.hir, &proof.sources);
-            let claims = if goes_on { Vec::new() } else { self.claims() };
+            let mut claims = if goes_on { Vec::new() } else { self.claims() };
+            claims.retain(|(_, name)| !searched.contains(name));
             let verdicts = Verdicts::refuted(lemma, claims, specification.path(), proof, &path);
             let unproved = unproved(&verdicts.findings);
             report.verdicts = Some(verdicts);
@@ -226,6 +232,10 @@ impl Prover<'_> {
         let verdicts = Verdicts {
             findings: findings.clone(),
             deduction,
+            choosing_word: proof
+                .as_ref()
+                .and_then(|it| evc_deduce::choosing_word(&it.hir, &it.sources)),
+            searched,
             false_lemma,
             shows_run: false,
             failed: interim.failed.take(),

@@ -62,7 +62,7 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
 pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
     let palette = &style.palette;
     let Findings { judgements, assumed, impossible } = &verdicts.findings;
-    let mut text = String::new();
+    let mut text = method(verdicts).map_or_else(String::new, |it| format!("method: {it}\n"));
     for (index, judgement) in judgements.iter().enumerate() {
         let (answer, mut words) = claim(verdicts, index);
         if verdicts.falsity(judgement).is_some() && !verdicts.shows_run {
@@ -73,6 +73,9 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
         if let Some(lemma) = verdicts.falsity(judgement).filter(|_| verdicts.shows_run) {
             text += &run(lemma, style);
         }
+    }
+    if !verdicts.searched.is_empty() {
+        text += &format!("only searched, by `evc verify`: {}\n", listed(&verdicts.searched));
     }
     let is_inductive = |judgement: &Judgement| {
         matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
@@ -99,6 +102,12 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
         text += &format!("search: {}\n", search(verdicts));
     }
     text
+}
+
+/// The method of a proof with the word that has chosen it, unless it is the plain one.
+pub fn method(Verdicts { choosing_word, sources, .. }: &Verdicts) -> Option<String> {
+    let word = (*choosing_word)?;
+    Some(format!("path by path, chosen by `{}` at {}", sources.text(word), place(word, sources)))
 }
 
 /// The last events of the run in which a lemma is false.
@@ -137,10 +146,15 @@ pub fn kind(judgement: &Judgement) -> &'static str {
 }
 
 /// The answer for all claims, and the last line.
-pub fn conclusion(findings: &Findings) -> (Answer, String) {
+pub fn conclusion(Verdicts { findings, searched, .. }: &Verdicts) -> (Answer, String) {
     let answers = findings.judgements.iter().map(|judgement| answer(&judgement.verdict));
     let open = answers.clone().filter(|answer| *answer != Answer::Yes).count();
     let text = match (answers.len(), open) {
+        (0, _) if !searched.is_empty() => "not proved: each claim is only searched\n".to_owned(),
+        (_, 0) if !searched.is_empty() => format!(
+            "proved, for any number of processes; the proof leaves out {}\n",
+            counted(searched.len() as u64, "claim")
+        ),
         (0, _) => "not proved: the specification claims nothing; add a `guarantee`\n".to_owned(),
         (_, 0) => "proved, for any number of processes\n".to_owned(),
         (1, _) => "not proved\n".to_owned(),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use evc_base::SourceMap;
+use evc_base::{SourceMap, Span};
 use evc_deduce::Deduction;
 use evc_driver::Analysis;
 use evc_prove::{Counterexample, Findings, Judgement, Verdict};
@@ -16,6 +16,10 @@ pub struct Verdicts {
     pub findings: Findings,
     /// The further results of a proof by symbolic execution.
     pub deduction: Option<Deduction>,
+    /// The word of the proof that has chosen symbolic execution, if one has.
+    pub choosing_word: Option<Span>,
+    /// The claims that the proof leaves to searches.
+    pub searched: Vec<String>,
     /// The lemma that a run has shown to be false.
     pub false_lemma: Option<FalseLemma>,
     /// Whether the text has the chart of that run. Earlier verdicts may have shown it.
@@ -57,6 +61,8 @@ impl Verdicts {
         Self {
             findings: Findings { judgements, ..Findings::default() },
             deduction: None,
+            choosing_word: evc_deduce::choosing_word(&proof.hir, &proof.sources),
+            searched: Vec::new(),
             false_lemma: Some(lemma),
             shows_run: true,
             failed: Vec::new(),

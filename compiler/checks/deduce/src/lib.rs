@@ -68,6 +68,6 @@ mod value;
 mod venn;
 mod words;
 
-pub use outline::applies;
+pub use outline::{applies, choosing_word};
 pub use proof::{Deduction, Failure, check, prove};
 pub use refutation::{Refutation, Refuter};

@@ -125,10 +125,16 @@ pub(crate) fn definitions<'h>(
 
 /// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
 pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
+    choosing_word(hir, sources).is_some()
+}
+
+/// The place of the first word in a proof that only this prover knows.
+pub fn choosing_word(hir: &Hir, sources: &SourceMap) -> Option<Span> {
     let words = Words::new(hir, sources);
-    let mut found = false;
+    let is_own = |part: &Expr| words.of(part).is_some_and(|word| !word.is_shared());
+    let mut found = None;
     for body in definitions(hir, sources).map(|(_, body)| body).chain(constraints(hir)) {
-        body.each(&mut |part| found |= words.of(part).is_some_and(|word| !word.is_shared()));
+        body.each(&mut |part| found = found.or_else(|| is_own(part).then_some(part.span)));
     }
     found
 }

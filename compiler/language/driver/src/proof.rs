@@ -22,6 +22,7 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
     ("variable-at", &[]),
     ("instances", &[]),
     ("refined", &[]),
+    ("only-searched", &[]),
     ("stable", &[]),
     ("ensures", &[]),
     ("first-observed", &[]),
