@@ -26,6 +26,7 @@ pub use lemmas::{lemmas, refinement};
 pub use proofs::{Proof, proof};
 pub use protocols::additions::{add_global_invariants, add_keyed_calls, add_local, add_restarts};
 pub use protocols::bare::bare;
+pub use protocols::bounded::bounded;
 pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::restarting::restarting;

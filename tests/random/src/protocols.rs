@@ -8,6 +8,7 @@ use crate::claims::Claims;
 
 pub mod additions;
 pub mod bare;
+pub mod bounded;
 pub mod keyed;
 pub mod leases;
 pub mod reducible;

@@ -38,6 +38,7 @@ mod mixed;
 mod options;
 mod oracle;
 mod pairs;
+mod provers;
 mod reductions;
 mod relations;
 mod restarts;
@@ -74,6 +75,7 @@ const MONITORS: Comparison = Comparison { generate: protocol, compare: mixed::mo
 const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
 const LEMMAS: Comparison = Comparison { generate: with_proof, compare: lemmas::twins };
+const PROVERS: Comparison = Comparison { generate: evc_random::bounded, compare: provers::compare };
 const FAIRNESS: Comparison =
     Comparison { generate: fairness::protocol, compare: fairness::verdicts };
 const FAIRNESS_WITH_DEADLINES: Comparison =
@@ -440,6 +442,29 @@ fn no_run_violates_a_proved_lemma() {
 fn lemmas_for_long() {
     if has_solver() {
         compare_for_long("lemmas-for-long", LEMMAS);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn both_provers_agree_with_searches() {
+    if !has_solver() {
+        return;
+    }
+    let tally = compare(0..8, "provers", PROVERS);
+    assert_eq!(tally.differences, 0, "see above");
+    for subject in ["f.proof, global", "paths.proof, local", "liars.proof, outputs"] {
+        for result in ["proved and verified", "not proved"] {
+            assert!(tally.verdicts.contains_key(&format!("{subject}: {result}")), "{tally:#?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "campaign"]
+fn provers_for_long() {
+    if has_solver() {
+        compare_for_long("provers-for-long", PROVERS);
     }
 }
 
