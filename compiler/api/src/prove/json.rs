@@ -67,7 +67,6 @@ impl Report {
             None => self.section(Section::Conclusion, &Style::PLAIN),
         };
         let last = compiled.as_ref().filter(|_| conclusion.is_empty()).unwrap_or(&conclusion);
-        let assumed = self.findings().into_iter().flat_map(|findings| &findings.assumed);
         let details = Proof {
             file: &self.path,
             verdict: Verdict::of(last),
@@ -82,7 +81,7 @@ impl Report {
                 .flat_map(claims)
                 .chain(self.interim.iter().filter_map(interim))
                 .collect(),
-            assumptions: assumed.map(ToString::to_string).collect(),
+            assumptions: self.verdicts.iter().flat_map(Verdicts::assumptions).collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),
             trial: self.verdicts.as_ref().map(text::search),
             search: self.search().map(|search| search.json()),

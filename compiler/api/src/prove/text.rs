@@ -61,7 +61,7 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
 /// The verdicts, and the conditions under which they hold.
 pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
     let palette = &style.palette;
-    let Findings { judgements, assumed, impossible } = &verdicts.findings;
+    let Findings { judgements, impossible, .. } = &verdicts.findings;
     let mut text = method(verdicts).map_or_else(String::new, |it| format!("method: {it}\n"));
     for (index, judgement) in judgements.iter().enumerate() {
         let (answer, mut words) = claim(verdicts, index);
@@ -85,8 +85,9 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
     }
     text += if verdicts.has_liars() { LYING } else { HONEST };
     text += FAULTS;
+    let assumed = verdicts.assumptions();
     if !assumed.is_empty() {
-        text += &format!("assumed: {}\n", described(assumed));
+        text += &format!("assumed: {}\n", assumed.join("; "));
     }
     if !impossible.is_empty() {
         text += &format!("never happens: {}\n", listed(impossible));

@@ -78,6 +78,15 @@ impl Verdicts {
         self.false_lemma.as_ref().filter(|lemma| lemma.has(judgement))
     }
 
+    /// The assumptions, in words.
+    pub fn assumptions(&self) -> Vec<String> {
+        let mut all: Vec<String> = self.findings.assumed.iter().map(ToString::to_string).collect();
+        if self.deduction.as_ref().is_some_and(|deduction| deduction.has_digests) {
+            all.push("that digests never collide".to_owned());
+        }
+        all
+    }
+
     /// Whether the proof covers nodes that lie.
     pub fn has_liars(&self) -> bool {
         self.deduction.as_ref().is_some_and(|deduction| deduction.has_liars)

@@ -3,15 +3,20 @@
 //! The theory has a process there, too. But when a client gets a message, only the classes that
 //! contain the base of that message have values. So a machine whose inputs depend on another state
 //! may miss a transition there, and reach a state that no process has.
+//!
+//! A client that signs counts as a liar, so it takes no step in the theory. Each output to it has a
+//! unit of its own, and an assumption excludes internal messages.
 
-use evc_hir::{Component, Direction, ExprKind};
+use std::collections::BTreeSet;
+
+use evc_hir::{Component, Direction, Expr, ExprKind, Hir, MessageId};
 use evc_solver::Refusal;
 
 use crate::outline::{Machine, Outline, refusal};
 use crate::theory::Theory;
 use crate::words::{each_outside_states, each_reached};
 
-/// Whether the lemmas about states hold only if no internal message goes to a client.
+/// Whether the claims hold only if no internal message goes to a client.
 ///
 /// # Errors
 /// A state that a lemma is about, and that an output may lead astray at a client.
@@ -20,28 +25,40 @@ pub(crate) fn needs_internal_to_nodes(
     theory: &Theory,
 ) -> Result<bool, Refusal> {
     let hir = outline.hir;
-    let mut is_needed = false;
+    let mut is_needed = theory.has_signatures()
+        && hir.messages.iter().any(|it| it.direction == Direction::Internal);
     for (machine, is_tracked) in outline.machines.iter().zip(&theory.is_tracked) {
         if !is_tracked || reads_only_messages(outline, machine) {
             continue;
         }
-        let mut heard = Vec::new();
-        each_reached(hir, machine.class, &mut |part| {
-            if let ExprKind::Component(id, Component::Base) = part.kind {
-                heard.push(&hir[id]);
-            }
-        });
-        if let Some(output) = heard.iter().find(|it| it.direction == Direction::Output) {
+        if let Some(output) = heard(hir, machine.class, Direction::Output).first() {
             let reason = format!(
                 "at a client that gets `{}`, this state may miss an input: let its inputs depend \
                  only on messages",
-                output.name
+                hir[*output].name
             );
             return Err(refusal(machine.class.span, reason));
         }
-        is_needed |= heard.iter().any(|it| it.direction == Direction::Internal);
+        is_needed |= !heard(hir, machine.class, Direction::Internal).is_empty();
     }
     Ok(is_needed)
+}
+
+/// The messages of a direction whose bases a class contains.
+pub(crate) fn heard<'h>(
+    hir: &'h Hir,
+    class: &'h Expr,
+    direction: Direction,
+) -> BTreeSet<MessageId> {
+    let mut messages = BTreeSet::new();
+    each_reached(hir, class, &mut |part| {
+        if let ExprKind::Component(id, Component::Base) = part.kind
+            && hir[id].direction == direction
+        {
+            messages.insert(id);
+        }
+    });
+    messages
 }
 
 /// Whether the inputs of a machine have values only where the base of a message has one, and read

@@ -24,6 +24,9 @@ const LATER_WORK: [u64; 2] = [500_000, 3_000_000];
 /// The work for the attempt to refute the premises of a step.
 const PROBE_WORK: u64 = 50_000;
 
+/// The work for the attempt to refute the assumptions.
+const ASSUMPTIONS_WORK: u64 = 1_000_000;
+
 /// A goal that the solver has not shown.
 pub(crate) struct Failed {
     /// Its index in the obligation.
@@ -121,6 +124,13 @@ impl<'s> Discharger<'s> {
     ) -> io::Result<bool> {
         let context = self.context(theory, obligation);
         Dialogue::new(self.solver, self.seed, context.text()).refutes("", PROBE_WORK)
+    }
+
+    /// Whether the solver finds a contradiction in some facts, also where no trigger matches.
+    pub(crate) fn have_no_model(&mut self, facts: &[Term]) -> io::Result<bool> {
+        let mut script = Script::default();
+        facts.iter().for_each(|fact| script.assert(fact));
+        Dialogue::with_mbqi(self.solver, self.seed, script.text()).refutes("", ASSUMPTIONS_WORK)
     }
 }
 

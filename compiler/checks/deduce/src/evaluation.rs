@@ -16,6 +16,7 @@ mod paths;
 mod patterns;
 #[cfg(test)]
 pub(crate) mod probes;
+mod signatures;
 mod statements;
 mod steps;
 pub(crate) mod templates;
@@ -79,6 +80,8 @@ pub(crate) struct Evaluator<'h> {
     pub(crate) loops: BTreeSet<usize>,
     /// Whether a group of locations was counted.
     pub(crate) has_counted: bool,
+    /// Whether a digest was computed.
+    pub(crate) has_digests: bool,
     /// The place in the user's text that is being evaluated.
     span: Span,
     depth: usize,
@@ -107,6 +110,7 @@ impl<'h> Evaluator<'h> {
                 is_tracked: vec![false; outline.machines.len()],
                 parts: Vec::new(),
                 assumptions: Vec::new(),
+                senders: BTreeMap::new(),
                 node: node.clone(),
             },
             is_complete: false,
@@ -117,6 +121,7 @@ impl<'h> Evaluator<'h> {
             footprints: BTreeMap::new(),
             loops: BTreeSet::new(),
             has_counted: false,
+            has_digests: false,
             span,
             depth: 0,
             calls: 0,

@@ -26,10 +26,12 @@
 //! | clause | generators, a guard and an element: a part of a comprehension |
 //! | unit | a part of the proof that is explored by itself, such as the step for one message |
 //! | obligation | the goals at one place of one path, with the facts there |
+//! | side condition | a goal on which the theory itself rests, such as that a state has one value |
+//! | authentic | of a value: each of its signers lies, or the history has that signature |
 //!
 //! Reading order:
 //!
-//! 1. `words` and `outline` read the forms of the proof file.
+//! 1. `words` and `outline` read the forms of the proof file, and `support` checks the machines.
 //! 2. `sort`, `types` and `term` have the language of the solver, and `value` the other values.
 //! 3. `evaluation` states the lemmas of the `theory`, and finds each `obligation` of a unit.
 //! 4. `sequent` takes a goal apart. `script` writes it, with `axioms`, `triggers` and `venn`, and
@@ -58,6 +60,7 @@ mod refutation;
 mod script;
 mod sequent;
 mod sort;
+mod support;
 mod term;
 #[cfg(test)]
 mod tests;

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use evc_base::Span;
+use evc_solver::Refusal;
 
 use crate::sequent::Sequent;
 use crate::term::Term;
@@ -18,6 +19,8 @@ pub(crate) struct Obligation {
     pub(crate) world: World,
     pub(crate) facts: Vec<Term>,
     pub(crate) goals: Vec<Goal>,
+    /// The refusal if a goal fails, for a side condition: it belongs to no lemma.
+    pub(crate) refusal: Option<Refusal>,
 }
 
 pub(crate) struct Goal {

@@ -7,8 +7,8 @@ use std::ptr::from_ref;
 use evc_base::{SourceMap, Span};
 use evc_hir::ty::{Con, View};
 use evc_hir::{
-    Component, Connective, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Quantifier, Reset,
-    StateKind,
+    Component, Connective, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Property, Quantifier,
+    Reset, StateKind,
 };
 use evc_solver::Refusal;
 
@@ -28,8 +28,8 @@ pub(crate) struct Lemma<'h> {
 
 /// The forms of lemmas.
 pub(crate) enum Form<'h> {
-    /// A proposition that holds at the start, and that each step preserves.
-    Invariant(&'h Expr),
+    /// A statement that holds at the start, and that each step preserves.
+    Invariant(Statement<'h>),
     /// A proposition that follows from its premises.
     Theorem(&'h Expr),
     /// The equation of a function.
@@ -38,6 +38,14 @@ pub(crate) enum Form<'h> {
     Loop(Contract<'h>),
     /// A hook. Its hints have to be proved.
     Hook,
+}
+
+/// The text of an invariant or a claim.
+#[derive(Clone, Copy)]
+pub(crate) enum Statement<'h> {
+    Proposition(&'h Expr),
+    /// A declaration with a keyword.
+    Property(&'h Property),
 }
 
 /// A function that a lemma is about. If it is generic, the lemma is about one choice of types.
@@ -96,7 +104,7 @@ pub(crate) struct Machine<'h> {
 pub(crate) struct Outline<'h> {
     pub(crate) hir: &'h Hir,
     pub(crate) words: Words<'h>,
-    /// The hooks and the definitions, then the other lemmas in the order of the proof file.
+    /// The hooks, definitions and properties, then the other lemmas in the order of the proof file.
     pub(crate) lemmas: Vec<Lemma<'h>>,
     pub(crate) hooks: Vec<Hook<'h>>,
     pub(crate) machines: Vec<Machine<'h>>,
@@ -123,6 +131,13 @@ pub(crate) fn definitions<'h>(
     own.map(|(id, def)| (id, &def.body))
 }
 
+/// The expressions in the definitions and the properties of the proof files, and in constraints.
+fn texts<'h>(hir: &'h Hir, sources: &SourceMap) -> impl Iterator<Item = &'h Expr> {
+    let properties = hir.properties.iter().filter(|it| is_in_proof(sources, it.span));
+    let bodies = definitions(hir, sources).map(|(_, body)| body);
+    bodies.chain(constraints(hir)).chain(properties.flat_map(|it| [&it.class, &it.body]))
+}
+
 /// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
 pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
     choosing_word(hir, sources).is_some()
@@ -133,7 +148,7 @@ pub fn choosing_word(hir: &Hir, sources: &SourceMap) -> Option<Span> {
     let words = Words::new(hir, sources);
     let is_own = |part: &Expr| words.of(part).is_some_and(|word| !word.is_shared());
     let mut found = None;
-    for body in definitions(hir, sources).map(|(_, body)| body).chain(constraints(hir)) {
+    for body in texts(hir, sources) {
         body.each(&mut |part| found = found.or_else(|| is_own(part).then_some(part.span)));
     }
     found
@@ -144,10 +159,9 @@ pub(crate) fn constraints(hir: &Hir) -> impl Iterator<Item = &Expr> {
     hir.params.iter().filter_map(|param| param.constraint.as_ref())
 }
 
-/// Any place in the text of a proof that has a definition or a constraint.
+/// Any place in the text of a proof that is not empty.
 pub(crate) fn any_place(hir: &Hir, sources: &SourceMap) -> Option<Span> {
-    let bodies = definitions(hir, sources).map(|(_, body)| body);
-    bodies.chain(constraints(hir)).map(|body| body.span).next()
+    texts(hir, sources).map(|body| body.span).next()
 }
 
 /// The definition that a `guarantee` names.
@@ -162,6 +176,16 @@ pub(crate) fn named(proposition: &Expr) -> Option<DefId> {
 impl<'h> Lemma<'h> {
     fn unclaimed(name: String, span: Span, form: Form<'h>) -> Self {
         Self { name, span, form, premises: Vec::new(), is_claimed: false }
+    }
+}
+
+impl Machine<'_> {
+    /// Whether a class is its `State` or its `Memory`.
+    fn is(&self, class: &Expr) -> bool {
+        let ExprKind::State(_, initial, transitions, reset) = &class.kind else { return false };
+        *self.initial == **initial
+            && self.transitions == transitions
+            && self.reset == reset.as_deref()
     }
 }
 
@@ -195,8 +219,8 @@ impl<'h> Outline<'h> {
     pub(crate) fn read(hir: &'h Hir, sources: &SourceMap) -> Result<Self, Refusal> {
         let mut outline = Self::empty(hir, sources);
         let is_about_liars = |word| matches!(word, Word::Lies | Word::WasSigned);
-        let mut texts = definitions(hir, sources).map(|(_, body)| body).chain(constraints(hir));
-        outline.has_liars = texts.any(|text| outline.words.occur_in(text, &is_about_liars));
+        outline.has_liars =
+            texts(hir, sources).any(|text| outline.words.occur_in(text, &is_about_liars));
         let mut hidden = BTreeMap::new();
         for (id, body) in definitions(hir, sources) {
             let mut functions = Vec::new();
@@ -222,17 +246,16 @@ impl<'h> Outline<'h> {
             outline.lemmas.push(Lemma::unclaimed(name, hir[id].span, Form::Definition(function)));
         }
         outline.read_lemmas(sources)?;
-        outline.read_machines(sources)?;
+        outline.read_machines(sources);
         Ok(outline)
     }
 
     fn read_lemmas(&mut self, sources: &SourceMap) -> Result<(), Refusal> {
         let hir = self.hir;
-        if let Some(property) = hir.properties.iter().find(|it| is_in_proof(sources, it.span)) {
-            return Err(refusal(
-                property.span,
-                "write this lemma as a proposition, with `value-at`",
-            ));
+        for property in hir.properties.iter().filter(|it| is_in_proof(sources, it.span)) {
+            let form = Form::Invariant(Statement::Property(property));
+            let lemma = Lemma::unclaimed(property.name.to_string(), property.span, form);
+            self.lemmas.push(Lemma { is_claimed: true, ..lemma });
         }
         let mut claimed = BTreeSet::new();
         for claim in hir.guarantees.iter().map(|it| &it.proposition) {
@@ -270,7 +293,7 @@ impl<'h> Outline<'h> {
                 }
                 Some(form) => form,
                 None if follows.is_some() => Form::Theorem(body),
-                None => Form::Invariant(body),
+                None => Form::Invariant(Statement::Proposition(body)),
             };
             indices.insert(id, self.lemmas.len());
             self.lemmas.push(Lemma {
@@ -434,18 +457,12 @@ impl<'h> Outline<'h> {
     }
 
     /// Finds the machines of the system, and those that only the proof observes.
-    fn read_machines(&mut self, sources: &SourceMap) -> Result<(), Refusal> {
+    fn read_machines(&mut self, sources: &SourceMap) {
         let hir = self.hir;
         let system = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
-        for machine in machines(hir, system.chain(definitions(hir, sources).map(|(_, body)| body)))
-        {
-            if !machine.class.free_variables().is_empty() {
-                let reason = "this state depends on arguments: write it as a `process` without any";
-                return Err(refusal(machine.class.span, reason));
-            }
+        for machine in machines(hir, system.chain(texts(hir, sources))) {
             self.add_machine(machine);
         }
-        Ok(())
     }
 
     fn add_machine(&mut self, machine: Machine<'h>) {
@@ -453,22 +470,25 @@ impl<'h> Outline<'h> {
         if self.classes.contains_key(&address) {
             return;
         }
-        let is_same = |it: &Machine<'_>| {
-            it.initial == machine.initial
-                && it.transitions == machine.transitions
-                && it.reset == machine.reset
-        };
-        let known = self.machines.iter().position(is_same);
+        let known = self.machines.iter().position(|it| it.is(machine.class));
         self.classes.insert(address, known.unwrap_or(self.machines.len()));
         if known.is_none() {
             self.machines.push(machine);
         }
     }
 
+    /// The indices of the volatile machines that a message restarts, each with its reset.
+    pub(crate) fn resets(&self, message: MessageId) -> impl Iterator<Item = (usize, &'h Reset)> {
+        let all = self.machines.iter().enumerate().filter_map(|(at, it)| Some((at, it.reset?)));
+        all.filter(move |(_, reset)| reset.message() == message)
+    }
+
     /// The index of the machine that a class is, and whether it is a `State` or a `Memory`.
     pub(crate) fn machine(&self, class: &Expr) -> Option<(usize, StateKind)> {
         let ExprKind::State(kind, ..) = class.kind else { return None };
-        Some((*self.classes.get(&from_ref(class).addr())?, kind))
+        let known = self.classes.get(&from_ref(class).addr()).copied();
+        // Only a claim may have this class of the machine.
+        Some((known.or_else(|| self.machines.iter().position(|it| it.is(class)))?, kind))
     }
 }
 

@@ -3,11 +3,12 @@
 //! A theorem assumes only earlier lemmas, and a step only what held before it. So no argument is
 //! circular.
 
-use evc_hir::MessageId;
+use evc_hir::{Direction, MessageId};
 
+use crate::clients::heard;
 use crate::evaluation::{Evaluator, Unit};
 use crate::outline::{Form, Outline};
-use crate::theory::Origin;
+use crate::theory::{Observed, Origin};
 
 /// The choice of premises.
 pub(crate) struct Plan<'h> {
@@ -74,12 +75,25 @@ impl<'h> Plan<'h> {
         units.extend(contracts.map(|(at, _)| Unit::Contract(at)));
         units.extend(self.events().map(Unit::Step));
         for (at, ghost) in evaluator.theory.ghosts.iter().enumerate() {
-            if let Origin::Observed(_) = ghost.origin {
+            if let Origin::Observed(class) = ghost.origin {
                 let count = if evaluator.inputs(at).message { usize::MAX } else { 1 };
                 units.extend(self.events().take(count).map(|event| Unit::Observation(at, event)));
+                if evaluator.theory.has_signatures() {
+                    units.extend(self.outputs(class).into_iter().map(|id| Unit::Client(at, id)));
+                }
             }
         }
         units
+    }
+
+    /// The outputs at which a class may have a value at a client.
+    fn outputs(&self, class: Observed) -> Vec<MessageId> {
+        let hir = self.outline.hir;
+        match class {
+            Observed::Base(id) if hir[id].direction == Direction::Output => vec![id],
+            Observed::Base(_) => Vec::new(),
+            Observed::Named(id) => Vec::from_iter(heard(hir, &hir[id].body, Direction::Output)),
+        }
     }
 
     /// The boot message, and then all declared ones.

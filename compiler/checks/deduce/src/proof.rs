@@ -15,8 +15,9 @@ use evc_solver::{
 use crate::clients::needs_internal_to_nodes;
 use crate::discharge::Discharger;
 use crate::evaluation::{Evaluator, Unit};
-use crate::outline::{Form, Outline, any_place, is_in_proof, named, refusal};
+use crate::outline::{Form, Outline, Statement, any_place, is_in_proof, named, refusal};
 use crate::plan::Plan;
+use crate::support;
 use crate::theory::Part;
 
 /// The results of a proof.
@@ -29,6 +30,8 @@ pub struct Deduction {
     pub failures: Vec<Failure>,
     /// Whether the proof covers nodes that lie.
     pub has_liars: bool,
+    /// Whether it assumes that different values have different digests.
+    pub has_digests: bool,
 }
 
 /// A goal that the solver has not shown.
@@ -96,10 +99,11 @@ pub fn prove(
             findings: Findings { assumed, ..Findings::default() },
             failures: Vec::new(),
             has_liars: outline.has_liars,
+            has_digests: false,
         },
     };
     prover.judge(&claims)?;
-    Ok(prover.deduction)
+    Ok(Deduction { has_digests: prover.evaluator.has_digests, ..prover.deduction })
 }
 
 fn unusable(Refusal { span, reason }: Refusal) -> Box<Diagnostic> {
@@ -119,6 +123,7 @@ fn stated<'h>(
     sources: &SourceMap,
 ) -> Result<(Evaluator<'h>, Vec<Assumption>), Refusal> {
     let hir = outline.hir;
+    support::check(outline, sources)?;
     let place = any_place(hir, sources).expect("the proof uses a word of this prover");
     let mut evaluator = Evaluator::new(outline, place)?;
     let mut assumed = Vec::new();
@@ -156,24 +161,23 @@ struct Claim {
 
 fn claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
     let hir = task.hir;
-    let unsupported = |kind, name: &str, span| Claim {
-        kind,
-        name: name.to_owned(),
-        parts: Err(refusal(span, "such proofs support only the propositions after `guarantee`")),
-    };
     let mut claims = Vec::new();
-    for property in &hir.properties {
+    for property in hir.properties.iter().filter(|it| !is_in_proof(task.sources, it.span)) {
         let prefix = property.include.map_or_else(String::new, |it| format!("{}_", hir[it].name));
         let name = format!("{prefix}{}", property.name);
-        claims.push(unsupported(property.kind.keyword(), &name, property.span));
+        let parts = evaluator.claim(Statement::Property(property));
+        claims.push(Claim { kind: property.kind.keyword(), name, parts });
     }
     for proposition in hir.guarantees.iter().map(|guarantee| &guarantee.proposition) {
         if !is_in_proof(task.sources, proposition.span) {
-            let parts = evaluator.claim(proposition);
+            let parts = evaluator.claim(Statement::Proposition(proposition));
             claims.push(Claim { kind: "guarantee", name: name(hir, proposition), parts });
         }
     }
-    claims.extend(hir.refinements.iter().map(|it| unsupported("refines", &it.name, it.span)));
+    for refinement in &hir.refinements {
+        let parts = Err(refusal(refinement.span, "such proofs do not support refinements"));
+        claims.push(Claim { kind: "refines", name: refinement.name.to_string(), parts });
+    }
     claims
 }
 
@@ -200,7 +204,14 @@ impl Prover<'_, '_> {
         let outline = self.outline;
         let listed = |at: &usize| self.control.is_alone || outline.lemmas[*at].is_claimed;
         let listed: Vec<usize> = self.tried.iter().copied().filter(listed).collect();
-        let verdict = match self.lemmas()? {
+        let mut unproved = self.lemmas()?;
+        // Machines run at all locations, so "a node in this state has sent that" is false where
+        // `main` sends nothing. The theory without the `@` of `main` covers all runs, too.
+        if unproved.is_some() && !self.evaluator.theory.senders.is_empty() {
+            self.evaluator.theory.senders.clear();
+            unproved = self.lemmas()?.and(unproved);
+        }
+        let verdict = match unproved {
             Some(Unproved::Failed(lemma, failure)) => {
                 let verdict = self.failed(&outline.lemmas[lemma].name, *failure);
                 self.add("guarantee", &outline.lemmas[lemma].name, true, verdict);
@@ -344,6 +355,9 @@ impl Prover<'_, '_> {
                 });
             }
             if let Some(failed) = self.discharger.discharge(&self.evaluator.theory, &obligation)? {
+                if let Some(refusal) = obligation.refusal {
+                    return Ok(Some(Unproved::Refused(refusal)));
+                }
                 let goal = &obligation.goals[failed.goal];
                 let failure = Failure {
                     name: String::new(),
@@ -362,7 +376,7 @@ impl Prover<'_, '_> {
     /// the messages that cannot be received.
     fn vacuity(&mut self) -> io::Result<Verdict> {
         self.begins("looking for contradictions");
-        if self.is_impossible(None)? {
+        if self.is_impossible(None)? || self.has_false_assumptions()? {
             return Ok(Verdict::Vacuous);
         }
         let hir = self.outline.hir;
@@ -379,10 +393,28 @@ impl Prover<'_, '_> {
         Ok(if has_step { Verdict::Proved } else { Verdict::NoStep })
     }
 
+    /// Whether the assumptions contradict each other, given the hidden functions that they call.
+    fn has_false_assumptions(&mut self) -> io::Result<bool> {
+        let propositions = self.deduction.findings.assumed.iter().filter_map(|it| match it {
+            Assumption::Constraint { proposition, .. }
+            | Assumption::Declared { proposition, .. } => Some(proposition),
+            _ => None,
+        });
+        let theory = &self.evaluator.theory;
+        let mut facts = theory.assumptions.clone();
+        for function in self.outline.hir.definitions_in(propositions) {
+            if let Some((lemma, _)) = self.outline.hidden(function) {
+                facts.extend(theory.parts[lemma].iter().map(|part| part.statement.clone()));
+            }
+        }
+        self.discharger.have_no_model(&facts)
+    }
+
     fn is_impossible(&mut self, message: Option<MessageId>) -> io::Result<bool> {
         let unit = Unit::Impossible(message);
         let obligations = self.evaluator.obligations(unit, &self.plan.premises(unit));
         let obligations = obligations.expect("each step has begun like this one");
-        self.discharger.is_contradictory(&self.evaluator.theory, &obligations[0])
+        let probe = obligations.last().expect("the unit ends with its goal");
+        self.discharger.is_contradictory(&self.evaluator.theory, probe)
     }
 }

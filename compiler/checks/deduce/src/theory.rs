@@ -1,9 +1,11 @@
 //! The theory of a proof: its ghost state, and its lemmas as formulas about any history and node.
 
+use std::collections::BTreeMap;
+
 use evc_hir::{DefId, MessageId};
 
 use crate::sort::{Kind, Shape, Sort};
-use crate::term::{Clause, Op, Substitution, Term};
+use crate::term::{Clause, Substitution, Term};
 
 /// A relation that only grows, or a function, which the proof keeps beside the states of the nodes.
 pub(crate) struct Ghost {
@@ -66,6 +68,9 @@ pub(crate) struct Theory {
     pub(crate) parts: Vec<Vec<Part>>,
     /// The facts about the parameters.
     pub(crate) assumptions: Vec<Term>,
+    /// For the ghost of a message, the condition that `main` sends that message at the location of
+    /// `node`. A message that any location may send has no entry.
+    pub(crate) senders: BTreeMap<usize, Term>,
 }
 
 impl Ghost {
@@ -110,36 +115,6 @@ pub(crate) fn lies(location: &Term) -> Term {
     Term::function("lies", vec![location.clone()], &Sort::bool())
 }
 
-/// Whether an assumption may forbid a liar that is in no parameter.
-///
-/// The theory needs such a location. It is the signer of the values that replace a fault, in a
-/// machine that runs only in the theory.
-pub(crate) fn forbids_other_liars(assumption: &Term) -> bool {
-    assumption.has_part(&|quantifier| {
-        if !matches!(quantifier.op(), Op::Forall | Op::Exists) {
-            return false;
-        }
-        let (variables, body) = quantifier.open();
-        variables.iter().filter(|it| it.sort().any(&|sort| *sort == Sort::loc())).any(|other| {
-            // A quantifier over sets or pairs of locations may limit all locations, too.
-            if *other.sort() != Sort::loc() {
-                return true;
-            }
-            let is_liar = lies(other);
-            let for_other = body.rewritten(&mut |part, _| match (part.op(), part.args()) {
-                _ if *part == is_liar => Some(Term::bool(true)),
-                (Op::Member | Op::Has | Op::Equal, [a, b] | [b, a])
-                    if a == other && b.is_closed() =>
-                {
-                    Some(Term::bool(false))
-                }
-                _ => None,
-            });
-            !for_other.is(*quantifier.op() == Op::Forall)
-        })
-    })
-}
-
 impl Theory {
     pub(crate) fn ghost(&self, origin: &Origin) -> Option<usize> {
         self.ghosts.iter().position(|ghost| ghost.origin == *origin)
@@ -147,6 +122,11 @@ impl Theory {
 
     pub(crate) fn has_signatures(&self) -> bool {
         self.ghosts.iter().any(|ghost| matches!(ghost.origin, Origin::Signed(_)))
+    }
+
+    /// Whether the history records the signed values of a sort.
+    pub(crate) fn records(&self, signed: &Sort) -> bool {
+        self.ghost(&Origin::Signed(signed.clone())).is_some()
     }
 
     /// The values for the variables in the formulas of lemmas.
@@ -161,10 +141,18 @@ impl Theory {
         substitution
     }
 
-    /// The formula that no signature in a value is forged: its signer lies, or has made it.
-    pub(crate) fn authentic(&self, value: &Term, history: &[Term]) -> Term {
+    /// The formula that no signature in a value is forged: its signer lies, or has made it. It is
+    /// about the signed sorts that `is_wanted` accepts.
+    pub(crate) fn authentic(
+        &self,
+        value: &Term,
+        history: &[Term],
+        is_wanted: &dyn Fn(&Sort) -> bool,
+    ) -> Term {
+        let authentic = |part: &Term| self.authentic(part, history, is_wanted);
         let sort = value.sort();
-        let signed = |sort: &Sort| self.ghost(&Origin::Signed(sort.clone()));
+        let signed =
+            |sort: &Sort| self.ghost(&Origin::Signed(sort.clone())).filter(|_| is_wanted(sort));
         if !sort.any(&|part| signed(part).is_some()) {
             return Term::bool(true);
         }
@@ -177,18 +165,18 @@ impl Theory {
                 }
                 for (variant, own) in variants.iter().enumerate() {
                     let fields = (0..own.fields.len()).map(|at| value.select(variant, at));
-                    let fields = Term::all(fields.map(|field| self.authentic(&field, history)));
+                    let fields = Term::all(fields.map(|field| authentic(&field)));
                     facts.push(value.test(variant).implies(&fields));
                 }
                 Term::all(facts)
             }
             Kind::Map(..) => {
                 let entries = Clause::entries(value);
-                entries.forall(&self.authentic(&entries.element, history))
+                entries.forall(&authentic(&entries.element))
             }
             Kind::List(element) | Kind::Bag(element) => {
                 let member = Term::variable("member", element);
-                let fact = value.contains(&member).implies(&self.authentic(&member, history));
+                let fact = value.contains(&member).implies(&authentic(&member));
                 Term::forall(&[member], &fact)
             }
             Kind::Int | Kind::Bool | Kind::Atom | Kind::Instruction | Kind::Code => {

@@ -29,6 +29,21 @@ impl<'s> Dialogue<'s> {
         Self { solver, context: format!("(reset)\n{options}{commands}"), has_begun: false }
     }
 
+    /// Like [`Self::new`], but the solver also uses model-based quantifier instantiation (MBQI),
+    /// which needs no trigger.
+    pub fn with_mbqi(solver: &'s mut Solver, seed: u32, commands: &str) -> Self {
+        let options = match solver.program() {
+            Program::Z3 => format!(
+                "(set-option :smt.auto_config false)\n(set-option :smt.mbqi true)\n\
+                 (set-option :smt.case_split 1)\n(set-option :smt.random_seed {seed})\n"
+            ),
+            Program::Cvc5 => "(set-option :enum-inst true)\n(set-option :rlimit-per 500000)\n\
+                 (set-logic ALL)\n"
+                .to_owned(),
+        };
+        Self { solver, context: format!("(reset)\n{options}{commands}"), has_begun: false }
+    }
+
     /// The solver, for its cache.
     pub fn solver(&self) -> &Solver {
         self.solver

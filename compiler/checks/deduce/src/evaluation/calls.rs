@@ -6,6 +6,7 @@ use std::rc::Rc;
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{Builtin, Component, DataFunction, DefId, Expr, ExprKind, ParamId};
 
+use super::signatures::Source;
 use super::{CALLS_MAX, DEPTH_MAX, Evaluated, Evaluator};
 use crate::outline::{Cause, Instance};
 use crate::sort::{Shape, Sort};
@@ -32,7 +33,7 @@ impl<'h> Evaluator<'h> {
     }
 
     /// The number of the arguments that a type takes.
-    fn arrows(&self, ty: TyId) -> usize {
+    pub(super) fn arrows(&self, ty: TyId) -> usize {
         match self.hir.types.view(ty) {
             View::Con(Con::Arrow, [_, result]) => 1 + self.arrows(*result),
             _ => 0,
@@ -82,7 +83,9 @@ impl<'h> Evaluator<'h> {
 
     fn call(&mut self, head: &'h Expr, env: &Env<'h>, args: Vec<Value<'h>>) -> Evaluated<'h> {
         if let Some(word) = self.outline.words.of(head) {
-            return self.word(word, head, env, &args);
+            let value = self.word(word, head, env, &args)?;
+            self.require_authentic(&value, Source::Other);
+            return Ok(value);
         }
         match &head.kind {
             ExprKind::Global(id, _) if (id.0 as usize) < self.hir.library => {
@@ -121,7 +124,7 @@ impl<'h> Evaluator<'h> {
                         Term::construct(&self.result_sort(head, 1, env)?, variant, vec![argument])
                     }
                     DataFunction::Test => argument.test(variant),
-                    DataFunction::Get => argument.select(variant, 0),
+                    DataFunction::Get => self.unwrapped(&argument, variant),
                 }))
             }
             ExprKind::Abstract(..) => Ok(args[0].clone()),
@@ -187,7 +190,9 @@ impl<'h> Evaluator<'h> {
         if outline.words.applied::<1>(Word::Ghost, def.body.under_lambdas().0).is_some() {
             let ghost = self.declared_ghost(id)?;
             let keys = self.all_packed(&args)?;
-            return Ok(self.read(ghost, &keys).into());
+            let value = self.read(ghost, &keys).into();
+            self.require_authentic(&value, Source::Other);
+            return Ok(value);
         }
         if !self.scope.is_stating {
             self.fire(Cause::Call(id), &args)?;
@@ -236,6 +241,11 @@ impl<'h> Evaluator<'h> {
         {
             let fact = self.promise(contract, &args, &atom.clone().into())?;
             self.assume(self.whenever(()).forall(&fact));
+        }
+        if atom.sort().any(&|part| self.theory.records(part))
+            && let Some(source) = self.source_in(head, env)
+        {
+            self.require_authentic(&atom.clone().into(), source);
         }
         Ok(atom.into())
     }
@@ -304,17 +314,23 @@ impl<'h> Evaluator<'h> {
     }
 
     fn unfolded(&mut self, head: &'h Expr, env: &Env<'h>, args: Vec<Value<'h>>) -> Evaluated<'h> {
-        let ExprKind::Global(id, types) = &head.kind else {
-            panic!("only a definition has a body")
-        };
+        let ExprKind::Global(id, _) = &head.kind else { panic!("only a definition has a body") };
         let generics = self.generics(head, env)?;
         let value = self.body(*id, generics, env.call.clone(), args)?;
         Ok(match value {
-            Value::Class(class, env, _) if types.is_empty() && self.arrows(head.ty) == 0 => {
+            Value::Class(class, env, _) if self.names_one_class(*id) => {
                 Value::Class(class, env, Some(*id))
             }
             value => value,
         })
+    }
+
+    /// Whether a definition is a class whose values have one sort. The classes of a process that
+    /// sends nothing are generic, but only in what it sends.
+    fn names_one_class(&mut self, id: DefId) -> bool {
+        let hir = self.hir;
+        matches!(hir.types.view(hir[id].scheme.ty), View::Con(Con::Class, [values])
+            if self.sort(*values, &Env::default()).is_ok())
     }
 
     /// The value of the body of a definition with its arguments.

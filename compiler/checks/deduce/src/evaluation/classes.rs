@@ -8,8 +8,15 @@ use evc_hir::{Builtin, ClassForm, Component, Expr, ExprKind, StateKind};
 
 use super::{Evaluated, Evaluator};
 use crate::sort::Sort;
+use crate::support::CLASS_FORMS;
 use crate::term::{Clause, Term};
 use crate::value::{Elements, Env, Value};
+
+/// A function of a machine, with an input that an event may give it.
+pub(super) struct Transition<'h> {
+    function: &'h Expr,
+    input: Clause<Value<'h>>,
+}
 
 impl<'h> Evaluator<'h> {
     /// The values of an expression that is a class.
@@ -72,12 +79,7 @@ impl<'h> Evaluator<'h> {
             ExprKind::ComposeBags(function, inputs) if inputs.is_empty() => {
                 values = self.composed(function, &[], &[slf], sort, env)?;
             }
-            _ => {
-                return self.refuse(
-                    "such proofs support only `process`, `State`, `Memory`, `o`, `||`, `@`, \
-                     the bases of messages, and `Output` in `main`",
-                );
-            }
+            _ => return self.refuse(CLASS_FORMS),
         }
         values.is_ordered = false;
         Ok(values)
@@ -155,8 +157,10 @@ impl<'h> Evaluator<'h> {
             return Ok(known.clone());
         }
         let old = self.path.event.before[machine].clone();
+        let inputs = self.transitions(machine)?;
         let new = if self.theory.is_tracked[machine] || self.theory.has_signatures() {
-            self.transition(machine, &old)?
+            let next = self.transition(&inputs, &old)?;
+            self.packed(&next)?
         } else {
             self.unknown("next", old.sort())
         };
@@ -165,37 +169,61 @@ impl<'h> Evaluator<'h> {
         Ok(new)
     }
 
-    fn transition(&mut self, machine: usize, old: &Term) -> Evaluated<'h, Term> {
-        let env = Env::default();
+    /// The inputs that the event may give a machine, each with its function. Requires that it gives
+    /// at most one: the machine would have a state for each.
+    pub(super) fn transitions(&mut self, machine: usize) -> Evaluated<'h, Vec<Transition<'h>>> {
         let own = &self.outline.machines[machine];
-        let mut taken = Vec::new();
-        for (function, input) in own.transitions {
-            taken.extend(
-                self.produced(input, &env)?.clauses.into_iter().map(|clause| (function, clause)),
-            );
-        }
-        let next = match &taken[..] {
-            [] => return Ok(old.clone()),
-            [(function, clause)] if clause.generators.is_empty() => {
-                let args = [
-                    self.path.node.location.clone().into(),
-                    clause.element.clone(),
-                    old.clone().into(),
-                ];
-                let next = |this: &mut Self| this.handled(function, &args, &env);
-                self.branch(function.span, &clause.guard, true, &next, &|_| Ok(old.clone().into()))?
-            }
-            _ => {
+        let mut all: Vec<Transition<'h>> = Vec::new();
+        for (function, class) in own.transitions {
+            for input in self.produced(class, &Env::default())?.clauses {
                 self.span = own.class.span;
-                return self.refuse(
-                    "one event may give this state several inputs: such proofs support one",
+                if !input.generators.is_empty() {
+                    return self.refuse(
+                        "one event may give this state several inputs: such proofs support one",
+                    );
+                }
+                let has_other = Term::any(all.iter().map(|other| other.input.guard.clone()));
+                self.require_condition(
+                    &input.guard.and(&has_other).not(),
+                    "this state gets at most one input: join its inputs into one value",
                 );
+                all.push(Transition { function, input });
             }
-        };
-        self.packed(&next)
+        }
+        Ok(all)
     }
 
-    /// Sends what the main class produces, as if all its parts ran at each location.
+    /// The state after the one transition that has an input, if there is one.
+    fn transition(&mut self, transitions: &[Transition<'h>], old: &Term) -> Evaluated<'h> {
+        let Some((Transition { function, input }, others)) = transitions.split_first() else {
+            return Ok(old.clone().into());
+        };
+        let args =
+            [self.path.node.location.clone().into(), input.element.clone(), old.clone().into()];
+        let next = |this: &mut Self| this.handled(function, &args, &Env::default());
+        self.branch(function.span, &input.guard, true, &next, &|this| this.transition(others, old))
+    }
+
+    /// The condition that a part of `main` may send the message of a ghost at the node's location.
+    pub(super) fn is_sender(&mut self, class: &'h Expr, ghost: usize) -> Term {
+        match &class.kind {
+            ExprKind::Parallel(a, b) => self.is_sender(a, ghost).or(&self.is_sender(b, ghost)),
+            ExprKind::Global(id, _) if !self.is_recursive(*id) => {
+                self.is_sender(&self.hir[*id].body, ghost)
+            }
+            // A bag that has no term may have any location, so the last arm takes it.
+            ExprKind::At(inner, locations)
+                if let Ok(locations) = self.value(locations, &Env::default())
+                    && let Ok(is_there) = self.has_location(&locations) =>
+            {
+                is_there.and(&self.is_sender(inner, ghost))
+            }
+            _ => Term::bool(self.footprint_in(class).contains(&ghost)),
+        }
+    }
+
+    /// Sends what the main class produces. A handler may have sent its messages already, as a part
+    /// of a transition. So [`Self::send`] applies the `@`, and this function does not.
     pub(super) fn run_main(&mut self, class: &'h Expr, env: &Env<'h>) -> Evaluated<'h, ()> {
         let value = self.value(class, env)?;
         if let Value::Class(class, env, _) = &value {

@@ -1,4 +1,4 @@
-//! The changes of the history: by messages, by signatures, and by the hooks of the proof.
+//! The changes of the history: by messages, and by the hooks of the proof.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -92,12 +92,15 @@ impl<'h> Evaluator<'h> {
             _ if self.scope.is_stating => value.clone(),
             Value::Instruction(Some(send)) => {
                 let Send { message, to, body } = &**send;
-                self.path.effects.bodies.push(body.clone());
+                let sent = self.whenever(body.clone());
+                self.path.effects.bodies.push(sent);
                 if let Some(ghost) = self.theory.ghost(&Origin::Sent(*message)) {
-                    self.extend(
-                        ghost,
-                        vec![self.whenever(Term::sequence(vec![to.clone(), body.clone()]))],
-                    );
+                    let mut tuples = self.whenever(Term::sequence(vec![to.clone(), body.clone()]));
+                    if let Some(is_sender) = self.theory.senders.get(&ghost) {
+                        let here = &self.path.node.location;
+                        tuples = tuples.guarded(&is_sender.with(&self.theory.node.location, here));
+                    }
+                    self.extend(ghost, vec![tuples]);
                 }
                 self.fire(Cause::Send(*message), &[to.clone().into(), body.clone().into()])?;
                 Value::Instruction(None)
@@ -122,58 +125,6 @@ impl<'h> Evaluator<'h> {
             }
             _ => value.clone(),
         })
-    }
-
-    /// Notes that the process has made a signed value. For another signer a real step would fault,
-    /// but the theory also runs machines where `main` has none. Their states are authentic, too.
-    pub(super) fn sign(&mut self, signed: &Term) {
-        if !self.scope.is_stating
-            && self.theory.ghost(&Origin::Signed(signed.sort().clone())).is_some()
-        {
-            let clause = self.whenever(Term::sequence(vec![signed.clone()]));
-            self.path.effects.signed.push(clause);
-        }
-    }
-
-    /// Adds the signed values of the step so far to the history.
-    pub(super) fn record_signed(&mut self) {
-        let mut ghosts: BTreeMap<usize, Vec<Clause>> = BTreeMap::new();
-        for clause in std::mem::take(&mut self.path.effects.signed) {
-            let origin = Origin::Signed(clause.element.args()[0].sort().clone());
-            let ghost =
-                self.theory.ghost(&origin).expect("only signed values with a ghost are noted");
-            ghosts.entry(ghost).or_default().push(clause);
-        }
-        for (ghost, clauses) in ghosts {
-            self.extend(ghost, clauses);
-        }
-    }
-
-    /// Forgets the signed values that cannot outlast the step: no message and no state has a newly
-    /// made value of their sort. A process may sign something, check it, and then drop it.
-    pub(super) fn drop_unused_signed(&mut self, states: &[Term]) {
-        let effects = &mut self.path.effects;
-        let bodies = &effects.bodies;
-        let may_be_kept = |clause: &Clause| {
-            let sort = clause.element.args()[0].sort();
-            let is_made =
-                |part: &Term| matches!(part.op(), Op::Construct(_)) && part.sort() == sort;
-            bodies.iter().chain(states).any(|kept| kept.has_part(&is_made))
-        };
-        if !effects.may_hide_signed {
-            effects.signed.retain(may_be_kept);
-        }
-    }
-
-    /// Assumes that a value of the program has no forged signature.
-    pub(super) fn assume_authentic(&mut self, value: &Value<'h>) {
-        match value {
-            Value::Term(term) => {
-                self.assume(self.theory.authentic(term, &self.path.effects.history))
-            }
-            Value::Parts(_, parts) => parts.iter().for_each(|part| self.assume_authentic(part)),
-            _ => {}
-        }
     }
 
     /// Runs the hooks for a call or a message.

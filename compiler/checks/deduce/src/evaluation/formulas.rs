@@ -185,9 +185,8 @@ impl<'h> Evaluator<'h> {
                     return self
                         .refuse("`value-at` needs the state of a process, such as `Server'state`");
                 };
-                self.theory.is_tracked[machine] = true;
-                let sort = self.theory.node.states[machine].sort().clone();
-                Term::raw(Op::State(machine), vec![self.packed(location)?], sort)
+                let location = self.packed(location)?;
+                self.value_at(machine, location)
             }
             _ => {
                 return self.refuse(
@@ -197,6 +196,13 @@ impl<'h> Evaluator<'h> {
             }
         };
         Ok(term.into())
+    }
+
+    /// The state of a machine at a location. The steps then track that machine.
+    pub(super) fn value_at(&mut self, machine: usize, location: Term) -> Term {
+        self.theory.is_tracked[machine] = true;
+        let sort = self.theory.node.states[machine].sort().clone();
+        Term::raw(Op::State(machine), vec![location], sort)
     }
 
     /// The index of a ghost, which the first use adds to the theory.
@@ -251,7 +257,11 @@ impl<'h> Evaluator<'h> {
         Ok(variables)
     }
 
-    fn observed_ghost(&mut self, class: &Value<'h>, sort: &Sort) -> Evaluated<'h, usize> {
+    pub(super) fn observed_ghost(
+        &mut self,
+        class: &Value<'h>,
+        sort: &Sort,
+    ) -> Evaluated<'h, usize> {
         let Some(class) = observed(class) else {
             return self
                 .refuse("expected the name of a class without arguments: define one for this");

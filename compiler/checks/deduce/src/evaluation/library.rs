@@ -85,7 +85,10 @@ impl<'h> Evaluator<'h> {
             ("mk-deq", [function]) => function.clone(),
             ("identical", [a, b]) => self.equal(a, b)?.into(),
             // A step that faults has no effect, so any value will do.
-            ("fault", _) => self.unknown_value("fault", &sort)?,
+            ("fault", _) => {
+                self.require_defined(&sort, &Term::bool(false));
+                self.unknown_value("fault", &sort)?
+            }
             ("l-ordered", [_, relation, list]) => self.is_ordered(relation, list)?.into(),
             ("sign", [signer, content]) => {
                 let fields = vec![self.packed(signer)?, self.packed(content)?];
@@ -112,8 +115,8 @@ impl<'h> Evaluator<'h> {
             _ if !sort.is_data() => {
                 return self.refuse("such proofs do not support maps of functions or instructions");
             }
-            ("outl", [sum]) => sum.select(0, 0),
-            ("outr", [sum]) => sum.select(1, 0),
+            ("outl", [sum]) => self.unwrapped(sum, 0),
+            ("outr", [sum]) => self.unwrapped(sum, 1),
             ("nth", [index, list]) => {
                 if let Op::Group(_) = list.op() {
                     let is_counted = list.length().equals(&self.length(&list.clone().into())?);
@@ -129,7 +132,10 @@ impl<'h> Evaluator<'h> {
             ("digest", [value]) if value.sort().has_bag() => {
                 return self.refuse("such proofs do not support digests of bags");
             }
-            ("digest", [value]) => value.digest(),
+            ("digest", [value]) => {
+                self.has_digests = true;
+                value.digest()
+            }
             ("map-empty", []) => Term::empty(sort),
             ("map-find", [key, map]) => map.find(key),
             ("map-put", [key, value, map]) => map.put(key, value),
@@ -137,6 +143,13 @@ impl<'h> Evaluator<'h> {
             ("map-size", [map]) => map.size(),
             _ => panic!("a tree without errors gives `{name}` all its arguments"),
         })
+    }
+
+    /// The argument of the constructor of a sum. For another constructor, that is a fault.
+    pub(super) fn unwrapped(&mut self, sum: &Term, variant: usize) -> Term {
+        let argument = sum.select(variant, 0);
+        self.require_defined(argument.sort(), &sum.test(variant));
+        argument
     }
 
     /// The formula that a relation holds between each element of a list and all later ones.

@@ -12,6 +12,7 @@ use evc_hir::{DefId, Expr, MessageId};
 
 use super::{Evaluated, Evaluator, Stop};
 use crate::obligation::{Goal, Obligation};
+use crate::outline::refusal;
 use crate::sort::Sort;
 use crate::term::{Clause, Generator, Op, Term};
 use crate::theory::{Node, World};
@@ -42,7 +43,7 @@ pub(super) struct Effects {
     /// Whether an unknown value may contain one of them.
     pub(super) may_hide_signed: bool,
     /// The bodies of the messages that were sent.
-    pub(super) bodies: Vec<Term>,
+    pub(super) bodies: Vec<Clause>,
     /// The indices of the hooks that have run, with their arguments and guards.
     pub(super) fired: BTreeSet<(usize, Vec<Term>)>,
     /// The calls of recursive functions that send or sign, if a test follows them.
@@ -179,7 +180,19 @@ impl<'h> Evaluator<'h> {
             world: World { history: base.history.clone(), nodes: [&base.nodes, more].concat() },
             facts: [&effects.facts, facts].concat(),
             goals,
+            refusal: None,
         });
+    }
+
+    /// Requires a side condition of the current expression. `words` state it, and name a fix.
+    pub(super) fn require_condition(&mut self, condition: &Term, words: &str) {
+        let goals = Goal::each(self.outline.lemmas.len(), &self.whenever(()).forall(condition));
+        let count = self.obligations.len();
+        self.require("", goals, &[], &[]);
+        if let Some(obligation) = self.obligations.get_mut(count) {
+            let reason = format!("{}, the solver cannot show that {words}", obligation.place);
+            obligation.refusal = Some(refusal(self.span, reason));
+        }
     }
 
     /// Whether a condition with a result of this type splits the path. One that chooses between two

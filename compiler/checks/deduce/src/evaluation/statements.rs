@@ -3,15 +3,16 @@
 use std::slice::from_ref;
 
 use evc_hir::ty::TyId;
-use evc_hir::{DefId, DefKind, Expr, FunctionName};
+use evc_hir::{DefId, DefKind, Direction, Expr, FunctionName, Property, PropertyKind, StateKind};
 use evc_solver::Refusal;
 
 use super::{Evaluated, Evaluator, Stop};
-use crate::outline::{Contract, Form, Instance};
+use crate::clients::heard;
+use crate::outline::{Contract, Form, Instance, Statement};
 use crate::sequent::without_hints;
 use crate::sort::Sort;
 use crate::term::{Op, Term};
-use crate::theory::{Part, forbids_other_liars};
+use crate::theory::{Origin, Part};
 use crate::value::{Env, Value};
 
 impl<'h> Evaluator<'h> {
@@ -27,7 +28,8 @@ impl<'h> Evaluator<'h> {
         for lemma in &outline.lemmas {
             self.span = lemma.span;
             let parts = match &lemma.form {
-                Form::Invariant(body) | Form::Theorem(body) => {
+                Form::Invariant(Statement::Property(property)) => self.property(property)?,
+                Form::Invariant(Statement::Proposition(body)) | Form::Theorem(body) => {
                     let formula = self.term(body, &Env::default())?;
                     self.refuse_events(&formula)?;
                     self.parts(&formula)?
@@ -61,7 +63,66 @@ impl<'h> Evaluator<'h> {
             let updates = self.updates(hook, &args)?.updates;
             self.written.push(updates.iter().map(|update| update.ghost).collect());
         }
+        for ghost in 0..self.theory.ghosts.len() {
+            if let (Origin::Sent(_), Some(main)) =
+                (&self.theory.ghosts[ghost].origin, &self.hir.main)
+            {
+                let is_sender = self.is_sender(main, ghost);
+                if !is_sender.is(true) {
+                    self.theory.senders.insert(ghost, is_sender);
+                }
+            }
+        }
         Ok(())
+    }
+
+    /// The conjuncts of an `invariant` on one node.
+    fn property(&mut self, property: &'h Property) -> Evaluated<'h, Vec<Part>> {
+        self.span = property.span;
+        if property.kind != PropertyKind::Invariant || !property.variables.is_empty() {
+            return self.refuse(
+                "of the properties, such proofs support only `invariant` on one node, for a class \
+                 without arguments: write a proposition",
+            );
+        }
+        let env = Env::default();
+        let class = self.value(&property.class, &env)?;
+        let location = self.path.node.location.clone();
+        let sort = self.data_sort(self.hir.value_type(&property.class), &env)?;
+        let value = Term::variable("value", &sort);
+        let variables = [location.clone(), value.clone()];
+        let holds = self.within(&variables, &Term::bool(true), |this| {
+            let env = this.bind(&property.first, &value.clone().into(), &env)?;
+            this.term(&property.body, &env)
+        })?;
+        self.refuse_events(&holds)?;
+        let body = match self.within(&variables[..1], &Term::bool(true), |it| it.states(&class))? {
+            Some(states) => Term::all(states.iter().map(|state| holds.with(&value, state))),
+            None => {
+                let ghost = self.observed_ghost(&class, &sort)?;
+                self.read(ghost, &variables).implies(&holds)
+            }
+        };
+        self.parts(&Term::forall(&variables, &body))
+    }
+
+    /// The values of a class in terms of the node's state; `None` unless the class is a machine,
+    /// and the lemmas about nodes cover all its values. They do not cover a client that lies.
+    fn states(&mut self, class: &Value<'h>) -> Evaluated<'h, Option<Vec<Term>>> {
+        let outline = self.outline;
+        let Value::Class(class, ..) = class else { return Ok(None) };
+        let Some((machine, kind)) = outline.machine(class) else { return Ok(None) };
+        if self.is_complete && !self.theory.is_tracked[machine]
+            || outline.has_liars && !heard(self.hir, class, Direction::Output).is_empty()
+        {
+            return Ok(None);
+        }
+        let stored = self.value_at(machine, self.path.node.location.clone());
+        let mut states = vec![stored.clone()];
+        if let (StateKind::Memory, Some(reset)) = (kind, outline.machines[machine].reset) {
+            states.push(self.reset(reset, &stored)?);
+        }
+        Ok(Some(states))
     }
 
     /// Unknown values for the arguments of a function.
@@ -203,11 +264,6 @@ impl<'h> Evaluator<'h> {
             {
                 return this.refuse("such proofs assume only facts about parameters and liars");
             }
-            if this.theory.has_signatures() && forbids_other_liars(&fact) {
-                return this.refuse(
-                    "any location outside the parameters may lie: write `forall a in nodes : …`",
-                );
-            }
             Ok(without_hints(&fact))
         });
         self.theory.assumptions.push(fact.map_err(Stop::refusal)?);
@@ -215,7 +271,13 @@ impl<'h> Evaluator<'h> {
     }
 
     /// The conjuncts of a claim of the specification.
-    pub(crate) fn claim(&mut self, proposition: &'h Expr) -> Result<Vec<Part>, Refusal> {
+    pub(crate) fn claim(&mut self, claim: Statement<'h>) -> Result<Vec<Part>, Refusal> {
+        let proposition = match claim {
+            Statement::Proposition(proposition) => proposition,
+            Statement::Property(property) => {
+                return self.stating(|this| this.property(property)).map_err(Stop::refusal);
+            }
+        };
         self.span = proposition.span;
         let parts = self.stating(|this| {
             let formula = this.term(proposition, &Env::default())?;

@@ -1,9 +1,10 @@
 //! The units of a proof, and the obligations of each.
 
-use evc_hir::{Component, Direction, Expr, ExprKind, MessageId, StateKind};
+use evc_hir::{Component, Direction, Expr, ExprKind, MessageId, Reset, StateKind};
 use evc_solver::Refusal;
 
 use super::paths::Event;
+use super::signatures::Source;
 use super::{Evaluated, Evaluator, Stop};
 use crate::obligation::{Goal, Obligation};
 use crate::outline::{Contract, Form};
@@ -27,6 +28,8 @@ pub(crate) enum Unit<'p> {
     Step(Option<MessageId>),
     /// The invariants survive that the history records the values of a class at such an event.
     Observation(usize, Option<MessageId>),
+    /// The same for an output to a location that lies, as a client does that signs.
+    Client(usize, MessageId),
     /// The message cannot be received. This is no part of the proof, but a test of its premises.
     Impossible(Option<MessageId>),
 }
@@ -77,6 +80,14 @@ impl<'h> Evaluator<'h> {
                     false => format!("for the values of `{class}`"),
                 };
                 self.explore(&unit, premises, &|this| this.observation(ghost, message))
+            }
+            Unit::Client(ghost, output) => {
+                let class = &self.theory.ghosts[ghost].name;
+                let unit = format!(
+                    "for the values of `{class}` on {}, at a client that signs",
+                    event(Some(output))
+                );
+                self.explore(&unit, premises, &|this| this.client_observation(ghost, output))
             }
             Unit::Impossible(message) => self.explore("", premises, &|this| {
                 this.receive(message)?;
@@ -141,12 +152,8 @@ impl<'h> Evaluator<'h> {
             self.assume(Term::triggered(&keys, &[&[&value]], &value.equals(&first)));
         }
         for (at, machine) in outline.machines.iter().enumerate() {
-            let is_tracked = self.theory.is_tracked[at];
-            if self.theory.has_signatures() && !self.footprint_in(machine.initial).is_empty() {
-                self.span = machine.initial.span;
-                return self.refuse("such proofs do not support a first state that is signed");
-            }
-            if is_tracked {
+            let source = self.source_in(machine.initial, &Env::default());
+            if self.theory.is_tracked[at] || source.is_some() {
                 let location = self.path.node.location.clone().into();
                 self.path.node.states[at] = self.stating(|this| {
                     let function = this.value(machine.initial, &Env::default())?;
@@ -154,6 +161,7 @@ impl<'h> Evaluator<'h> {
                     this.packed(&state)
                 })?;
             }
+            self.require_authentic_from(machine.initial, &self.path.node.states[at].clone());
         }
         self.rebase();
         let parts = self.theory.parts.clone();
@@ -161,6 +169,14 @@ impl<'h> Evaluator<'h> {
         let invariants = (0..parts.len()).filter(is_invariant).map(|at| (at, &parts[at][..]));
         self.require_lemmas(&invariants.collect::<Vec<_>>());
         Ok(())
+    }
+
+    /// Requires that a value is authentic, whose code was evaluated without its effects.
+    fn require_authentic_from(&mut self, code: &'h Expr, value: &Term) {
+        if let Some(source) = self.source_in(code, &Env::default()) {
+            self.span = code.span;
+            self.require_authentic(&value.clone().into(), source);
+        }
     }
 
     /// The value of a ghost before any event.
@@ -215,6 +231,7 @@ impl<'h> Evaluator<'h> {
         if self.is_recursive(function.id) && self.decide(None) {
             let sort = self.returned_sort(function)?;
             let default = default_result(&args, &sort);
+            self.require_authentic(&default, Source::Fault);
             let condition = self.condition(contract, contract.ensures, &params, &[default])?;
             self.establish(", for a call that never returns", lemma, &condition);
             return Ok(());
@@ -247,18 +264,14 @@ impl<'h> Evaluator<'h> {
         let body = self.unknown("body", &sort);
         if declared.direction == Direction::Action {
             let mut cases = Vec::new();
-            for enable in hir.enables.iter().filter(|enable| enable.action == id) {
-                if self.theory.has_signatures() && !self.footprint_in(&enable.class).is_empty() {
-                    self.span = enable.span;
-                    return self.refuse(
-                        "such proofs do not support an action whose value is newly signed",
-                    );
-                }
+            let enables = hir.enables.iter().filter(|enable| enable.action == id);
+            for enable in enables.clone() {
                 for clause in self.stating(|this| this.produced_terms(&enable.class))? {
                     cases.push(clause.exists(&clause.element.equals(&body)));
                 }
             }
             self.assume(Term::any(cases));
+            enables.for_each(|enable| self.require_authentic_from(&enable.class, &body));
         } else if let Some(ghost) = self.theory.ghost(&Origin::Sent(id))
             && !self.outline.has_liars
             && declared.direction != Direction::Input
@@ -268,23 +281,22 @@ impl<'h> Evaluator<'h> {
         }
         self.assume_authentic(&body.clone().into());
         self.path.event.message = Some((id, body));
-        self.reset_states(id)
-    }
-
-    /// Resets the volatile states with which the event begins, if its message is that of a restart.
-    fn reset_states(&mut self, message: MessageId) -> Evaluated<'h, ()> {
-        let outline = self.outline;
-        for (at, machine) in outline.machines.iter().enumerate() {
-            let Some(reset) = machine.reset.filter(|it| it.message() == message) else { continue };
-            let args = [&self.path.node.location, &self.path.event.before[at]];
-            let args = args.map(|term| Value::from(term.clone()));
-            self.path.event.before[at] = self.stating(|this| {
-                let function = this.value(&reset.function, &Env::default())?;
-                let state = this.apply_all(&function, &args)?;
-                this.packed(&state)
-            })?;
+        for (at, reset) in self.outline.resets(id) {
+            let state = self.reset(reset, &self.path.event.before[at].clone())?;
+            self.require_authentic_from(&reset.function, &state);
+            self.path.event.before[at] = state;
         }
         Ok(())
+    }
+
+    /// The state with which the event of a restart begins.
+    pub(super) fn reset(&mut self, reset: &'h Reset, stored: &Term) -> Evaluated<'h, Term> {
+        let args = [self.path.node.location.clone().into(), stored.clone().into()];
+        self.stating(|this| {
+            let function = this.value(&reset.function, &Env::default())?;
+            let state = this.apply_all(&function, &args)?;
+            this.packed(&state)
+        })
     }
 
     fn produced_terms(&mut self, class: &'h Expr) -> Evaluated<'h, Vec<Clause>> {
@@ -317,10 +329,10 @@ impl<'h> Evaluator<'h> {
         }
         if let Some(main) = &self.hir.main {
             self.run_main(main, &Env::default())?;
+            self.span = main.span;
         }
-        self.path.node.states.clone_from(&states);
-        self.drop_unused_signed(&states);
-        self.record_signed();
+        self.path.node.states = states;
+        self.record_kept_signed();
         self.keep_invariants("", Vec::new());
         Ok(())
     }
@@ -349,21 +361,51 @@ impl<'h> Evaluator<'h> {
         let inputs = self.inputs(ghost);
         if inputs.new_state {
             self.begin();
-            let states = self.path.node.states.clone();
-            states.iter().for_each(|state| self.assume_authentic(&state.clone().into()));
-            let mut event =
-                Event { message: None, before: self.any_node("earlier").states, after: Vec::new() };
-            event.after = states.into_iter().map(Some).collect();
-            if let Some(id) = message {
-                let sort = self.data_sort(self.hir[id].ty, &Env::default())?;
-                event.message = Some((id, self.unknown("body", &sort)));
-            }
-            self.path.event = event;
-            message.into_iter().try_for_each(|id| self.reset_states(id))?;
+            self.end_event(message)?;
         } else {
             self.receive(message)?;
         }
         let tuples = self.observed(ghost)?;
+        self.extend(ghost, tuples);
+        self.keep_invariants("", Vec::new());
+        Ok(())
+    }
+
+    /// Takes any event with a message that has left the node in its current states.
+    fn end_event(&mut self, message: Option<MessageId>) -> Evaluated<'h, ()> {
+        let states = self.path.node.states.clone();
+        states.iter().for_each(|state| self.assume_authentic(&state.clone().into()));
+        let after = states.into_iter().map(Some).collect();
+        self.path.event = Event { message: None, before: self.any_node("earlier").states, after };
+        let Some(id) = message else { return Ok(()) };
+        let sort = self.data_sort(self.hir[id].ty, &Env::default())?;
+        self.path.event.message = Some((id, self.unknown("body", &sort)));
+        for (at, reset) in self.outline.resets(id) {
+            self.path.event.before[at] = self.reset(reset, &self.path.event.before[at].clone())?;
+        }
+        Ok(())
+    }
+
+    /// Records the values of a class at a client that lies. No invariant is about its states. The
+    /// node of the path is the sender of the output.
+    fn client_observation(&mut self, ghost: usize, output: MessageId) -> Evaluated<'h, ()> {
+        self.begin();
+        let client = self.any_node("client");
+        self.assume(lies(&client.location));
+        let sort = self.data_sort(self.hir[output].ty, &Env::default())?;
+        let body = self.unknown("body", &sort);
+        self.assume_authentic(&body.clone().into());
+        self.path.event = Event {
+            message: Some((output, body)),
+            before: self.any_node("earlier").states,
+            after: client.states.iter().cloned().map(Some).collect(),
+        };
+        let sender = std::mem::replace(&mut self.path.node, client);
+        for machine in 0..self.outline.machines.len() {
+            self.stating(|this| this.transitions(machine))?;
+        }
+        let tuples = self.observed(ghost)?;
+        self.path.node = sender;
         self.extend(ghost, tuples);
         self.keep_invariants("", Vec::new());
         Ok(())

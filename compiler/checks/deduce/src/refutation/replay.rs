@@ -249,6 +249,19 @@ impl<'r> Replay<'r> {
         self.world.history[ghost] = self.universe.add(version);
     }
 
+    /// Records a message. If `main` does not send it here, the prover may count it or not.
+    fn record_sent(&mut self, ghost: usize, keys: [Value; 2]) {
+        let is_sender = self.rules.senders.get(&ghost).is_none_or(|is_sender| {
+            let fuel = &mut { CONDITION_FUEL };
+            false_instance(&self.universe, &self.current(), &is_sender.not(), fuel).is_some()
+        });
+        if is_sender {
+            self.extend(ghost, keys);
+        } else {
+            self.change(ghost, |version| _ = version.undecided.insert(Value::list(keys), ()));
+        }
+    }
+
     fn record_signed(&mut self) {
         for signed in std::mem::take(&mut self.signed) {
             let is_kept = self.kept.iter().any(|(_, kept)| *kept == signed);
@@ -275,7 +288,7 @@ impl<'r> Replay<'r> {
                 Note::Send(id, to, body) => {
                     let args = [Value::Loc(*to), body.clone()];
                     if let Some(ghost) = rules.ghost(&Origin::Sent(*id)) {
-                        self.extend(ghost, args.clone());
+                        self.record_sent(ghost, args.clone());
                     }
                     self.fire(Cause::Send(*id), &args)?;
                 }

@@ -16,6 +16,7 @@ use crate::outline::{
     self, Cause, Form, Outline, any_place, applies, constraints, is_in_proof, named,
 };
 use crate::sort::Sort;
+use crate::support;
 use crate::term::{Op, Term};
 use crate::theory::{Ghost, Node, Observed, Origin, Part, Theory};
 use crate::types::{Generics, Sorts};
@@ -50,6 +51,8 @@ pub(super) struct Rules {
     /// The variables for the keys of each ghost, with its first value.
     pub(super) first_states: Vec<Rc<(Vec<Term>, Term)>>,
     pub(super) node: Node,
+    /// See [`Theory::senders`].
+    pub(super) senders: BTreeMap<usize, Term>,
     pub(super) machines: Vec<ObservedClass>,
     pub(super) observed: Vec<Observation>,
     /// The class of each observation.
@@ -72,6 +75,9 @@ impl Rules {
         } else {
             Outline::read(hir, sources).ok()?
         };
+        if !is_plain {
+            support::check(outline, sources).ok()?;
+        }
         let mut evaluator = Evaluator::new(outline, any_place(hir, sources)?).ok()?;
         let lemmas = if is_plain {
             plain_lemmas(task, &mut evaluator)
@@ -127,7 +133,7 @@ impl Rules {
             .messages
             .iter()
             .map(|it| sorts.of(it.ty, &Generics::new()).ok().filter(Sort::is_data));
-        let Theory { ghosts, node, assumptions, .. } = evaluator.theory;
+        let Theory { ghosts, node, senders, assumptions, .. } = evaluator.theory;
         Some(Self {
             reference,
             params: params.to_vec(),
@@ -140,6 +146,7 @@ impl Rules {
             ghosts,
             first_states,
             node,
+            senders,
             machines,
             observed,
             observed_classes,

@@ -31,7 +31,7 @@ pub(super) struct Version {
     pub(super) regions: Vec<Rc<Region>>,
     /// The variables for the keys of a function, with its first value.
     pub(super) first: Option<Rc<(Vec<Term>, Term)>>,
-    /// The signed values that were made and dropped. The prover may count them or not.
+    /// The tuples that the prover may count or not, such as a signed value that was dropped.
     pub(super) undecided: Map<Value, ()>,
 }
 

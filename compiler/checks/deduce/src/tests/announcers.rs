@@ -276,6 +276,7 @@ let rising : Prop =
     Heard observes (r, v) @ e1 /\\ Heard observes (q, w) @ e2
     => (r = q => v = w) /\\ (r < q => v + {claimed} <= w) ;;
 let natural : Prop = forall e : Event. forall v : Int. Total observes v @ e => v >= 0 ;;
+invariant stored on s in Node'memory == s.total >= 0 ;;
 guarantee rising natural
 main (Node{output}) @ nodes
 "

@@ -1,5 +1,7 @@
 //! Each word of proof files: right proofs, wrong ones, and refusals.
 
+mod theory;
+
 use evc_base::Span;
 use evc_driver::Analysis;
 use evc_solver::{Assumption, Judgement, ProveError, Verdict};
@@ -540,12 +542,16 @@ fn a_fault_stops_no_other_process() {
         let wrong = forall a : Loc. value-at Count'state a <= 1 ;;
         guarantee watched never wrong";
     let texts = Texts::new(spec, proof);
-    let refusal = "at `honest`: any location outside the parameters may lie";
+    let refusal = "at `(outl s)`: on `go`, the solver cannot show that this returns its signed";
     texts.gives(refusal);
     texts.with("assert (!(lies a))", "lies a => assert (exists b in nodes : b = a)").gives(refusal);
     texts.with("assert (!(lies a))", "assert (exists b in nodes : b = a)").gives(refusal);
     texts
-        .with("honest = forall a : Loc.", "honest = forall a in nodes :")
+        .with("let honest =", "let all (u : Unit) =")
+        .with("assume", "let it = definition all ;; guarantee it let honest = all () ;; assume")
+        .gives(refusal);
+    texts
+        .with("forall a : Loc. assert (!(lies a))", "exists a : Loc. assert (lies a)")
         .gives("wrong fails on `go`");
 }
 

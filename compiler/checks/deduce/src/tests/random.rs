@@ -90,7 +90,8 @@ fn violated(case: &Case, analysis: &Analysis, rng: &mut Rng) -> [BTreeSet<String
     let nodes = [first, hub];
     let params = [Value::bag(nodes.map(Value::Loc)), Value::Loc(hub), Value::Loc(trusted)];
     let reference = &Reference::new(&analysis.hir, &analysis.sources, &params).unwrap();
-    let is_of_text = |claim: &_| ["rising", "natural"].contains(&&*reference.name(*claim));
+    let is_of_text =
+        |claim: &_| ["rising", "natural", "stored"].contains(&&*reference.name(*claim));
     let claims: Vec<_> = reference.claims().into_iter().filter(is_of_text).collect();
     let refuter =
         Refuter::new(&task(analysis, &[]), &params).expect("a run can check these lemmas");

@@ -105,6 +105,31 @@ fn a_false_lemma_gets_a_run_that_the_simulator_repeats() {
     assert_eq!(without_solver(&files, "prove p.evml --runs 0").status, Some(2));
 }
 
+/// `Adder` also takes the input at `b`, where `main` sends nothing. Status 2 asks for the solver.
+#[test]
+fn a_run_counts_no_message_outside_the_locations_of_main() {
+    let lemma = "let own = forall l : Loc. forall n : Int.
+        using l /\\ was-sent total'base l n => l = adder ;; guarantee own";
+    let files = adder("placed", lemma);
+    files.edit("evml", "total'send reader", "total'send slf");
+    files.edit("toml", "to = \"a\"", "to = \"b\"");
+    assert_eq!(without_solver(&files, "prove p.evml --first").status, Some(2));
+    files.edit("evml", "@ {adder}", "@ {adder; reader}");
+    assert_eq!(without_solver(&files, "prove p.evml --first").status, Some(3));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_proof_with_digests_names_its_assumption() {
+    if !has_solver() {
+        return;
+    }
+    let files = adder("digests", CONTRACTS);
+    files.edit("evml", "grow n old in", "grow (if digest n = digest 1 then 0 else n) old in");
+    assert!(files.text("prove p.evml", 0).contains("that digests never collide\n"));
+    assert!(files.text("prove p.evml --json", 0).contains("\"that digests never collide\""));
+}
+
 #[test]
 fn each_form_of_lemma_is_checked_on_runs() {
     let files = adder("forms", CONTRACTS);

@@ -1,0 +1,66 @@
+//! The check that all machines, and the other code that steps run, have supported forms.
+//!
+//! It comes before any evaluation, which skips the code on which no lemma depends.
+
+use evc_base::SourceMap;
+use evc_hir::ty::{Con, View};
+use evc_hir::{Component, Expr, ExprKind};
+use evc_solver::Refusal;
+
+use crate::outline::{Form, Outline, definitions, refusal};
+use crate::words::{Word, each_reached};
+
+/// The reason for refusing a form of class.
+pub(crate) const CLASS_FORMS: &str = "such proofs support only `process`, `State`, `Memory`, `o`, \
+    `||`, `@`, the bases of messages, and `Output` in `main`";
+
+/// Returns the first part that is not supported as an error.
+pub(crate) fn check(outline: &Outline<'_>, sources: &SourceMap) -> Result<(), Refusal> {
+    let hir = outline.hir;
+    let mut found = Vec::new();
+    let machines = outline.machines.iter().map(|machine| machine.class);
+    for machine in machines.clone() {
+        if !machine.free_variables().is_empty() {
+            let reason = "this state depends on arguments: write it as a `process` without any";
+            found.push(refusal(machine.span, reason));
+        }
+        each_reached(hir, machine, &mut |part| {
+            if is_unsupported_class(part) {
+                let span = if sources.is_library(part.span) { machine.span } else { part.span };
+                found.push(refusal(span, CLASS_FORMS));
+            }
+        });
+    }
+    let is_class = |body: &&Expr| matches!(hir.types.view(body.ty), View::Con(Con::Class, _));
+    let classes = definitions(hir, sources).map(|(_, body)| body).filter(is_class);
+    let functions = outline.lemmas.iter().filter_map(|lemma| match &lemma.form {
+        Form::Contract(contract) => Some(&hir[contract.function.id].body),
+        _ => None,
+    });
+    for code in machines.chain(classes).chain(functions) {
+        each_reached(hir, code, &mut |part| {
+            if matches!(outline.words.of(part), Some(Word::ValueAt | Word::Invariants)) {
+                let reason = "only a lemma can use this word: give a class or a function the state \
+                              as an input, such as `Server'memory`";
+                found.push(refusal(part.span, reason));
+            }
+        });
+    }
+    found.into_iter().next().map_or(Ok(()), Err)
+}
+
+fn is_unsupported_class(expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::ComposeBags(_, inputs) => !inputs.is_empty(),
+        ExprKind::Component(_, Component::Verify)
+        | ExprKind::Compose(.., Some(_))
+        | ExprKind::Delegate(..)
+        | ExprKind::Until(..)
+        | ExprKind::Default(..)
+        | ExprKind::Otherwise(..)
+        | ExprKind::Form(..)
+        | ExprKind::Simulated(..)
+        | ExprKind::ClassRec(..) => true,
+        _ => false,
+    }
+}
