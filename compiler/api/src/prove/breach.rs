@@ -5,10 +5,10 @@ use std::path::Path;
 
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
-use evc_prove::Assumption;
+use evc_prove::{Assumption, FAIR_DELIVERY};
 use evc_reference::Run;
 use evc_runtime::Value;
-use evc_runtime::trace::Trace;
+use evc_runtime::trace::{Summary, Trace};
 
 use crate::proof::{first_internal_output, truth};
 
@@ -37,6 +37,9 @@ pub fn breach(
     let mut unknown = Vec::new();
     for assumption in assumed {
         let is_met = match assumption {
+            Assumption::Declared { name, .. } if name == FAIR_DELIVERY => {
+                Some(trace.is_none_or(delivers_fairly))
+            }
             Assumption::Constraint { proposition, .. }
             | Assumption::Declared { proposition, .. } => {
                 truth(proposition, with_proof, files, config, &run)
@@ -63,6 +66,12 @@ pub fn breach(
         (true, false) => Breach::Possible(unknown),
         (true, true) => Breach::Absent,
     }
+}
+
+/// Whether a complete run has no loss, no crash and no fault.
+fn delivers_fairly(trace: &Trace) -> bool {
+    let Summary { lost, crashed, faults, .. } = trace.summary();
+    lost == 0 && crashed == 0 && faults == 0
 }
 
 fn repeats_location(value: &Value) -> bool {

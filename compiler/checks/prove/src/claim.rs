@@ -22,6 +22,7 @@ mod global;
 mod hosts;
 mod intrinsics;
 mod property;
+mod ranking;
 mod stable;
 mod transience;
 mod witness;
@@ -31,6 +32,7 @@ pub(crate) use formula::{Atom, Claim, Formula, Section};
 use formula::{join, locally_before};
 pub(crate) use hosts::Hosts;
 pub(crate) use intrinsics::{InstanceAspect, Intrinsic, Relation};
+pub(crate) use ranking::Ranking;
 pub(crate) use stable::{Predicate, Source};
 
 /// The maximum number of subformulas of a claim, with its definitions unfolded.
@@ -89,14 +91,17 @@ pub(crate) struct Translation {
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
     /// The intrinsics, by the names of the parameters that replace them.
     pub(crate) intrinsics: BTreeMap<SmolStr, Intrinsic>,
-    /// The definitions of `stable` and of `ensures`, one for each proof file that has them.
+    /// The definitions of `stable`, `ensures` and `ranking`, one for each proof file that has them.
     stable: Vec<DefId>,
     ensures: Vec<DefId>,
+    ranking: Vec<DefId>,
     /// The stable predicates, each after those that it uses.
     pub(crate) predicates: Vec<Predicate>,
     /// Whether an assumption uses an intrinsic. It may then be false of the causal past of an
     /// event, although it is true of the run.
     pub(crate) assumes_state: bool,
+    /// Whether a selected claim has a ranking.
+    pub(crate) has_ranking: bool,
     /// Whether the current claim is a lemma. A lemma is about the theory itself, and not about the
     /// runs that the theory approximates.
     pub(crate) is_lemma: bool,
@@ -126,14 +131,22 @@ impl Translation {
             intrinsics: BTreeMap::new(),
             stable: Vec::new(),
             ensures: Vec::new(),
+            ranking: Vec::new(),
             predicates: Vec::new(),
             assumes_state: false,
+            has_ranking: false,
             is_lemma: false,
             universals: Vec::new(),
             caused_events: Vec::new(),
             is_nested: false,
             parts: 0,
         }
+    }
+
+    /// Whether a recorded send that does not really happen could prove a false claim. An assumption
+    /// may forbid that message, and a ranking would wait for it.
+    pub(crate) fn needs_exact_sends(&self) -> bool {
+        self.assumes_state || self.has_ranking
     }
 
     /// The claim that a proposition holds under some assumptions.

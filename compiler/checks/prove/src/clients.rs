@@ -29,8 +29,8 @@ pub(crate) struct Clients {
     differences: BTreeMap<MessageId, BTreeMap<MessageId, Difference>>,
     /// The number of declared messages. The observations of classes are numbered after them.
     declared: usize,
-    /// Whether an assumption uses an intrinsic, and so may forbid that a message is sent.
-    assumes_state: bool,
+    /// Whether the theory has to leave out what a process would send in the place of a client.
+    needs_exact_sends: bool,
     /// Whether a proof holds only if internal messages go only to nodes.
     pub(crate) needs_internal_to_nodes: bool,
 }
@@ -38,7 +38,7 @@ pub(crate) struct Clients {
 impl Clients {
     /// The clients of a translated specification, which is lowered as `system`.
     pub(crate) fn new(translation: &Translation, system: &System) -> Self {
-        let Translation { hir, classes, assumes_state, .. } = translation;
+        let Translation { hir, classes, .. } = translation;
         let declared = hir.messages.len();
         let received = received(translation, system);
         let mut comparison = Comparison::new(hir, received.clone());
@@ -54,7 +54,8 @@ impl Clients {
             }
         }
         let needs_internal_to_nodes = depends_on_internal(translation, &received);
-        Self { differences, declared, assumes_state: *assumes_state, needs_internal_to_nodes }
+        let needs_exact_sends = translation.needs_exact_sends();
+        Self { differences, declared, needs_exact_sends, needs_internal_to_nodes }
     }
 
     /// Whether a client may receive a message.
@@ -77,9 +78,9 @@ impl Clients {
         };
         let system = context.system;
         // Further messages cannot make a false claim true. So the few that a process sends at an
-        // output stay, which keeps queries simple, unless an assumption may forbid them.
+        // output stay, which keeps queries simple, unless an assumption or a ranking reads them.
         let may_send =
-            system[message].direction == evc_ir::Direction::Output && !self.assumes_state;
+            system[message].direction == evc_ir::Direction::Output && !self.needs_exact_sends;
         for send in &mut sends.known {
             let stays = match differences.get(&send.message) {
                 None if may_send || send.message.index() >= self.declared => continue,
@@ -126,11 +127,11 @@ fn relevant(
 /// Whether a verdict may be false of a run in which a client receives an internal message, besides
 /// the messages `received`.
 fn depends_on_internal(translation: &Translation, received: &Messages) -> bool {
-    let Translation { hir, classes, assumes_state, .. } = translation;
+    let Translation { hir, classes, .. } = translation;
     let internal: Messages =
         messages(hir).filter(|id| hir[*id].direction == Direction::Internal).collect();
-    // A process in the place of a client may send messages that such an assumption forbids.
-    if *assumes_state && !internal.is_empty() {
+    // A process in the place of a client may send messages, which the client does not.
+    if translation.needs_exact_sends() && !internal.is_empty() {
         return true;
     }
     let mut without = Comparison::new(hir, received.clone());

@@ -13,7 +13,7 @@ use crate::stable;
 use crate::state::GlobalState;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
-use crate::value::Value;
+use crate::value::{Form, Generator, Value};
 
 /// The view of an event variable: the events that it ranges over. A claim is about past events. To
 /// make it inductive, the other views state it also of events that can come next.
@@ -261,6 +261,7 @@ impl<'s, 'a> FormulaEncoder<'s, 'a> {
                 let equal = self.theory.scope(&self.bound).equal(&other, &value);
                 Term::exists(&[produced], &observes.and(&equal))
             }
+            Atom::Pending { bag, ref classes } => self.any_pending(bag, classes),
             Atom::Earlier(first, second) => match (self.view(first), self.view(second)) {
                 (View::Past, View::Past) => self.names[&first].less(&self.names[&second]),
                 (View::Past, _) | (View::InFlight(_), View::Current) => Term::new(true),
@@ -272,6 +273,39 @@ impl<'s, 'a> FormulaEncoder<'s, 'a> {
                 _ => Term::new(a == b),
             },
         }
+    }
+
+    /// Whether the result of the function `bag` has a pending message of one of some base classes.
+    fn any_pending(&mut self, bag: usize, classes: &[usize]) -> Term {
+        let bag = self.value(bag);
+        let generators = self.theory.scope(&self.bound).generators(&bag);
+        let outer = self.bound.len();
+        Term::any(generators.iter().map(|Generator { variables, guard, element, .. }| {
+            self.bound.extend(variables.iter().cloned());
+            let is_pending = Term::any(classes.iter().map(|class| self.pending(element, *class)));
+            self.bound.truncate(outer);
+            Term::exists(variables, &guard.and(&is_pending))
+        }))
+    }
+
+    /// A term that implies that an instruction has a pending message of a base class.
+    fn pending(&mut self, instruction: &Value<'a>, class: usize) -> Term {
+        let base = self.lowered.translation.classes[class].base();
+        let id = MessageId(base.expect("only messages are pending").0);
+        let mut scope = self.theory.scope(&self.bound);
+        let [_, to, message] = &scope.components(instruction)[..] else {
+            panic!("an instruction has a delay, a destination and a message");
+        };
+        let (is_it, body) = match &message.form {
+            Form::Message(own, body) if *own == id => (Term::new(true), scope.term(body)),
+            Form::Term(whole) if let Some(constructor) = scope.context.message(id) => {
+                (constructor.test(whole), constructor.field(0, whole))
+            }
+            _ => return Term::new(false),
+        };
+        let to = scope.term(to);
+        let is_received = Term::apply(&self.state.observed[class], [&to, &body]);
+        Term::all([is_it, self.state.sent(id, &to, &body), is_received.not()])
     }
 
     fn observes(&mut self, class: usize, event: LocalId, value: &Term) -> Term {

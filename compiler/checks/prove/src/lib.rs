@@ -1,4 +1,5 @@
 //! Proves safety properties for any number of processes, by induction over the steps of a run.
+//! A ranking reduces a liveness property to such an induction.
 //!
 //! The specification is lowered together with the classes that its claims observe, and its IR
 //! becomes a theory for an SMT solver. Locations are an uninterpreted sort, and each state variable
@@ -33,12 +34,14 @@
 //! | access path | a message, a variable, or an entry of a collection in one of these |
 //! | contract | a fact about the result of a fold or a recursive function |
 //! | postcondition | the formula of a contract, about the parameters and the result |
+//! | ranking | the messages of which one is pending as long as a liveness property is false |
 //! | visibility | the lemmas that a claim may assume, if one proof file includes others |
 //! | view | the events that an event variable ranges over: past, in flight, or current |
 //!
 //! Reading order:
 //!
 //! 1. `problem`, `claim` and `accessors` translate the text, with `base_classes` and `visibility`.
+//!    `claim::ranking` has the rule for liveness, which needs `faults`.
 //! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms.
 //!    `substitution`, `triggers`, `stable` and `postcondition` give formulas the form that a solver
 //!    needs.
@@ -72,6 +75,7 @@ mod effects;
 mod encoding;
 mod evaluation;
 mod execution;
+mod faults;
 mod induction;
 mod instances;
 mod learn;
@@ -103,8 +107,8 @@ mod visibility;
 
 // The signatures of `evc-api` were released with these paths.
 pub use evc_solver::{
-    Assumption, Cache, Change, Control, Counterexample, Findings, Judgement, OTHER_LEMMAS, Program,
-    Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
+    Assumption, Cache, Change, Control, Counterexample, FAIR_DELIVERY, Findings, Judgement,
+    OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
 };
 pub use learn::{complete, learn};
 pub use proof::prove;

@@ -3,18 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Diagnostic, Span, codes};
-use evc_hir::{Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
+use evc_hir::{DefId, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
-use evc_solver::{Assumption, REFINES, Refusal, Task};
+use evc_solver::{Assumption, FAIR_DELIVERY, REFINES, Refusal, Task};
 
 use crate::accessors::{InstanceAccessor, RefinedPart};
 use crate::claim::{
-    Claim, EnsuresClause, Formula, Hosts, Intrinsic, Translated, Translation, refuse,
+    Claim, EnsuresClause, Formula, Hosts, Intrinsic, Ranking, Translated, Translation, refuse,
 };
 use crate::clients::Clients;
 use crate::counting::Sets;
 use crate::encoding::LoweredClaims;
+use crate::faults;
 use crate::refinement::Refined;
 use crate::state::Transitions;
 use crate::term::Term;
@@ -33,6 +34,9 @@ pub(crate) struct Conjecture {
     pub(crate) is_local: bool,
     /// Whether it uses no intrinsic, so that it has a truth value on a run.
     pub(crate) is_about_runs: bool,
+    /// The assumption of fair delivery, if it has a ranking. `claim` is then the invariant of that
+    /// ranking.
+    pub(crate) fairness: Option<Assumption>,
     pub(crate) claim: Translated<Claim>,
 }
 
@@ -148,6 +152,7 @@ impl Problem {
                 visibility,
                 is_local: !translation.is_lemma,
                 is_about_runs: translation.is_about_runs(&property.body),
+                fairness: None,
                 claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.property(property, own)
                 }),
@@ -155,10 +160,15 @@ impl Problem {
             conjectures.push((place, conjecture));
         }
         let mut contracts = Vec::new();
+        let rankings = rankings(&translation, task).map_err(unusable)?;
         let spans = hir.guarantees.iter().map(|guarantee| guarantee.proposition.span);
         for (guarantee, place) in hir.guarantees.iter().zip(places(spans)) {
             let Guarantee { proposition: expr, assumptions } = guarantee;
             let Some(visibility) = proof_files.of_guarantee(expr, place) else { continue };
+            let names = |id: DefId| matches!(expr.kind, ExprKind::Global(own, _) if own == id);
+            if rankings.iter().any(|(id, ranking)| names(*id) || ranking.claim.kind == expr.kind) {
+                continue;
+            }
             translation.is_lemma = is_in_proof(expr.span);
             if translation.is_contract(expr) {
                 let ensures = try_translate(&mut translation, lowering, |it| it.ensures(expr));
@@ -178,11 +188,16 @@ impl Problem {
                 visibility,
                 is_local: false,
                 is_about_runs: translation.is_about_runs(expr),
+                fairness: None,
                 claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.guarantee(expr, own)
                 }),
             };
             conjectures.push((place, conjecture));
+        }
+        for ranking in rankings.values() {
+            let conjecture = ranked(&mut translation, task, lowering, ranking, &proof_files)?;
+            conjectures.push((Place::first(ranking.claim.span), conjecture));
         }
         let mut refined = None;
         for refinement in &hir.refinements {
@@ -213,6 +228,7 @@ impl Problem {
                     visibility: Visibility::default(),
                     is_local: false,
                     is_about_runs: true,
+                    fairness: None,
                     claim,
                 },
             ));
@@ -330,6 +346,61 @@ impl Problem {
         theory.context.has_all_code = true;
         (transitions, conditions.unwrap_or_default())
     }
+}
+
+/// The rankings in the proof file of a task, by their definitions.
+fn rankings(translation: &Translation, task: &Task<'_>) -> Translated<BTreeMap<DefId, Ranking>> {
+    let mut rankings: BTreeMap<DefId, Ranking> = BTreeMap::new();
+    let defs = (0..).map(DefId).zip(&translation.hir.defs);
+    for (id, def) in defs.filter(|(_, def)| Some(def.span.file) == task.proof) {
+        let Some(ranking) = translation.ranking(&def.body) else { continue };
+        let Expr { kind, span, .. } = &ranking.claim;
+        if !matches!(kind, ExprKind::Global(..)) {
+            return refuse(*span, "expected the name of a claim: define this one with `let`");
+        }
+        if rankings.values().any(|earlier| earlier.claim.kind == *kind) {
+            return refuse(*span, "expected one ranking of a claim, found a second one: join them");
+        }
+        rankings.insert(id, ranking);
+    }
+    Ok(rankings)
+}
+
+/// The conjecture for the claim of a ranking. It has the assumptions of the claim's first
+/// `guarantee` in the specification, or else all of them, as a lemma has.
+fn ranked(
+    translation: &mut Translation,
+    task: &Task<'_>,
+    lowering: Lowering<'_>,
+    ranking: &Ranking,
+    proof_files: &ProofFiles<'_>,
+) -> Result<Conjecture, Vec<Diagnostic>> {
+    let hir = task.hir;
+    let is_own = |expr: &Expr| !proof_files.is_in_proof(expr.span);
+    let mut guarantees = hir.guarantees.iter().filter(|it| is_own(&it.proposition));
+    let guarantee = guarantees.find(|it| it.proposition.kind == ranking.claim.kind);
+    let mut own = guarantee.map_or(&hir.assumptions, |it| &it.assumptions).clone();
+    own.retain(is_own);
+    let claim = faults::check(&evc_lower::lower(hir, lowering.file)?).and_then(|()| {
+        translate_assuming(translation, lowering, &own, |it, own| it.ranked(ranking, own))
+    });
+    let name = name(hir, &ranking.claim);
+    let is_selected = task.selected.is_empty() || task.selected.contains(&name);
+    translation.has_ranking |= is_selected && claim.is_ok();
+    Ok(Conjecture {
+        kind: "guarantee",
+        name,
+        is_lemma: false,
+        visibility: Visibility::default(),
+        is_local: false,
+        // A search checks only the guarantees of the specification.
+        is_about_runs: guarantee.is_some(),
+        fairness: Some(Assumption::Declared {
+            name: FAIR_DELIVERY.to_owned(),
+            proposition: Expr { kind: ExprKind::Bool(true), ..ranking.claim },
+        }),
+        claim,
+    })
 }
 
 /// The accessors of spawned machines and of the refined specification, by their parameters.

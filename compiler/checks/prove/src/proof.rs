@@ -8,8 +8,8 @@ use evc_base::{Diagnostic, SourceMap, codes};
 use evc_hir::LocalId;
 use evc_ir::Ty;
 use evc_solver::{
-    Assumption, Control, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError, Solver, Task,
-    Verdict,
+    Assumption, Control, FAIR_DELIVERY, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError,
+    Solver, Task, Verdict,
 };
 
 use crate::candidates::{Candidate, CandidateGenerator, Origin};
@@ -314,11 +314,15 @@ fn with_vacuity_checked(
             let judgement = judgements.get_mut(index).expect("a member has a judgement");
             judgement.verdict = verdict.clone();
             judgement.assumed.clone_from(&names);
+            if conjectures[*index].fairness.is_some() {
+                judgement.assumed.push(FAIR_DELIVERY.to_owned());
+            }
             judgement.impossible.clone_from(&impossible);
         }
     }
     let own: BTreeSet<usize> = groups.into_keys().flatten().collect();
     findings.assumed.extend(own.iter().map(|index| declared(hir, &hir.assumptions[*index])));
+    findings.assumed.extend(proved.iter().find_map(|index| conjectures[*index].fairness.clone()));
     findings.assumed.extend(problem.implicit(induction.theory));
     let is_refined = |index: &usize| conjectures[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));

@@ -5,6 +5,7 @@ pub mod kit;
 mod learn;
 mod proofs;
 mod protocols;
+mod rankings;
 mod same;
 mod texts;
 mod triggers;

@@ -5,6 +5,10 @@ use std::fmt;
 
 use evc_hir::Expr;
 
+/// The name of the [`Assumption::Declared`] that each ranking declares. No name in a text has a
+/// space. evml cannot state this assumption, so its proposition is `true`.
+pub const FAIR_DELIVERY: &str = "fair delivery";
+
 /// A statement on which a proof rests. `evc-api` has released this type, so it gets no new variant.
 #[derive(Clone, Debug)]
 pub enum Assumption {
@@ -15,7 +19,7 @@ pub enum Assumption {
         /// The constraint.
         proposition: Expr,
     },
-    /// The proposition of an `assume` holds in each state.
+    /// The proposition of an `assume` holds in each state, or a run has [`FAIR_DELIVERY`].
     Declared {
         /// Its name.
         name: String,
@@ -43,6 +47,11 @@ impl fmt::Display for Assumption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Constraint { name, .. } => write!(f, "the constraint of `{name}`"),
+            Self::Declared { name, .. } if name == FAIR_DELIVERY => write!(
+                f,
+                "`{name}`: each message arrives, no node crashes or stops, and no function of the \
+                 configuration faults"
+            ),
             Self::Declared { name, .. } => write!(f, "`{name}`"),
             Self::Decider(name) => write!(f, "that `{name}` decides equality"),
             Self::Internal(name) => write!(f, "that `{name}` is internal"),

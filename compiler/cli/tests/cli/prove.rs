@@ -13,6 +13,7 @@ mod contracts;
 mod drafts;
 mod includes;
 mod mistakes;
+mod rankings;
 #[cfg(unix)]
 mod solvers;
 mod trials;

@@ -25,6 +25,7 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
     ("only-searched", &[]),
     ("stable", &[]),
     ("ensures", &[]),
+    ("ranking", &[]),
     ("first-observed", &[]),
     ("Subset", &SUBSET_WORDS),
     ("is-subset", &[]),

@@ -34,6 +34,12 @@ pub(crate) enum Atom {
         event: LocalId,
         is_identical: bool,
     },
+    /// A message in a bag of instructions has been sent, and not received. Only the messages of
+    /// these base classes count.
+    Pending {
+        bag: usize,
+        classes: Vec<usize>,
+    },
     /// The first event is earlier in the run.
     Earlier(LocalId, LocalId),
     SameLocation(LocalId, LocalId),

@@ -107,7 +107,8 @@ impl Translation {
             let found = defs.filter(|(_, def)| def.name == name && declares_intrinsic(def.span));
             found.map(|(id, _)| id).collect()
         };
-        [self.stable, self.ensures] = ["stable", "ensures"].map(definitions);
+        [self.stable, self.ensures, self.ranking] =
+            ["stable", "ensures", "ranking"].map(definitions);
         for at in 0..self.hir.defs.len() {
             let mut body = self.hir.defs[at].body.clone();
             if at < self.hir.library && self.hir.defs[at].name == "ring-position" {

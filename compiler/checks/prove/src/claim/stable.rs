@@ -123,7 +123,7 @@ impl Translation {
         let read = |function: &usize| self.functions[*function].params.clone();
         for atom in formula.atoms() {
             found.extend(match atom {
-                Atom::Holds(condition) => read(condition),
+                Atom::Holds(function) | Atom::Pending { bag: function, .. } => read(function),
                 Atom::Member { value, list } => [read(value), read(list)].concat(),
                 Atom::Stable { args, .. } => args.iter().flat_map(read).collect(),
                 Atom::Happened(event) => vec![*event],
