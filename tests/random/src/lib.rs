@@ -12,6 +12,7 @@ mod lemmas;
 mod prelude;
 mod proofs;
 mod protocols;
+mod relays;
 mod signatures;
 mod specifications;
 #[cfg(test)]
@@ -31,6 +32,7 @@ pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::restarting::restarting;
 pub use protocols::{Protocol, protocol, reducible, stateful};
+pub use relays::{Placement, Relays, relays};
 pub use specifications::{
     Size, Spelling, near_copies, specification, specification_in, specification_of, substitutions,
     threading,

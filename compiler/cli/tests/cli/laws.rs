@@ -6,4 +6,5 @@ pub mod campaign;
 mod histories;
 mod logs;
 mod proofs;
+mod rankings;
 mod verdicts;

@@ -134,7 +134,7 @@ impl Simulation<'_> {
 }
 
 /// The verdicts of the prover on a specification with the proof beside it.
-fn findings(path: &Path) -> Findings {
+pub fn findings(path: &Path) -> Findings {
     let proof = path.with_extension("proof");
     let text = fs::read_to_string(&proof).expect("it was written");
     let [path, proof] = [path, &proof].map(|path| path.to_string_lossy());
