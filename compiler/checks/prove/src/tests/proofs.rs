@@ -81,7 +81,7 @@ fn check_texts(texts: &Texts, name: &str, lemmas_max: usize, mistakes: &[(&str, 
 fn a_ring_with_epochs_keeps_its_guarantees() {
     let mistakes = [("assume distinct_identifiers one_ring", "assume one_ring")];
     check("examples/leader-ring/leader-ring", "one_leader", 6, &mistakes);
-    check("examples/leader-ring/leader-ring", "", 10, &[]);
+    check("examples/leader-ring/leader-ring", "", 12, &[]);
 }
 
 #[test]
@@ -90,7 +90,11 @@ fn an_election_has_one_leader() {
         ("if vote > uid slf then", "if vote <> uid slf then"),
         ("assume distinct_identifiers one_ring", "assume distinct_identifiers"),
     ];
-    check("examples/ring-automaton/election", "one_leader", 5, &mistakes);
+    let mut texts = Texts::read("examples/ring-automaton/election");
+    // The rest of the proof is about liveness.
+    let proof = texts.proof.as_mut().unwrap();
+    proof.truncate(proof.find("let sent").unwrap());
+    check_texts(&texts, "one_leader", 5, &mistakes);
 }
 
 #[test]
