@@ -45,7 +45,7 @@ fn check(examples: &[&str]) {
         let mut words = vec!["prove", &file, "--time", "3600"];
         // Proofs do not support its other claim, a distributed refinement.
         if *example == "ring-automaton/election" {
-            words.extend(["--check", "one_leader"]);
+            words.extend(["--check", "one_leader", "--check", "some_leader"]);
         }
         // Its other guarantees are only searched.
         if *example == "raft-server/raft-server" {

@@ -27,7 +27,7 @@ fn elect(name: &str, right: &str, wrong: &str) -> [Ended; 2] {
 fn a_protocol_refines_a_message_automaton() {
     let [verified, simulated] = elect("automaton", "main", "main");
     assert_eq!((verified.status, simulated.status), (Some(0), Some(0)), "{verified:?}");
-    assert!(verified.out.starts_with("election: 122 states, 306 transitions"), "{}", verified.out);
+    assert!(verified.out.starts_with("election: 292 states, 842 transitions"), "{}", verified.out);
     assert!(verified.out.contains("\nrefines automaton: held\nverified: "), "{}", verified.out);
     assert!(simulated.out.contains("\nrefines automaton: held\n"), "{}", simulated.out);
 }
