@@ -26,6 +26,9 @@ const RAFT: Example = Example {
         "leader_completeness",
         "state_machine_safety",
         "same_state",
+        "same_outputs",
+        "applied_once",
+        "fresh_reads",
     ],
     mistakes: mistakes::RAFT,
 };

@@ -76,6 +76,26 @@ pub const RAFT: &[Mistake] = &[
     breaks("stores_commits", "{machine with members}; stored := none;", "{machine with members};"),
     // A leader names a commit of an earlier term to a reader.
     breaks("commits_sent", "is_Leader s.role & s.machine.term = s.term", "is_Leader s.role"),
+    // A server reports its pending command in place of the entry's.
+    breaks(
+        "outputs_sent",
+        "(machine.count, cmd,",
+        "(machine.count, if origin = slf then map-get cmd number s.pending else cmd,",
+    ),
+    // A leader accepts a proposal twice.
+    breaks(
+        "tallies",
+        "number = map-get 0 origin office.numbers + 1",
+        "number >= map-get 0 origin office.numbers",
+    ),
+    // A read is answered without a majority.
+    breaks("has_read", "is_current basis & ", ""),
+    // A read is answered before the leader's commits are applied.
+    breaks("has_read", "basis.index <= s.machine.index & ", ""),
+    // The answer to a read has an old value.
+    breaks("fresh_values", "(read.number, s.machine.value)", "(read.number, initial)"),
+    // The numbers of reads begin again after a restart.
+    breaks("reading", "(read.number / reads_in_a_life + 1) * reads_in_a_life", "0"),
 ];
 
 pub const PBFT_PAPER: &[Mistake] = &[

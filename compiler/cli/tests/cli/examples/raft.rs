@@ -82,8 +82,8 @@ fn the_claims_hold_with_timers() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_reads() {
-    holds("reads", 9, &expect!["raft: 123396 states"]);
-    holds("later-reads", 9, &expect!["raft: 92428 states"]);
+    holds("reads", 10, &expect!["raft: 123396 states"]);
+    holds("later-reads", 10, &expect!["raft: 92428 states"]);
 }
 
 #[test]
@@ -99,7 +99,7 @@ const ELECTS: &[&str] = &["--check", "elects", "--copies", "1", "--search", "bre
 #[ignore = "slow"]
 fn a_running_majority_elects_a_leader_while_a_server_joins() {
     let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
-    let text = replaced(&text, ("applied_once caught_up", "applied_once"));
+    let text = replaced(&text, ("uncontradicted caught_up", "uncontradicted"));
     let spec = file(&folder("raft elects"), "raft-server.evml", &text);
     let ended = verify(&spec, &config("joining"), ELECTS);
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
@@ -126,6 +126,8 @@ fn servers_back_off_until_an_election_succeeds_on_slow_links() {
 struct Mistake {
     right: &'static str,
     wrong: &'static str,
+    /// Further changes of the specification.
+    edits: &'static [(&'static str, &'static str)],
     /// The configuration, if it is not `elections` with room for two entries and these candidates.
     config: Option<&'static str>,
     /// For each term, the servers that may campaign.
@@ -147,6 +149,9 @@ const HEARTBEATS: (&str, &str) = ("period = \"0\"", "period = \"50\"");
 const POLLS: (&str, &str) = ("polls = \"false\"", "polls = \"true\"");
 const ONE_FETCH: (&str, &str) = ("[verify]\n", "[verify]\ncopies = 1\n");
 const SNAPSHOTS: (&str, &str) = ("interval = \"0\"", "interval = \"1\"");
+
+/// An edit that removes the claim `one_machine`, whose violation would end a search first.
+const NO_ONE_MACHINE: (&str, &str) = ("bounded_messages one_machine", "bounded_messages");
 
 /// The text with something else in the only place that has `old`.
 fn replaced(text: &str, (old, new): (&str, &str)) -> String {
@@ -195,6 +200,7 @@ impl Mistake {
             folder.join(name).display().to_string()
         };
         let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
+        let text = self.edits.iter().fold(text, |text, edit| replaced(&text, *edit));
         let spec = write("raft-server.evml", replaced(&text, (self.right, self.wrong)));
         let ended = verify(&spec, &write("raft.toml", self.configuration()), self.options);
         assert_eq!(ended.status, Some(1), "{}{}", ended.out, ended.err);
@@ -460,6 +466,22 @@ fn a_deposed_leader_reads_without_a_majority() {
         ..Mistake::default()
     };
     mistake.violates("one_machine");
+    Mistake { edits: &[NO_ONE_MACHINE], settings: &[("{client}", "{s1}")], ..mistake }
+        .violates("fresh_reads");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_server_reports_its_pending_command_in_place_of_a_withdrawn_one() {
+    let mistake = Mistake {
+        right: "(machine.count, cmd,",
+        wrong: "(machine.count, if origin = slf then map-get cmd number s.pending else cmd,",
+        edits: &[NO_ONE_MACHINE],
+        config: Some("raft-server-trial"),
+        messages: &[["s2", "request", "(1, 2)"], ["s2", "request", "(1, 3)"]],
+        ..Mistake::default()
+    };
+    mistake.violates("same_outputs");
 }
 
 #[test]

@@ -26,12 +26,15 @@ const LONG: [&str; 8] = [
 ];
 
 /// The guarantees of Raft that have a proof.
-const RAFT: [&str; 5] = [
+const RAFT: [&str; 8] = [
     "election_safety",
     "log_matching",
     "leader_completeness",
     "state_machine_safety",
     "same_state",
+    "same_outputs",
+    "applied_once",
+    "fresh_reads",
 ];
 
 /// Checks that some examples are proved, and that the line on each search has no remark. So the
