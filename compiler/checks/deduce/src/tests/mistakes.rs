@@ -75,7 +75,7 @@ pub const RAFT: &[Mistake] = &[
     // A restart goes back past a roster.
     breaks("stores_commits", "{machine with members}; stored := none;", "{machine with members};"),
     // A leader names a commit of an earlier term to a reader.
-    breaks("commits_sent", "is_Leader s.role & s.machine.term = s.term", "is_Leader s.role"),
+    breaks("bases", "is_Leader s.role & s.machine.term = s.term", "is_Leader s.role"),
     // A server reports its pending command in place of the entry's.
     breaks(
         "outputs_sent",
