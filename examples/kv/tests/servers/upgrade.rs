@@ -136,9 +136,17 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
     work_goes_on(&work);
     for number in 0..cluster.ports.len() {
         replace(cluster, number);
-        work_goes_on(&work);
-        // This server takes part again: it knows what the others have done without it.
-        ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
+        if cluster.has_two_kinds_of_replies() && number + 1 < cluster.ports.len() {
+            // A server answers if another one has its version, which makes f + 1 replies.
+            let (new, old) = cluster.ports.split_at(number + 1);
+            for port in [new, old].into_iter().filter(|ports| ports.len() > 1).flatten() {
+                ask::<()>(*port, cmd("SET").arg(&["greeting", "hello"]));
+            }
+        } else {
+            work_goes_on(&work);
+            // This server takes part again: it knows what the others have done without it.
+            ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
+        }
         let log = cluster.log(number);
         assert!(log.contains(expected), "{log}");
     }

@@ -113,6 +113,11 @@ impl Stored {
         self.restart(number, program);
     }
 
+    /// Whether old and new proxies use only the replies of their own version, as with PBFT.
+    pub fn has_two_kinds_of_replies(&self) -> bool {
+        self.layout.protocol == PBFT.protocol
+    }
+
     /// What a server has logged since its start.
     pub fn log(&self, number: usize) -> String {
         self.servers[number].log().unwrap()
