@@ -10,7 +10,7 @@ use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Loc, Process, Signed, Value};
 
 use crate::pbft::service::Node;
-use crate::pbft::service::spec::{Checkpoint, Msg, Propose, Reply, Vote};
+use crate::pbft::service::spec::{Checkpoint, Msg, Propose, ReplyTo, Vote};
 
 /// The process at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -33,9 +33,10 @@ impl Server {
     fn lie(&self, to: Loc, msg: Message, is_told: bool) -> Message {
         let other = Digest::of(&to);
         match msg {
-            Msg::Reply(reply) => {
+            Msg::ReplyTo(reply) => {
                 let reply = reply.content();
-                Msg::Reply(Signed::new(self.at, Reply { result: reply.result.wrong(), ..*reply }))
+                let wrong = ReplyTo { result: reply.result.wrong(), ..*reply };
+                Msg::ReplyTo(Signed::new(self.at, wrong))
             }
             Msg::Vote(vote) => {
                 Msg::Vote(Signed::new(self.at, Vote { digest: other, ..vote.content().clone() }))

@@ -122,15 +122,22 @@ impl Service {
     }
 }
 
-/// The protocol of the release 0.1.0, with which a node that was killed then repeats its events.
+/// The protocol of a release.
+macro_rules! release {
+    ($version:literal, $config:expr) => {{
+        mod old {
+            include!(concat!(env!("OUT_DIR"), "/", $version, "/pbft.rs"));
+        }
+        let install = |config: &Config, at| {
+            let settings = Settings::read(config).map_err(|error| error.to_string())?;
+            let process = old::at(&Fixed::new(params_of!(old, settings)), at);
+            Ok((old::Messages::new(), process.map_err(|fault| fault.to_string())?))
+        };
+        Predecessor::new(concat!("kv ", $version), $config.clone(), install).released()
+    }};
+}
+
+/// The protocols of earlier releases, with which a node that was killed then repeats its events.
 pub fn released(config: &Config) -> Predecessor {
-    mod old {
-        include!(concat!(env!("OUT_DIR"), "/0.1.0/pbft.rs"));
-    }
-    let install = |config: &Config, at| {
-        let settings = Settings::read(config).map_err(|error| error.to_string())?;
-        let process = old::at(&Fixed::new(params_of!(old, settings)), at);
-        Ok((old::Messages::new(), process.map_err(|fault| fault.to_string())?))
-    };
-    Predecessor::new("kv 0.1.0", config.clone(), install).released()
+    release!("0.1.0", config).and(Some(release!("0.1.1", config)))
 }

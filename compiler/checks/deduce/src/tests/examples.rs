@@ -33,12 +33,15 @@ const RAFT: Example = Example {
     mistakes: mistakes::RAFT,
 };
 
-const PBFT: Example =
-    Example { path: "examples/pbft/pbft", claims: &["agreement"], mistakes: mistakes::PBFT };
+const PBFT: Example = Example {
+    path: "examples/pbft/pbft",
+    claims: &["agreement", "right_replies"],
+    mistakes: mistakes::PBFT,
+};
 
 const PBFT_PAPER: Example = Example {
     path: "examples/pbft/pbft-paper",
-    claims: &["agreement"],
+    claims: &["agreement", "right_replies"],
     mistakes: mistakes::PBFT_PAPER,
 };
 

@@ -123,6 +123,12 @@ pub const PBFT_PAPER: &[Mistake] = &[
     breaks("last_exists", "q.view < p.view or content q = p", "q.view > p.view or content q = p"),
     // A backup accepts before its view has begun.
     breaks("orders_held", " & has_new_view p.view s & ", " & "),
+    // A proxy trusts f replies.
+    breaks("returned_right", "r = m.result] <= faults", "r = m.result] < faults"),
+    // A proxy counts the replies to another one, as in version 0.1.1.
+    breaks("replies_kept", "or m.proxy <> slf", ""),
+    // A proxy sends the result to a replica.
+    breaks("results_computed", "result'send (client slf)", "result'send (signer m)"),
 ];
 
 pub const PBFT: &[Mistake] = &[
@@ -168,7 +174,7 @@ pub const PBFT: &[Mistake] = &[
     breaks("commits_prepared", "if length those < quorum then", "if length those < 0 then"),
     // Votes to prepare commit a batch.
     breaks(
-        "services_follow",
+        "batches_chosen",
         "{kind := `commit`; view := s.view; number; digest := it.digest} slot.commits",
         "{kind := `prepare`; view := s.view; number; digest := it.digest} slot.prepares",
     ),
@@ -180,6 +186,14 @@ pub const PBFT: &[Mistake] = &[
     ),
     // Two quorums may share only liars.
     breaks("quorums_meet", "let quorum = 2 * faults + 1", "let quorum = 2 * faults"),
+    // A proxy trusts f replies.
+    breaks("returned_right", "else faults + 1)", "else faults)"),
+    // A proxy counts the replies to another one, as in version 0.1.1.
+    breaks("replies_kept", "m.proxy <> slf or ", ""),
+    // A proxy trusts f replies to a read.
+    breaks("results_computed", "if reads then quorum else", "if reads then faults else"),
+    // A proxy sends its client another result than it has accepted.
+    breaks("results_computed", "(client slf) m.result}", "(client slf) (hd (map-values replies))}"),
 ];
 
 pub const FOUR_FIFTHS: &[Mistake] = &[

@@ -184,7 +184,7 @@ fn the_specifications_of_the_repository() {
         examples/paxos/paxos.evml: not checked: it spawns machines
         examples/pbft/atomic-object.evml: equal
         examples/pbft/correctness.evml: undecided: the messages at `propose`
-        examples/pbft/pbft-paper.evml: not checked: it uses a function as data
+        examples/pbft/pbft-paper.evml: equal
         examples/pbft/pbft.evml: undecided: the messages at `propose`
         examples/ping-pong/ping-pong.evml: equal
         examples/raft-server/raft-server.evml: equal

@@ -251,6 +251,24 @@ fn backups_of_pbft_pass_on_the_beginning_of_a_view() {
     assert_eq!(shipped, ["inr ()"]);
 }
 
+#[test]
+#[ignore = "slow"]
+fn a_proxy_of_pbft_ignores_the_replies_to_another_one() {
+    let run = Run {
+        script: "pbft-other-proxy",
+        config: "pbft/pbft.toml",
+        liars: Some("p2"),
+        settings: &[("proxy = ", "p2 = '127.0.0.1:1'\nproxy = "), ("{proxy}", "{p2; proxy}")],
+        right: "m.proxy <> slf or ",
+        wrong: "",
+        calm: 100,
+        ..pbft()
+    };
+    let Outcomes { mistaken, shipped } = run.outcomes("guarantee right_replies: ");
+    assert_eq!(mistaken, ["violated"]);
+    assert_eq!(shipped, ["held"]);
+}
+
 const EACH_BATCH: (&str, &str) = ("interval = \"2\"", "interval = \"1\"");
 const SMALL_WINDOW: (&str, &str) = ("window = \"4\"", "window = \"2\"");
 
