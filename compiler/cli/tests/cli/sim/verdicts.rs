@@ -92,7 +92,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
     let again = run(&[&arguments[..], &["--replay", path, "--check", "slow"]].concat());
     assert_eq!((again.status, again.out), (Some(1), trace.out));
     let calm = sim(&folder, CLOCK, &[("n", "tick", "1"), ("m", "tick", "8")], &[]);
-    assert_eq!(calm.status, Some(0), "{}", calm.err);
+    assert_eq!(calm.status, Some(3), "{}", calm.err);
     expect![[r#"
         invariant not_negative: held at each node by itself
         ordering forward: vacuous: it applies to no event of this run
