@@ -5,6 +5,20 @@ use evc_runtime::rng::Rng;
 
 use super::{Protocol, pick};
 
+const MESSAGES: &str = "\
+let told = forall l : Loc. forall m : Told. was-sent tell'base l m => number m <= 1 ;;
+let reported = forall l : Loc. forall n : Int. was-sent out'base l n => n <= 1 ;;
+let read = forall l : Loc. forall n : Int. was-observed out'base l n => n <= 1 ;;
+let greeted = forall l : Loc. forall n : Int. was-sent hello'base l n => n <= 1 ;;
+let heard = forall l : Loc. forall n : Int. was-observed hello'base l n => n <= 1 ;;
+guarantee told reported read greeted heard
+";
+
+const HONEST: &str = "let honest = assert (!(lies home)) ;;\nassume honest\n";
+
+const SIGNED: &str =
+    "let signed = forall m : Told. was-signed m => number m <= 1 ;;\nguarantee signed\n";
+
 /// A protocol with three proofs: `f.proof` has only the words that both provers know, `paths.proof`
 /// chooses symbolic execution, and `liars.proof` covers any liars but `home`.
 pub fn bounded(rng: &mut Rng) -> Protocol {
@@ -21,19 +35,17 @@ pub fn bounded(rng: &mut Rng) -> Protocol {
         "let supposed : Prop = {assumption} ;;
 assume supposed
 let kept = forall l : Loc. let s = value-at {class} l in {state} ;;
-let reported = forall l : Loc. forall n : Int. was-sent out'base l n => n <= 1 ;;
-let read = forall l : Loc. forall n : Int. was-observed out'base l n => n <= 1 ;;
-guarantee kept reported read
+guarantee kept
+invariant small on s in P'state == s.b <= 1 ;;
 "
     );
-    let sent = "forall l : Loc. forall m : Told. was-sent tell'base l m => number m <= 1";
-    let signed = if is_signed { "forall m : Told. was-signed m => number m <= 1" } else { sent };
-    let proof =
-        |told: &str, more: &str| format!("{common}let told = {told} ;;\nguarantee told\n{more}");
+    let signed = if is_signed { SIGNED } else { "" };
+    // Liars can send any message, so the lemmas about messages are false with them.
+    let trusting = mostly(&[""], &[MESSAGES], rng);
     let proofs = vec![
-        ("f.proof", proof(sent, "")),
-        ("paths.proof", proof(sent, "let method = using 0 ;;\n")),
-        ("liars.proof", proof(signed, "let honest = assert (!(lies home)) ;;\nassume honest\n")),
+        ("f.proof", format!("{common}{MESSAGES}")),
+        ("paths.proof", format!("{common}{MESSAGES}let method = using 0 ;;\n")),
+        ("liars.proof", format!("{common}{HONEST}{signed}{trusting}")),
     ];
     let boots = pick(&["true", "false"], rng);
     let configuration = format!(
@@ -52,21 +64,26 @@ user = 'ann'
 uid = '\\l. if l = a then 1 else if l = b then 2 else 3'
 "
     );
-    let options = ["--dup", "1", "--crashes", "1", "--recovery", "kept"].map(str::to_owned).into();
+    let options = ["--crashes", "1", "--recovery", "kept"].map(str::to_owned).into();
     Protocol { specification, refined: None, configuration, options, truths: None, proofs }
 }
 
 fn specification(is_signed: bool, rng: &mut Rng) -> String {
     let [ty, wrapped, number] =
         if is_signed { ["Int Signed", "sign slf n", "content m"] } else { ["Int", "n", "m"] };
-    let trusted = if is_signed { "signer m = home" } else { "m <= 1" };
+    let trusted = if is_signed { "signer m = home" } else { "m = 0 or m = 1" };
     let accepted = pick(&[trusted, trusted, "true"], rng);
     let first = mostly(&["0", "0", "1"], &["(if slf = home then 0 else 2)"], rng);
     let [stored, told, reported, restored] = [(); 4].map(|()| value(rng));
     let received = mostly(&["number m", "max s.b (number m)"], &["min 2 (number m + s.a)"], rng);
     let volatile = pick(&["", "volatile P ;;", "volatile P.a ;;", "volatile P.b ;;"], rng);
-    // These handlers keep the bound only if the restart has reset the field.
-    let restored = pick(&[restored, restored, "min 2 (s.a + 1)", "min 2 (s.b + 1)"], rng);
+    // An increment keeps the bound only if the restart has reset its field.
+    let [safe, risky] = match volatile {
+        "" => [restored, "min 2 (s.a + 1)"],
+        "volatile P.a ;;" => ["min 2 (s.a + 1)", "min 2 (s.b + 1)"],
+        _ => ["min 2 (s.b + 1)", "min 2 (s.a + 1)"],
+    };
+    let restored = mostly(&[restored, safe], &[risky], rng);
     let greeting = pick(&["1", "1", "(if slf = home then 1 else 2)"], rng);
     let greeters = pick(&["{home}", "{home}", "nodes"], rng);
     // With two inputs at one event, `Choice` has two values, and one event reports both.
@@ -84,6 +101,7 @@ input go : Unit
 input restarted, ``evc restarted`` : Unit
 internal tell : Told
 output out : Int
+output hello : Int
 let number (m : Told) = {number} ;;
 let spread (slf : Loc) (n : Int) = tell'broadcast nodes ({wrapped}) ;;
 process P = \\slf. {{a := 0; b := {first}}}
@@ -92,11 +110,12 @@ process P = \\slf. {{a := 0; b := {first}}}
     if {accepted} then ({{s with b := {received}}}, {{out'send user ({reported})}}) else s
   on restarted slf () s = {{s with a := {restored}}} ;;
 {volatile}
-class Greeter = (\\slf. \\(). spread slf {greeting}) o go'base ;;
+class Greeter = (\\slf. \\(). {{hello'send user {greeting}}}) o go'base ;;
 class Choice = State (\\slf. 0, \\slf. \\n. \\s. n, (\\slf. \\(). {offered}) o go'base) ;;
 class Spread = (\\slf. \\(). \\x. \\y. {{out'send user 2 | x <> y}}) o (go'base, Choice, Choice) ;;
 let outputs = forall e : Event. forall n : Int. out'base observes n @ e => n <= 1 ;;
-guarantee outputs
+let greetings = forall e : Event. forall n : Int. hello'base observes n @ e => n <= 1 ;;
+guarantee outputs greetings
 invariant local on s in P'state == s.b <= 1 ;;
 invariant global on x and y in P'state == x.a + y.b <= {sum} ;;
 main (P || Spread) @ nodes || Greeter @ {greeters}
@@ -115,5 +134,5 @@ fn value(rng: &mut Rng) -> &'static str {
 
 /// One of the usual texts, or sometimes a rare one.
 fn mostly(usual: &[&'static str], rare: &[&'static str], rng: &mut Rng) -> &'static str {
-    pick(if rng.below(12) == 0 { rare } else { usual }, rng)
+    pick(if rng.below(16) == 0 { rare } else { usual }, rng)
 }

@@ -453,7 +453,7 @@ fn both_provers_agree_with_searches() {
     }
     let tally = compare(0..8, "provers", PROVERS);
     assert_eq!(tally.differences, 0, "see above");
-    for subject in ["f.proof, global", "paths.proof, local", "liars.proof, outputs"] {
+    for subject in ["f.proof, global", "paths.proof, outputs", "liars.proof, local"] {
         for result in ["proved and verified", "not proved"] {
             assert!(tally.verdicts.contains_key(&format!("{subject}: {result}")), "{tally:#?}");
         }

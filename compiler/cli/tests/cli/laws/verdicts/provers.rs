@@ -10,6 +10,9 @@ use super::verification::Verification;
 /// The solver's work for one query. A false claim takes all that there is.
 const WORK_MAX: u64 = 200_000;
 
+/// The options with which most searches are complete.
+const SEARCH: &[&str] = &["--max-states", "20000", "--memory", "256"];
+
 /// Checks that no search violates a claim that one of the proofs shows, and that no proof shows
 /// what another one calls vacuous. Returns the result for each proof and claim.
 pub fn compare(case: &Case) -> Compared<Vec<String>> {
@@ -18,7 +21,7 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
     let mut vacuous = None;
     for (file, text) in &case.input.protocol.proofs {
         let liars: &[&str] = if *file == "liars.proof" { &["--byzantine", "b"] } else { &[] };
-        let verification = Verification::new(case, &[liars, &["--runs", "0"]].concat())?;
+        let verification = Verification::new(case, &[liars, SEARCH].concat())?;
         for judgement in judgements(case, file, text)?.iter().filter(|it| !it.is_lemma) {
             let name = &judgement.name;
             let claim = verification.reference.claim(name).expect("the text has this claim");
