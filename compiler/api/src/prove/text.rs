@@ -75,7 +75,10 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
         }
     }
     if !verdicts.searched.is_empty() {
-        text += &format!("only searched, by `evc verify`: {}\n", listed(&verdicts.searched));
+        text += &format!(
+            "not tried, and left to the searches of `evc verify`: {}\n",
+            listed(&verdicts.searched)
+        );
     }
     let is_inductive = |judgement: &Judgement| {
         matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
@@ -148,10 +151,12 @@ pub fn kind(judgement: &Judgement) -> &'static str {
 
 /// The answer for all claims, and the last line.
 pub fn conclusion(Verdicts { findings, searched, .. }: &Verdicts) -> (Answer, String) {
+    if !searched.is_empty() && findings.judgements.iter().all(|judgement| judgement.is_lemma) {
+        return (Answer::Unknown, "not proved: the proof leaves out each claim\n".to_owned());
+    }
     let answers = findings.judgements.iter().map(|judgement| answer(&judgement.verdict));
     let open = answers.clone().filter(|answer| *answer != Answer::Yes).count();
     let text = match (answers.len(), open) {
-        (0, _) if !searched.is_empty() => "not proved: each claim is only searched\n".to_owned(),
         (_, 0) if !searched.is_empty() => format!(
             "proved, for any number of processes; the proof leaves out {}\n",
             counted(searched.len() as u64, "claim")

@@ -46,6 +46,18 @@ pub(crate) fn check(outline: &Outline<'_>, sources: &SourceMap) -> Result<(), Re
             }
         });
     }
+    for (_, body) in definitions(hir, sources) {
+        body.each(&mut |part| {
+            if let ExprKind::Global(id, _) = part.kind
+                && hir[id].name == "ranking"
+                && sources.is_library(hir[id].span)
+            {
+                let reason =
+                    "only plain proofs have rankings: list its claim after `only-searched`";
+                found.push(refusal(part.span, reason));
+            }
+        });
+    }
     found.into_iter().next().map_or(Ok(()), Err)
 }
 

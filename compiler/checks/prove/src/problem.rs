@@ -353,7 +353,10 @@ fn rankings(translation: &Translation, task: &Task<'_>) -> Translated<BTreeMap<D
     let mut rankings: BTreeMap<DefId, Ranking> = BTreeMap::new();
     let defs = (0..).map(DefId).zip(&translation.hir.defs);
     for (id, def) in defs.filter(|(_, def)| Some(def.span.file) == task.proof) {
-        let Some(ranking) = translation.ranking(&def.body) else { continue };
+        let Some(ranking) = translation.ranking(&def.body) else {
+            translation.refuse_stray_ranking(&def.body)?;
+            continue;
+        };
         let Expr { kind, span, .. } = &ranking.claim;
         if !matches!(kind, ExprKind::Global(..)) {
             return refuse(*span, "expected the name of a claim: define this one with `let`");

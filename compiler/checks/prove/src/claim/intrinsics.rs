@@ -148,6 +148,7 @@ impl Translation {
                 && let ExprKind::Constant(id, _) = function.kind
                 && declares_intrinsic(self.hir[id].span)
                 && of_subsets(&self.hir[id].name).is_none()
+                && self.hir[id].name != "only-searched"
             {
                 let name = self.hir[id].name.clone();
                 match self.check_types(expr).and_then(|()| self.intrinsic(&name, subject)) {

@@ -49,6 +49,19 @@ impl Translation {
         })
     }
 
+    /// Refuses the word `ranking` in an expression that is no ranking.
+    pub(crate) fn refuse_stray_ranking(&self, expr: &Expr) -> Translated<()> {
+        let mut result = Ok(());
+        expr.each(&mut |part| {
+            if matches!(part.kind, ExprKind::Global(id, _) if self.ranking.contains(&id)) {
+                let reason = "a ranking is a whole definition without arguments: write \
+                              `let rank = forall n : Int. ranking claim helpful ;;`";
+                result = refuse(part.span, reason);
+            }
+        });
+        result
+    }
+
     /// The invariant from which the claim of a ranking follows, under some assumptions.
     pub(crate) fn ranked(&mut self, ranking: &Ranking, assumed: &[Expr]) -> Translated<Claim> {
         for part in [&ranking.claim, &ranking.helpful] {
@@ -59,6 +72,13 @@ impl Translation {
                      `value-at`: use parameters and the variables of the claim",
                 );
             }
+        }
+        if let Some(deadline) = self.hir.enables.iter().find(|enable| enable.is_deadline) {
+            return refuse(
+                deadline.class.span,
+                "a ranking needs fair delivery, but a deadline may starve messages: check the claim \
+                 with `evc verify`",
+            );
         }
         // A lemma may have inner universal events, so a later event could make it false again.
         self.is_lemma = false;

@@ -38,6 +38,7 @@ fn a_lemma_that_is_tried_alone_is_not_called_proved() {
         return;
     }
     expect![[r#"
+        method: path by path, chosen by `lies` at p.proof:15:53
         lemma one_vote: not proved: it holds if the other lemmas do
         not proved
     "#]]
@@ -54,6 +55,7 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
     plant_mistake(&files);
     expect![[r#"
         compiled as defined: proved
+        method: path by path, chosen by `lies` at p.proof:15:53
         lemma rounds_rise: not proved: the solver cannot show it on `propose`
           note: the test at p.evml:111:6 holds
           help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma

@@ -83,6 +83,7 @@ fn a_false_lemma_gets_a_run_that_the_simulator_repeats() {
     let Ended { status, out, .. } = without_solver(&files, "prove p.evml");
     assert_eq!(status, Some(3));
     expect![[r#"
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma ghosts: not proved: it is false after event 0 of a run
           note: `n` is 3
           help: `evc sim p.evml --config p.toml --schedule timed --seed 0 --steps 1` repeats the run
@@ -143,19 +144,25 @@ fn each_form_of_lemma_is_checked_on_runs() {
         ("Read l n => n >= 0", "Read l n => n < 3"),
     ];
     expect![[r#"
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma growing: not proved: it is false in its hint, in event 0 of a run
           note: `old` is 0
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma summing: not proved: it is false in the loop of `sum`, in event 0 of a run
           note: the state is 3
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma summed: not proved: it is false before any event
           note: `n` is 3
           note: the parameters are those of `p.toml`
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma state: not proved: it is false before any event
           note: the node is a
           note: the parameters are those of `p.toml`
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma sent: not proved: it is false after event 0 of a run
           note: `l` is b
           note: `n` is 3
+        method: path by path, chosen by `ghost` at p.proof:2:23
         lemma read: not proved: it is false after event 1 of a run
           note: `l` is b
           note: `n` is 3
@@ -266,7 +273,7 @@ fn a_false_lemma_does_not_hide_a_violated_claim() {
     let Ended { status, out, .. } = without_solver(&files, "prove p.evml");
     assert_eq!(status, Some(1), "{out}");
     assert!(
-        out.starts_with("lemma state: not proved: it is false") && out.contains("`natural`"),
+        out.contains("\nlemma state: not proved: it is false") && out.contains("`natural`"),
         "{out}"
     );
 }

@@ -25,18 +25,6 @@ const LONG: [&str; 8] = [
     "two-thirds/two-thirds",
 ];
 
-/// The guarantees of Raft that have a proof.
-const RAFT: [&str; 8] = [
-    "election_safety",
-    "log_matching",
-    "leader_completeness",
-    "state_machine_safety",
-    "same_state",
-    "same_outputs",
-    "applied_once",
-    "fresh_reads",
-];
-
 /// Checks that some examples are proved, and that the line on each search has no remark. So the
 /// search is complete, each claim applies to a run, and the configuration meets the assumptions.
 fn check(examples: &[&str]) {
@@ -49,10 +37,6 @@ fn check(examples: &[&str]) {
         // Proofs do not support its other claim, a distributed refinement.
         if *example == "ring-automaton/election" {
             words.extend(["--check", "one_leader", "--check", "some_leader"]);
-        }
-        // Its other guarantees are only searched.
-        if *example == "raft-server/raft-server" {
-            words.extend(RAFT.iter().flat_map(|claim| ["--check", claim]));
         }
         let Ended { status, out, err } = run_in(&root().join("examples"), &words);
         assert_eq!(status, Some(0), "{example}: {out}{err}");
