@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use evc_claims::Refused;
+use evc_claims::{Form, Refused};
 use evc_deployment::history::Journal;
 use evc_hir::{Fairness, MessageId};
 use evc_interp::Message;
@@ -177,7 +177,7 @@ impl Task<'_> {
         let is_too_long = choices.len() > length_max;
         let setup = self.setup(network);
         let judged = |trace: &Trace| {
-            let run = self.run(trace)?;
+            let run = self.run(trace)?.with_cut(trace.is_cut());
             let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
             Ok::<_, VerifyError>(judged.transpose())
         };
@@ -242,6 +242,22 @@ impl Task<'_> {
             let trace = with_stops(&trace, &stopped, steps(&trace)).with_cut(is_cut);
             Found { network, choices, trace, journal, length, end, stopped, claim }
         }))
+    }
+
+    /// Refutes a prefix that violates its claim only if the messages in flight never arrive. A
+    /// search can find one if it has taken an earlier event for a cause.
+    pub(crate) fn unless_premature(
+        &self,
+        found: Found,
+        form: Form,
+    ) -> Outcome<Result<Found, Refused>> {
+        let goes_on = found.end == End::Any && found.trace.summary().pending > 0;
+        match found.claim {
+            Some((claim, _)) if goes_on && form.has_causes && form.may_stay_open => {
+                Ok(self.judge(claim, &self.run(&found.trace)?.with_cut(true)).map(|_| found))
+            }
+            _ => Ok(Ok(found)),
+        }
     }
 
     /// The nodes at which a choice is still due at the end of a run.

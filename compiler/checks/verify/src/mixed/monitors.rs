@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use evc_claims::{
-    Automaton, Effect, Formula, GlobalInvariant, Joins, Linearizable, Observed, Reading, Refused,
-    Seen, StatePredicate, Statement,
+    Automaton, Effect, Form, Formula, GlobalInvariant, Joins, Linearizable, Observed, Reading,
+    Refused, Seen, StatePredicate, Statement,
 };
 use evc_interp::{Message, Messages};
 use evc_reference::datum::Universe;
@@ -247,6 +247,11 @@ impl Monitors {
     /// Whether a monitor follows a claim that only complete runs violate.
     pub(super) fn is_liveness(&self, claim: Claim) -> bool {
         self.followed().any(|(other, residuals)| other == claim && residuals.form().is_liveness)
+    }
+
+    /// The form of a claim, if a monitor follows its residuals.
+    pub(super) fn form(&self, claim: Claim) -> Option<Form> {
+        self.followed().find(|(other, _)| *other == claim).map(|(_, residuals)| residuals.form())
     }
 
     /// Whether some claim can have an open obligation.

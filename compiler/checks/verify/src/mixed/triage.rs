@@ -117,7 +117,12 @@ impl Worker<'_> {
                 let choices = &replayed.choices;
                 let candidate =
                     Suspect { network, claim: alarm.claim(), end, choices, is_shortest: false };
-                if is_real { task.confirm_within(&candidate, length_max)?.ok() } else { None }
+                let found =
+                    if is_real { task.confirm_within(&candidate, length_max)?.ok() } else { None };
+                match (found, alarm.claim().and_then(|claim| self.monitors.form(claim))) {
+                    (Some(found), Some(form)) => task.unless_premature(found, form)?.ok(),
+                    (found, _) => found,
+                }
             }
             Alarm::Cycle { claim, steps } => self.confirm_cycle(run, claim, steps)?,
             Alarm::Stall { claim, since } => {

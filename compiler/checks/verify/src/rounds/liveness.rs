@@ -116,7 +116,12 @@ pub(crate) fn judge(
     let mut rules = claim.violation.monitor();
     rules.let_stop(task.bounds.stops.clone());
     if let Some(violating_run) = runs.violating_run(&rules, task.bounds.keeping) {
-        return Ok(match confirm(claim.claim, &violating_run)? {
+        let form = claim.violation.automaton.form;
+        let confirmed = match confirm(claim.claim, &violating_run)? {
+            Ok(found) => task.unless_premature(found, form)?.map_err(Refuted::Judged),
+            refuted => refuted,
+        };
+        return Ok(match confirmed {
             Ok(confirmed) => {
                 *found = Found::shorter(found.take(), confirmed);
                 Evidence::Violated

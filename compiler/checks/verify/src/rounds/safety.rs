@@ -349,13 +349,13 @@ impl Safety {
         let claim = self.violated(violation);
         let end = if matches!(violation, Violation::Due(_)) { End::Over } else { End::Any };
         let network = self.observable.system.network();
-        let found = match task.confirm(&Suspect {
-            network,
-            claim,
-            end,
-            choices,
-            is_shortest: *is_shortest,
-        })? {
+        let suspect = Suspect { network, claim, end, choices, is_shortest: *is_shortest };
+        let monitored = self.monitor.claims.iter().find(|it| Some(it.claim) == claim);
+        let confirmed = match (task.confirm(&suspect)?, monitored) {
+            (Ok(found), Some(it)) => task.unless_premature(found, it.violation.automaton.form)?,
+            (confirmed, _) => confirmed,
+        };
+        let found = match confirmed {
             Ok(found) => found,
             Err(reason) => {
                 // The search may have taken an earlier event for a cause.
