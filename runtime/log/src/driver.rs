@@ -1,7 +1,6 @@
 //! The driver: the task between the callers, the node and the applier.
 
 use std::collections::BTreeMap;
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -10,8 +9,7 @@ use evc_net::companion::Turn;
 use evc_net::{Companion, Counters, Unready};
 use evc_runtime::Loc;
 use tokio::sync::{mpsc, watch};
-use tokio::task::JoinSet;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
+use tokio::time::{Instant, MissedTickBehavior, interval};
 use tracing::{info, warn};
 
 use crate::applier::{Job, Jobs};
@@ -19,8 +17,9 @@ use crate::batch::Batch;
 use crate::calls::PendingRead;
 use crate::erased::AnyReply;
 use crate::error::{CallError, Failure};
+use crate::fetcher::Fetcher;
 use crate::proposals::{Proposal, Proposals};
-use crate::protocol::{FetchRequest, Messages, Msg, integer, natural};
+use crate::protocol::{Messages, Msg, integer, natural};
 use crate::raft::{Change, Report};
 use crate::reads::Reads;
 use crate::standing::Standing;
@@ -35,9 +34,6 @@ const TICKS_PER_REPORT: u32 = 4;
 
 /// The limit on the bytes in the applier's queue. Above it, the driver pauses the node.
 const BACKLOG_BYTES_MAX: usize = 32 << 20;
-
-/// The pause after a transfer has failed.
-const RETRY_AFTER: Duration = Duration::from_millis(250);
 
 /// How many calls the driver takes at a time.
 const CALLS_MAX: usize = 1024;
@@ -62,12 +58,13 @@ pub(crate) struct Driver {
     pub reads: Reads,
     pub status: watch::Sender<Status>,
     pub standing: watch::Receiver<Standing>,
-    /// The running transfer, if any. It returns its request, and the position that it has reached.
-    pub transfer: JoinSet<(FetchRequest, io::Result<u64>)>,
-    /// The latest request that has arrived during the running transfer.
-    pub next_fetch: Option<FetchRequest>,
-    /// Whether the driver has asked the node for a report, and is waiting for it.
-    pub is_report_pending: bool,
+    pub fetcher: Fetcher,
+    /// When the driver has asked the node for the report for which it waits.
+    pub report_requested: Option<Instant>,
+    /// The age above which a report no longer shows who leads.
+    pub stall_timeout: Duration,
+    /// Whether the node's last report, however old, names a leader.
+    pub has_leader: bool,
 }
 
 impl Driver {
@@ -111,10 +108,7 @@ impl Driver {
                     let is_disputed = *self.standing.borrow() == Standing::Disputed;
                     self.counters.readiness().set(Unready::Disputed, is_disputed);
                 }
-                Some(ended) = self.transfer.join_next() => {
-                    let (request, reached) = ended.expect("a transfer does not panic");
-                    self.on_fetched(request, reached);
-                }
+                Some(request) = self.fetcher.next() => self.send(&Msg::Fetch(request)),
             }
             if outcome.is_ok() {
                 self.send_calls();
@@ -122,6 +116,7 @@ impl Driver {
                 self.fail(|_| true, &CallError::Stopped);
             }
         }
+        self.publish(self.status_without_leader());
         calls.close();
         while let Ok(call) = calls.try_recv() {
             self.on_call(call);
@@ -151,7 +146,10 @@ impl Driver {
     /// member.
     fn send_calls(&mut self) {
         self.proposals.allow(self.jobs.progress.command_version.load(Ordering::Relaxed));
-        if *self.standing.borrow() != Standing::Confirmed || self.status.borrow().leader.is_none() {
+        if *self.standing.borrow() != Standing::Confirmed
+            || !self.has_leader
+            || self.is_report_late()
+        {
             return;
         }
         while let Some(batch) = self.proposals.next() {
@@ -174,7 +172,8 @@ impl Driver {
     }
 
     fn request_report(&mut self) {
-        if !std::mem::replace(&mut self.is_report_pending, true) {
+        if self.report_requested.is_none() {
+            self.report_requested = Some(Instant::now());
             self.send(&Msg::Inspect);
         }
     }
@@ -186,14 +185,24 @@ impl Driver {
         self.limit_backlog();
         let readiness = self.counters.readiness();
         if readiness.has(Unready::Retired) || readiness.has(Unready::LostState) {
-            self.status.send_if_modified(|status| {
-                status.leader = None;
-                !std::mem::replace(&mut status.is_removed, true)
-            });
+            self.has_leader = false;
+            self.publish(Status { is_removed: true, ..self.status_without_leader() });
             self.fail(|_| true, &CallError::Removed);
+        } else if self.is_report_late() {
+            self.publish(self.status_without_leader());
         } else if is_report_due || self.status.borrow().leader.is_none() {
             self.request_report();
         }
+    }
+
+    /// Whether the node is stalled: it waits for its disk, or is paused for the state machine. The
+    /// others may have elected another leader meanwhile.
+    fn is_report_late(&self) -> bool {
+        self.report_requested.is_some_and(|time| time.elapsed() > self.stall_timeout)
+    }
+
+    fn status_without_leader(&self) -> Status {
+        self.status.borrow().clone().without_leader()
     }
 
     fn limit_backlog(&self) {
@@ -219,7 +228,7 @@ impl Driver {
             }
             Turn::Message(Msg::Membership(..)) => self.request_report(),
             Turn::Message(Msg::Report(report)) => self.on_report(&report),
-            Turn::Message(Msg::Fetch(request)) => self.fetch(request),
+            Turn::Message(Msg::Fetch(request)) => self.fetcher.request(request),
             Turn::Message(other) => {
                 warn!("{}: ignores a message that is not an output: {other:?}", self.at)
             }
@@ -228,7 +237,6 @@ impl Driver {
 
     /// Updates the proposals, the reads, the directory and the status from a report of the node.
     fn on_report(&mut self, report: &Report) {
-        self.is_report_pending = false;
         self.reads.resume(natural(report.read));
         if self.proposals.commit(natural(report.settled)) {
             self.jobs.send(Job::Committed(natural(report.settled)));
@@ -237,11 +245,19 @@ impl Driver {
             self.send(&Msg::Read(integer(number)));
         }
         self.update_directory(report);
+        let status = Status::of(self.at, report, &self.peers.directory);
+        self.has_leader = status.leader.is_some();
+        self.publish(if self.is_report_late() { status.without_leader() } else { status });
+        self.report_requested = None;
+    }
+
+    /// Completes a status, and gives it to the callers, the metrics and the page `/ready`.
+    fn publish(&self, status: Status) {
         let status = Status {
             applied: *self.jobs.progress.index.borrow(),
             command_version: self.jobs.progress.command_version.load(Ordering::Relaxed),
-            is_removed: self.status.borrow().is_removed,
-            ..Status::of(self.at, report, &self.peers.directory)
+            is_removed: status.is_removed || self.status.borrow().is_removed,
+            ..status
         };
         self.counters.readiness().set(Unready::NoLeader, status.leader.is_none());
         self.counters.publish(status.metrics());
@@ -270,41 +286,6 @@ impl Driver {
             if is_new && let Err(error) = self.peers.directory.add(loc.name(), address) {
                 warn!("{}: cannot reach the member {loc}: {error}", self.at);
             }
-        }
-    }
-
-    /// Starts a transfer from the leader. A request can safely be dropped, because the leader's
-    /// next heartbeat causes a new one.
-    fn fetch(&mut self, request: FetchRequest) {
-        if !self.transfer.is_empty() {
-            self.next_fetch = Some(request);
-            return;
-        }
-        let Some(client) = self.peers.client(request.leader) else { return };
-        let jobs = self.jobs.clone();
-        let at = self.at;
-        self.transfer.spawn(async move {
-            let reached = client.catch_up(at, &jobs, natural(request.snapshot.count)).await;
-            if reached.is_err() {
-                sleep(RETRY_AFTER).await;
-            }
-            (request, reached)
-        });
-    }
-
-    /// Handles the end of a transfer. Sends the node the newest request whose position the archive
-    /// has reached, so that the node installs that snapshot.
-    fn on_fetched(&mut self, request: FetchRequest, reached: io::Result<u64>) {
-        let next_fetch = self.next_fetch.take();
-        let reached = match reached {
-            Ok(reached) => reached,
-            Err(error) => {
-                return warn!("{}: cannot fetch from {}: {error}", self.at, request.leader);
-            }
-        };
-        let mut requests = next_fetch.into_iter().chain([request]);
-        if let Some(request) = requests.find(|request| natural(request.snapshot.count) <= reached) {
-            self.send(&Msg::Fetch(request));
         }
     }
 }

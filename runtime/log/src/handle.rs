@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 
 use evc_net::config::Place;
 use evc_net::directory::INCARNATION;
-use evc_net::{Certificates, Config, ConfigError, Stopper, host};
+use evc_net::{Certificates, Config, ConfigError, Counters, Stopper, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tracing::warn;
@@ -35,6 +35,7 @@ pub(crate) struct Handle {
     pub limits: Limits,
     pub backups: Destinations,
     pub calls: mpsc::UnboundedSender<Call>,
+    pub counters: Arc<Counters>,
     pub status: watch::Receiver<Status>,
     pub server: Arc<Server>,
     pub peers: Peers,

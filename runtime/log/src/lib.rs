@@ -59,9 +59,9 @@
 //! 1. `log`, `request` and `streams` are the interface. Below it, the type of the state machine is
 //!    `erased`. The `handle` takes the calls, and changes the `members`.
 //! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
-//!    `tasks` starts and ends its parts.
+//!    `openings` completes a cancelled start. `tasks` starts and ends the parts of a member.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
-//!    outputs.
+//!    outputs. Its `fetcher` catches up from a peer, and the `probe` decides the readiness.
 //! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
 //!    the `ledger` of requests and `versions`.
 //! 5. `snapshot`, `segment`, `batch`, `item` and `command` are the formats of the archive's files,
@@ -83,6 +83,7 @@ mod command;
 mod driver;
 mod erased;
 mod error;
+mod fetcher;
 mod files;
 mod folder;
 mod handle;
@@ -94,6 +95,8 @@ mod machine;
 mod members;
 mod nesting;
 mod open;
+mod openings;
+mod probe;
 mod proposals;
 mod protocol;
 #[rustfmt::skip]

@@ -5,7 +5,7 @@ use std::marker::PhantomData;
 use std::path::Path;
 use std::sync::Arc;
 
-use evc_net::{Config, ConfigError};
+use evc_net::{Config, ConfigError, Counters};
 
 use crate::command::encode;
 use crate::error::{CallError, ChangeError, Failure};
@@ -37,7 +37,8 @@ impl<M: StateMachine> Log<M> {
     /// other members; calls wait for a majority. But if its snapshot or its commands on disk are
     /// damaged, it first fetches those of another member.
     ///
-    /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS.
+    /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS. If the future is
+    /// dropped, the start goes on and the member then stops; a further call waits for that.
     ///
     /// # Errors
     /// If the configuration or the address cannot be used, a file of the folder is damaged or
@@ -140,6 +141,12 @@ impl<M: StateMachine> Log<M> {
         self.member.status()
     }
 
+    /// The source of the pages `/metrics` and `/ready`, for a simulation, which has no HTTP.
+    #[doc(hidden)]
+    pub fn counters(&self) -> &Counters {
+        &self.member.counters
+    }
+
     /// The commands that this member has applied and will apply, from an index on. The first
     /// command of a cluster has the index 1. The member keeps at least those after its snapshot.
     pub fn commands(&self, from: u64) -> Commands<M> {
@@ -147,7 +154,7 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// The changes of the leader. Like [`status`](Self::status), they may be late, so two members
-    /// may both take themselves for the leader for a moment.
+    /// may both take themselves for the leader, normally for up to six election timeouts.
     pub fn leaders(&self) -> Leaders {
         Leaders::new(&self.member)
     }

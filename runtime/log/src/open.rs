@@ -1,6 +1,6 @@
 //! The recovery of a member from its folder: its identity, its node and its state machine.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use evc_net::cluster::{Application, OpenNode};
@@ -19,6 +19,7 @@ use crate::files::damaged;
 use crate::folder::{node_folder, open_identity, read_dispute};
 use crate::handle::{Handle, for_node};
 use crate::identity::{self, FORMAT, Identity};
+use crate::openings;
 use crate::proposals::Proposals;
 use crate::protocol::{self, Messages, application};
 use crate::recovery::Recovery;
@@ -38,9 +39,28 @@ pub(crate) fn open<'a>(
     machine: Box<dyn AnyMachine>,
     settings: &'a Settings,
 ) -> BoxFuture<'a, Result<Arc<Handle>, Failure>> {
+    let config = config.clone();
+    let name = name.to_owned();
+    let settings = settings.clone();
     boxed(async move {
         settings.validate().map_err(Failure::Settings)?;
-        let folder = data.join(file_name(config.named(name)?.loc));
+        let folder = data.join(file_name(config.named(&name)?.loc));
+        openings::complete(folder.clone(), async move {
+            recover(&config, &name, folder, start, machine, &settings).await
+        })
+        .await
+    })
+}
+
+fn recover<'a>(
+    config: &'a Config,
+    name: &'a str,
+    folder: PathBuf,
+    start: Start,
+    machine: Box<dyn AnyMachine>,
+    settings: &'a Settings,
+) -> BoxFuture<'a, Result<Arc<Handle>, Failure>> {
+    boxed(async move {
         let identity = {
             let config = config.clone();
             let name = name.to_owned();
@@ -82,13 +102,14 @@ pub(crate) fn open<'a>(
         }
 
         let (shutdown_sender, signal) = watch::channel(());
-        let peers = Peers { directory, dialer, shutdown: Shutdown::new(signal) };
+        let peers = Peers::new(directory, dialer, Shutdown::new(signal));
         let repair = Repair {
             at,
             folder: folder.clone(),
             synced: recovery.synced(),
             peers: recovery.peers.iter().filter_map(|peer| peers.client(*peer)).collect(),
-            patience: settings.call_timeout,
+            patience: settings.source_timeout(),
+            timeout: settings.call_timeout,
         };
         let can_repair = identity.cluster != 0 && !repair.peers.is_empty();
         let own_number = companion.has_run().then_some(recovery.own_number);

@@ -13,7 +13,7 @@ use std::time::Duration;
 use evc_net::host;
 use evc_runtime::Loc;
 use evc_store::fs;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tracing::{info, warn};
 
 use crate::archive::Archive;
@@ -24,10 +24,7 @@ use crate::error::Failure;
 use crate::files::{self, if_found, is_damage};
 use crate::segment;
 use crate::snapshot::Header;
-use crate::transfer::fetch::{Client, Sink};
-
-/// The pause after all peers have failed.
-const RETRY_AFTER: Duration = Duration::from_millis(250);
+use crate::transfer::fetch::{Client, Sink, catch_up};
 
 /// The archive that is being fetched. Clones share it.
 #[derive(Clone)]
@@ -68,8 +65,10 @@ pub(crate) struct Repair {
     /// The position that the archive has to reach.
     pub synced: u64,
     pub peers: Vec<Client>,
-    /// How long the member waits for a peer.
+    /// How long a peer may be silent before the member first tries another one.
     pub patience: Duration,
+    /// How long the member tries.
+    pub timeout: Duration,
 }
 
 impl Repair {
@@ -105,19 +104,12 @@ impl Repair {
 
     /// Asks the peers in turn, and returns the one that has completed the replacement.
     async fn fetch(&self, replacement: &Replacement) -> Option<Loc> {
-        let deadline = Instant::now() + self.patience;
+        let deadline = Instant::now() + self.timeout;
         loop {
-            for client in &self.peers {
-                match client.catch_up(self.at, replacement, self.synced).await {
-                    Ok(reached) if reached >= self.synced => return Some(client.peer),
-                    Ok(_) => info!("{}: {} lacks some of its commands", self.at, client.peer),
-                    Err(error) => info!("{}: cannot fetch from {}: {error}", self.at, client.peer),
-                }
+            match catch_up(self.at, &self.peers, replacement, self.synced, self.patience).await {
+                None if Instant::now() < deadline => {}
+                caught_up => return caught_up.map(|(peer, _)| peer),
             }
-            if Instant::now() >= deadline {
-                return None;
-            }
-            sleep(RETRY_AFTER).await;
         }
     }
 }

@@ -80,6 +80,18 @@ impl Default for Settings {
 }
 
 impl Settings {
+    /// The time without an answer after which a member counts as stalled. A leader that is cut off
+    /// needs as long to resign.
+    pub(crate) fn stall_timeout(&self) -> Duration {
+        4 * self.election_timeout
+    }
+
+    /// The silence after which a member fetches from another peer. It would give up a leader by
+    /// then, too.
+    pub(crate) fn source_timeout(&self) -> Duration {
+        2 * self.election_timeout
+    }
+
     /// Checks that each setting is in its range. The error states the first rule that is broken.
     pub(crate) fn validate(&self) -> Result<(), &'static str> {
         const HOUR: Duration = Duration::from_secs(3600);

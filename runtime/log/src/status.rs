@@ -81,6 +81,13 @@ impl Status {
         }
     }
 
+    /// The same status at a member that cannot tell who leads.
+    pub(crate) fn without_leader(mut self) -> Self {
+        self.leader = None;
+        self.members.iter_mut().for_each(|member| member.lag = None);
+        self
+    }
+
     /// Whether this member leads.
     pub fn is_leader(&self) -> bool {
         self.leader.as_ref() == Some(&self.name)

@@ -20,8 +20,10 @@ use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
 use crate::error::Failure;
+use crate::fetcher::Fetcher;
 use crate::handle::Handle;
 use crate::identity::Identity;
+use crate::probe;
 use crate::proposals::Proposals;
 use crate::protocol::{Messages, Node};
 use crate::reads::Reads;
@@ -61,6 +63,7 @@ impl Parts {
         let at = identity.loc();
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
+        counters.readiness().set(Unready::Stalled, true);
         let status = watch::Sender::new(Status {
             name: identity.name.clone(),
             applied: *jobs.progress.index.borrow(),
@@ -101,6 +104,7 @@ impl Parts {
             limits: Limits::new(settings),
             backups: Destinations::default(),
             calls,
+            counters: Arc::clone(&counters),
             status: status.subscribe(),
             server: Arc::new(server),
             peers: peers.clone(),
@@ -112,6 +116,7 @@ impl Parts {
             at,
             node: self.companion,
             counters,
+            fetcher: Fetcher::new(at, peers.clone(), jobs.clone(), settings.source_timeout()),
             peers,
             addresses: BTreeMap::new(),
             jobs: jobs.clone(),
@@ -119,9 +124,9 @@ impl Parts {
             reads: Reads::new(),
             status,
             standing: audit.standing.subscribe(),
-            transfer: JoinSet::new(),
-            next_fetch: None,
-            is_report_pending: false,
+            report_requested: None,
+            stall_timeout: settings.stall_timeout(),
+            has_leader: false,
         };
         let applier = host::spawn("state machine", || on_ample_stack(|| applier.run()));
         let applier = applier.map_err(Failure::of_machine)?;
@@ -180,6 +185,8 @@ impl Background {
             member: Arc::downgrade(member),
         };
         services.spawn(negotiation.run());
+        let counters = Arc::clone(&member.counters);
+        services.spawn(probe::run(Arc::downgrade(member), counters, settings.stall_timeout()));
 
         let mut checks = JoinSet::new();
         let stopper = cluster.stopper();

@@ -27,7 +27,7 @@ use crate::files::damaged;
 use crate::segment::{read_record, write_record};
 use crate::snapshot::Cursor;
 
-/// How long a transfer waits for its peer.
+/// How long a transfer waits for its peer at most.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// A request of the client.
@@ -90,29 +90,37 @@ pub(crate) struct Connection(BufReader<Blocking>);
 
 struct Blocking {
     stream: Box<dyn Stream>,
-    runtime: Handle,
-    shutdown: Shutdown,
+    timer: Timer,
 }
 
-/// Blocks on an operation of a connection. Fails after [`SILENCE_MAX`], or when the member stops.
-fn wait<T>(
-    runtime: &Handle,
-    shutdown: &mut Shutdown,
-    operation: impl Future<Output = io::Result<T>>,
-) -> io::Result<T> {
-    let _timers = runtime.enter();
-    host::block_on(async {
-        tokio::select! {
-            biased;
-            _ = shutdown.signal.changed() => Err(io::Error::other("the member is stopping")),
-            done = timeout(SILENCE_MAX, operation) => done?,
-        }
-    })
+/// The ends of a thread's wait for its peer.
+struct Timer {
+    runtime: Handle,
+    /// How long the peer may be silent.
+    patience: Duration,
+    shutdown: Shutdown,
+    /// The signal whose sender is dropped with the future of the thread's result.
+    cancellation: watch::Receiver<()>,
+}
+
+impl Timer {
+    /// Blocks on an operation of a connection.
+    fn wait<T>(&mut self, operation: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+        let _timers = self.runtime.enter();
+        host::block_on(async {
+            tokio::select! {
+                biased;
+                _ = self.shutdown.signal.changed() => Err(io::Error::other("the member is stopping")),
+                _ = self.cancellation.changed() => Err(io::Error::other("it is cancelled")),
+                done = timeout(self.patience, operation) => done?,
+            }
+        })
+    }
 }
 
 impl Read for Blocking {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        wait(&self.runtime, &mut self.shutdown, self.stream.read(buffer))
+        self.timer.wait(self.stream.read(buffer))
     }
 }
 
@@ -124,25 +132,29 @@ impl Read for Connection {
 
 impl Write for Connection {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let Blocking { stream, runtime, shutdown } = self.0.get_mut();
-        wait(runtime, shutdown, stream.write(bytes))
+        let Blocking { stream, timer } = self.0.get_mut();
+        timer.wait(stream.write(bytes))
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        let Blocking { stream, runtime, shutdown } = self.0.get_mut();
-        wait(runtime, shutdown, stream.flush())
+        let Blocking { stream, timer } = self.0.get_mut();
+        timer.wait(stream.flush())
     }
 }
 
 impl Connection {
-    /// Runs a function with a connection on a new thread, and waits for its result.
+    /// Runs a function with a connection on a new thread, and waits for its result. The connection
+    /// fails if the peer is silent for longer than `patience`, or if this future is dropped.
     pub async fn run<T: Send + 'static>(
         stream: Box<dyn Stream>,
         shutdown: Shutdown,
+        patience: Duration,
         work: impl FnOnce(&mut Self) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
         let running = shutdown.threads.subscribe();
-        let blocking = Blocking { stream, runtime: Handle::current(), shutdown };
+        let (_interest, cancellation) = watch::channel(());
+        let timer = Timer { runtime: Handle::current(), patience, shutdown, cancellation };
+        let blocking = Blocking { stream, timer };
         let mut connection = Self(BufReader::with_capacity(1 << 16, blocking));
         let result = host::spawn("transfer", move || {
             let _running = running;

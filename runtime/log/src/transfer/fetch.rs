@@ -2,13 +2,17 @@
 
 use std::io::{self, Write};
 use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
 
 use evc_net::bulk::Dialer;
 use evc_net::{Directory, host};
 use evc_runtime::Loc;
-use tracing::info;
+use tokio::sync::Mutex;
+use tokio::time::{sleep, timeout};
+use tracing::{info, warn};
 
-use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
+use super::{Connection, FetchResponse, Request, SILENCE_MAX, Shutdown, Whereabouts};
 use crate::applier::{Job, Jobs};
 use crate::batch::Batch;
 use crate::catalog::{Catalog, incoming_path};
@@ -16,6 +20,9 @@ use crate::chain::Checkpoint;
 use crate::files::{self, SYNC_BYTES, damaged, is_damage};
 use crate::segment::read_record;
 use crate::snapshot::{self, Cursor, Header};
+
+/// The pause after all peers have failed.
+const RETRY_AFTER: Duration = Duration::from_millis(250);
 
 /// An archive that takes fetched data. All methods may block.
 pub(crate) trait Sink: Clone + Send + 'static {
@@ -49,27 +56,35 @@ impl Sink for Jobs {
 #[derive(Clone)]
 pub(crate) struct Peers {
     pub directory: Directory,
-    pub dialer: Dialer,
+    dialer: Dialer,
     pub shutdown: Shutdown,
+    /// The lock of the thread that receives data. A cancelled one may still write for a moment.
+    receiver: Arc<Mutex<()>>,
 }
 
 impl Peers {
+    pub fn new(directory: Directory, dialer: Dialer, shutdown: Shutdown) -> Self {
+        Self { directory, dialer, shutdown, receiver: Arc::default() }
+    }
+
     /// The client for a peer, if its address is known.
     pub fn client(&self, peer: Loc) -> Option<Client> {
         Some(self.client_at(peer, self.directory.address(peer)?))
     }
 
     pub fn client_at(&self, peer: Loc, address: String) -> Client {
-        Client { dialer: self.dialer.clone(), peer, address, shutdown: self.shutdown.clone() }
+        Client { peers: self.clone(), peer, address, patience: SILENCE_MAX }
     }
 }
 
 /// A client for the transfer server of a peer.
+#[derive(Clone)]
 pub(crate) struct Client {
-    dialer: Dialer,
-    pub peer: Loc,
+    peers: Peers,
+    peer: Loc,
     address: String,
-    shutdown: Shutdown,
+    /// How long the peer may be silent.
+    patience: Duration,
 }
 
 impl Client {
@@ -77,8 +92,9 @@ impl Client {
         &self,
         work: impl FnOnce(&mut Connection) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
-        let stream = self.dialer.open(self.peer, &self.address).await.map_err(io::Error::other)?;
-        Connection::run(stream, self.shutdown.clone(), work).await
+        let opened = timeout(self.patience, self.peers.dialer.open(self.peer, &self.address));
+        let stream = opened.await?.map_err(io::Error::other)?;
+        Connection::run(stream, self.peers.shutdown.clone(), self.patience, work).await
     }
 
     /// Gives the peer a cluster ID, and returns the peer's full name.
@@ -113,9 +129,10 @@ impl Client {
 
     /// Extends the archive of the member `at` up to the position `wanted`, or as far as the peer's
     /// archive reaches. Returns the position that is on disk.
-    pub async fn catch_up(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
+    async fn fetch(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
         let mut reached = None;
         loop {
+            let receiver = Arc::clone(&self.peers.receiver).lock_owned().await;
             let archive = sink.clone();
             let read_progress = move || {
                 let catalog = archive.sync()?;
@@ -130,6 +147,7 @@ impl Client {
             let sink = sink.clone();
             let peer = self.peer;
             let fetch = move |connection: &mut Connection| {
+                let _receiver = receiver;
                 connection.send(&Request::Fetch { after: position, resume })?;
                 match connection.receive()? {
                     FetchResponse::Batches { last } => {
@@ -151,6 +169,39 @@ impl Client {
                 }
             };
             self.with_connection(fetch).await?;
+        }
+    }
+}
+
+/// Extends the archive of the member `at` up to the position `wanted`, from the first source that
+/// can. Returns that source and the position on disk, or `None` after a pause if all fail.
+///
+/// A source that hangs must not delay the others, so each one may at first be silent only for
+/// `patience`. If that was too short for a slow one, the next round waits twice as long.
+pub(crate) async fn catch_up(
+    at: Loc,
+    sources: &[Client],
+    sink: &impl Sink,
+    wanted: u64,
+    mut patience: Duration,
+) -> Option<(Loc, u64)> {
+    loop {
+        let mut has_timed_out = false;
+        for source in sources {
+            let source = Client { patience, ..source.clone() };
+            match source.fetch(at, sink, wanted).await {
+                Ok(reached) if reached >= wanted => return Some((source.peer, reached)),
+                Ok(_) => info!("{at}: {} lacks some of the commands that it needs", source.peer),
+                Err(error) => {
+                    has_timed_out |= error.kind() == io::ErrorKind::TimedOut;
+                    warn!("{at}: cannot fetch from {}: {error}", source.peer);
+                }
+            }
+        }
+        patience *= 2;
+        if !has_timed_out || patience > SILENCE_MAX {
+            sleep(RETRY_AFTER).await;
+            return None;
         }
     }
 }

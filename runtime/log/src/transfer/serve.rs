@@ -11,7 +11,7 @@ use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
 use tracing::info;
 
-use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
+use super::{Connection, FetchResponse, Request, SILENCE_MAX, Shutdown, Whereabouts};
 use crate::applier::Jobs;
 use crate::catalog::{Catalog, snapshot_path};
 use crate::chain::Chain;
@@ -54,7 +54,7 @@ impl Server {
                     let Some((peer, stream)) = next else { return };
                     let server = Arc::clone(&self);
                     let answer = move |connection: &mut Connection| server.answer(peer, connection);
-                    let served = Connection::run(stream, shutdown.clone(), answer);
+                    let served = Connection::run(stream, shutdown.clone(), SILENCE_MAX, answer);
                     transfers.spawn(async move {
                         if let Err(error) = served.await {
                             info!("a transfer to {peer} has ended early: {error}");

@@ -142,7 +142,8 @@ impl Counters {
         *locked(&self.figures) = figures;
     }
 
-    pub(crate) fn figures(&self) -> Vec<Figure> {
+    /// The gauges that the application has published last.
+    pub fn figures(&self) -> Vec<Figure> {
         locked(&self.figures).clone()
     }
 

@@ -1,6 +1,6 @@
 //! Readiness: the reasons for which a running node does not serve its cluster.
 
-use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::atomic::{AtomicU16, Ordering};
 
 /// A reason for which a node is not ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,6 +24,8 @@ pub enum Unready {
     /// A peer has other data, and it is open which of the two is right. The application reports
     /// this.
     Disputed,
+    /// Its calls fail or take too long, for whatever reason. The application reports this.
+    Stalled,
 }
 
 impl Unready {
@@ -37,6 +39,7 @@ impl Unready {
         Self::Retired,
         Self::NoLeader,
         Self::Disputed,
+        Self::Stalled,
     ];
 
     /// Its name in metrics and on the page `/ready`.
@@ -51,10 +54,11 @@ impl Unready {
             Self::Retired => "retired",
             Self::NoLeader => "no leader",
             Self::Disputed => "disputed",
+            Self::Stalled => "stalled",
         }
     }
 
-    fn bit(self) -> u8 {
+    fn bit(self) -> u16 {
         1 << self as u8
     }
 }
@@ -62,7 +66,7 @@ impl Unready {
 /// The reasons that apply to one node now. They decide the page `/ready` and the metric
 /// `evc_unready`.
 #[derive(Debug, Default)]
-pub struct Readiness(AtomicU8);
+pub struct Readiness(AtomicU16);
 
 impl Readiness {
     /// Records whether a reason applies. Returns whether that is a change.
