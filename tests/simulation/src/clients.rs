@@ -41,7 +41,7 @@ impl Clients {
             let before = self.cluster.judge.seen();
             if self.retries
                 && dice.one_in(4)
-                && let Ok(request) = log.request_id().await
+                && let Some(Ok(request)) = dice.may_cancel(log.request_id()).await
             {
                 self.retry(request, before).await;
                 continue;
@@ -50,15 +50,15 @@ impl Clients {
             let version = if dice.one_in(20) { newest } else { log.status().command_version };
             let begun = Instant::now();
             let has_succeeded = match dice.below(10) {
-                0 => self.follow(&log).await,
-                1..4 => self.read(&log).await,
-                _ => self.write(&log, version).await,
+                0 => dice.may_cancel(self.follow(&log)).await,
+                1..4 => dice.may_cancel(self.read(&log)).await,
+                _ => dice.may_cancel(self.write(&log, version)).await,
             };
             // A member that stops first finishes the batch that it is applying.
             let is_timely = begun.elapsed() <= 2 * self.cluster.settings.call_timeout;
             let is_running = timeout(POLL / 100, log.stopped()).await.is_err();
             self.cluster.judge.require(is_timely || !is_running, "a call ignores its timeout");
-            if !has_succeeded {
+            if has_succeeded != Some(true) {
                 sleep(POLL).await;
             }
         }
@@ -98,7 +98,7 @@ impl Clients {
     }
 
     /// Proposes a new command of a version, and returns whether it has a reply.
-    async fn write(&self, log: &Log<List>, version: u32) -> bool {
+    pub async fn write(&self, log: &Log<List>, version: u32) -> bool {
         let judge = &self.cluster.judge;
         let command = self.command(version);
         let id = command.id;

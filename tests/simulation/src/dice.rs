@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use evc_net::host::lock;
 use evc_runtime::rng::Rng;
+use tokio::time::timeout;
 
 use crate::threads::elapsed;
 
@@ -43,6 +44,15 @@ impl Dice {
     /// A time up to so many milliseconds.
     pub fn millis(&self, most: u64) -> Duration {
         Duration::from_millis(lock(&self.rng).within(0, most))
+    }
+
+    /// Waits for a call, but sometimes drops it at a random time; `None` in that case.
+    pub async fn may_cancel<T>(&self, call: impl Future<Output = T>) -> Option<T> {
+        if self.one_in(8) {
+            timeout(self.millis(self.pick(&[2, 30, 300])), call).await.ok()
+        } else {
+            Some(call.await)
+        }
     }
 
     pub fn record(&self, event: impl Hash) {

@@ -33,6 +33,8 @@ pub struct Disk {
     /// The number of syncs so far.
     pub syncs: u64,
     pub is_off: bool,
+    /// Whether no sync ends.
+    pub is_hung: bool,
     /// Whether no file can grow.
     pub is_full: bool,
     /// Whether syncs of files fail.
@@ -179,6 +181,9 @@ impl Disks {
         if can_wait() {
             self.of(path).open_syncs += 1;
             block_on(sleep(self.dice.millis(most / 2) + self.dice.millis(most - most / 2)));
+            while self.running(path).is_ok_and(|disk| disk.is_hung) {
+                block_on(sleep(self.dice.millis(200)));
+            }
             self.of(path).open_syncs -= 1;
         }
         self.dice.record(path);

@@ -24,6 +24,7 @@ pub enum Fault {
     Reset,
     SlowLink,
     SlowDisk,
+    HungDisk,
     FullDisk,
     FailingDisk,
     SlowStateMachine,
@@ -36,7 +37,7 @@ pub enum Fault {
 }
 
 /// All kinds.
-pub const FAULTS: [Fault; 18] = [
+pub const FAULTS: [Fault; 19] = [
     Fault::End(End::Stop),
     Fault::End(End::Kill),
     Fault::End(End::PowerLoss),
@@ -46,6 +47,7 @@ pub const FAULTS: [Fault; 18] = [
     Fault::Reset,
     Fault::SlowLink,
     Fault::SlowDisk,
+    Fault::HungDisk,
     Fault::FullDisk,
     Fault::FailingDisk,
     Fault::SlowStateMachine,
@@ -71,6 +73,7 @@ impl Weather {
         for server in &cluster.servers {
             *lock(&server.effort) = Duration::ZERO;
             let mut disk = cluster.world.disks.of(server.name);
+            disk.is_hung = false;
             disk.sync_millis = self.sync_millis;
             disk.is_full = false;
             disk.is_failing = false;
@@ -96,15 +99,18 @@ pub async fn cause(cluster: Arc<Cluster>, kinds: Vec<Fault>, weather: Weather) {
             cluster.servers.iter().for_each(|it| cluster.world.disks.of(it.name).copy_files(dice));
             continue;
         }
-        let leads = |server: &&Arc<Server>| server.log().is_some_and(|it| it.status().is_leader());
-        let leader = cluster.servers.iter().find(leads).filter(|_| dice.one_in(2));
-        let victim = leader.cloned().unwrap_or_else(|| dice.pick(&cluster.servers));
-        strike(&cluster, dice.pick(&kinds), &victim);
-        cluster.judge.count("faults");
+        strike(&cluster, dice.pick(&kinds), &victim(&cluster));
     }
 }
 
-fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
+/// The leader, or any server.
+pub fn victim(cluster: &Cluster) -> Arc<Server> {
+    let dice = &cluster.world.dice;
+    cluster.leader().filter(|_| dice.one_in(2)).unwrap_or_else(|| dice.pick(&cluster.servers))
+}
+
+pub fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
+    cluster.judge.count("faults");
     let world = &cluster.world;
     let other = world.dice.pick(&cluster.servers);
     let is_whole = !cluster.servers.iter().any(|server| server.is_impaired());
@@ -121,10 +127,13 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
             link.delay = world.dice.millis(400);
             link.rate = Some(world.dice.pick(&[10_000, 100_000]));
         }
+        Fault::HungDisk => world.disks.of(victim.name).is_hung = true,
         Fault::SlowDisk => world.disks.of(victim.name).sync_millis = 600,
         Fault::FullDisk => world.disks.of(victim.name).is_full = true,
         Fault::FailingDisk => world.disks.of(victim.name).is_failing = true,
-        Fault::SlowStateMachine => *lock(&victim.effort) = world.dice.millis(2000),
+        Fault::SlowStateMachine => {
+            *lock(&victim.effort) = world.dice.millis(world.dice.pick(&[2000, 600_000]))
+        }
         Fault::Rot if is_whole && !victim.is_down() => cluster.rot(victim),
         // A founder moves by a change of all configurations, so a member that has joined does it.
         Fault::Mishap(Mishap::Move) if !victim.state().has_joined => {
@@ -148,8 +157,8 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
         }
         Fault::Transfer => {
             if let Some(log) = victim.log() {
-                // A transfer may fail.
-                tokio::spawn(async move { drop(log.transfer(other.name).await) });
+                let dice = world.dice.clone();
+                tokio::spawn(async move { dice.may_cancel(log.transfer(other.name)).await });
             }
         }
     }

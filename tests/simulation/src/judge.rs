@@ -12,7 +12,7 @@ use std::time::Duration;
 use evc_log::{Replies, StateMachine};
 use evc_net::host::{block_on, lock};
 use serde::{Deserialize, Serialize};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 use tracing::error;
 
 /// A command of the state machine.
@@ -163,9 +163,9 @@ impl StateMachine for List {
     fn apply(&mut self, index: u64, command: Command) -> io::Result<(u32, u64)> {
         let Command { id, version, .. } = command;
         self.judge.require(version <= self.version, format_args!("{id} is too new for a member"));
-        let effort = *lock(&self.effort);
-        if !effort.is_zero() {
-            block_on(sleep(effort));
+        let begun = Instant::now();
+        while begun.elapsed() < *lock(&self.effort) {
+            block_on(sleep(Duration::from_millis(100)));
         }
         let last = self.applied();
         self.judge.require(index == last + 1, format_args!("command {index} follows {last}"));

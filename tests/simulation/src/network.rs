@@ -38,6 +38,13 @@ pub struct Link {
     free: Option<Instant>,
 }
 
+impl Link {
+    /// Whether it has a longer delay or a limited rate, or still sends packets from such a time.
+    pub fn is_slower_than(&self, delay: Duration) -> bool {
+        self.delay > delay || self.rate.is_some() || self.free > Some(Instant::now())
+    }
+}
+
 /// The task that carries the bytes of a connection, with its two machines.
 struct Connection {
     ends: [String; 2],

@@ -41,10 +41,10 @@ async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<Stri
     sleep(5 * POLL).await;
     for member in log.status().members {
         if machine_of(&member.name) == server.name && member.name != name {
-            log.remove(&member.name).await.ok()?;
+            cluster.world.dice.may_cancel(log.remove(&member.name)).await?.ok()?;
         }
     }
-    let added = log.add(server.name, &server.address()).await;
+    let added = cluster.world.dice.may_cancel(log.add(server.name, &server.address())).await?;
     if let Err(ChangeError::Outdated { required, .. }) = added {
         server.state().upgrade(required);
         cluster.end(server, End::Stop);

@@ -12,6 +12,7 @@ use tracing::info;
 
 use crate::clients::Clients;
 use crate::divergence;
+use crate::episodes;
 use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
 use crate::operator;
@@ -104,10 +105,14 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
         load.spawn(Arc::clone(&clients).run());
     }
     let kinds: Vec<Fault> = FAULTS.into_iter().filter(|_| !is_calm && dice.one_in(2)).collect();
-    if !kinds.is_empty() {
+    if kinds.is_empty() {
+        sleep(fault_time).await;
+    } else if dice.one_in(3) {
+        episodes::cause(&cluster, &clients, &kinds, weather, fault_time).await;
+    } else {
         load.spawn(faults::cause(Arc::clone(&cluster), kinds, weather));
+        sleep(fault_time).await;
     }
-    sleep(fault_time).await;
     load.shutdown().await;
     if is_calm {
         count_bytes(&cluster, &clients);

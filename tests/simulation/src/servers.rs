@@ -49,7 +49,7 @@ pub struct State {
     pub version: u32,
     pub has_joined: bool,
     /// The end of its current life, once that is decided.
-    end: Option<End>,
+    pub end: Option<End>,
     pub mishap: Option<Mishap>,
     /// Whether it loses power as soon as its next member is open.
     relapses: bool,
@@ -152,6 +152,13 @@ impl Cluster {
         }
     }
 
+    /// The server whose member says that it leads the latest term.
+    pub fn leader(&self) -> Option<Arc<Server>> {
+        let statuses = self.servers.iter().filter_map(|it| Some((it, it.log()?.status())));
+        let leaders = statuses.filter(|(_, status)| status.is_leader());
+        leaders.max_by_key(|(_, status)| status.term).map(|(server, _)| Arc::clone(server))
+    }
+
     /// Cuts or mends all links of a server.
     pub fn set_isolated(&self, server: &Server, is_cut: bool) {
         for other in &self.servers {
@@ -251,7 +258,13 @@ impl Cluster {
         let config = self.config(server);
         let had_rot = server.state().has_rot;
         let data = PathBuf::from(server.name);
-        let log = Log::open_with(&config, server.name, data, start, list, &self.settings).await?;
+        let open = || {
+            Log::open_with(&config, server.name, &data, start.clone(), list.clone(), &self.settings)
+        };
+        let log = match self.world.dice.may_cancel(open()).await {
+            Some(opened) => opened?,
+            None => open().await?,
+        };
         self.judge.require(!server.state().has_diverged, "a diverged member starts again");
         let applied = log.status().applied;
         let loss = format!("{} opens with {applied} of its {kept} commands", server.name);
@@ -270,6 +283,7 @@ impl Cluster {
             }
         }
         server.state().log = None;
+        self.world.dice.may_cancel(log.stop()).await.transpose()?;
         log.stop().await
     }
 

@@ -1,0 +1,86 @@
+//! The judge of availability: a majority that is healthy and connected answers calls in time,
+//! whatever the other servers do. All limits are numbers of election timeouts.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use crate::health::{Group, Health};
+use crate::load::Load;
+use crate::servers::Cluster;
+use crate::threads::elapsed;
+
+/// The limit after a fault, and between two answers.
+const FAILOVER: u32 = 10;
+
+/// The limit after a majority has come together. Its links have to connect, and its members may
+/// have backed off.
+const RECOVERY: u32 = 20;
+
+/// The further time for each election in a row. Votes may split, so no fixed limit would hold.
+const ELECTIONS: [u32; 6] = [2, 6, 18, 18, 18, 18];
+
+/// The state of the judge.
+#[derive(Default)]
+pub struct Availability {
+    health: Health,
+    /// When the health has last changed.
+    changed: Duration,
+    /// Since when each healthy and connected majority has been so.
+    majorities: BTreeMap<Group, Duration>,
+    /// When each server has last lacked a working link to a leader.
+    cut_off: BTreeMap<&'static str, Duration>,
+    /// The greatest number of elections in a row since all obligations were met.
+    elections: usize,
+}
+
+impl Availability {
+    /// Judges the present moment. Returns whether all servers that have to answer have done so
+    /// since the last fault.
+    pub fn judge(&mut self, cluster: &Cluster, health: &Health, load: &Load) -> bool {
+        self.observe(cluster, health, load);
+        let timeout = cluster.settings.election_timeout;
+        let allowance = timeout * ELECTIONS.iter().take(self.elections).sum::<u32>();
+        let mut is_settled = true;
+        let mut demand = |who: &str, served: Duration, since: Duration| {
+            let fault = self.changed.max(served);
+            let deadline = (fault + FAILOVER * timeout).max(since + RECOVERY * timeout) + allowance;
+            let outage = format_args!("{who} answers no call from {fault:?} to {deadline:?}");
+            cluster.judge.require(elapsed() <= deadline, outage);
+            is_settled &= served > self.changed + 2 * timeout && elapsed() < served + 2 * timeout;
+        };
+        for (majority, since) in &self.majorities {
+            let served = majority.iter().map(|server| load.served(server)).max();
+            demand(&format!("{majority:?}"), served.expect("a majority has a server"), *since);
+            // A server that does not reach the leader cannot depose it while others do.
+            for server in majority {
+                let cut_off = self.cut_off.get(server).copied().unwrap_or(Duration::ZERO);
+                demand(server, load.served(server).max(cut_off), *since);
+            }
+        }
+        if is_settled {
+            self.elections = 0;
+        }
+        is_settled
+    }
+
+    fn observe(&mut self, cluster: &Cluster, health: &Health, load: &Load) {
+        let now = elapsed();
+        if *health != self.health {
+            self.health = health.clone();
+            self.changed = now;
+            let majorities = health.majorities(cluster.servers.len());
+            self.majorities.retain(|majority, _| majorities.contains(majority));
+            for majority in majorities {
+                self.majorities.entry(majority).or_insert(now);
+            }
+        }
+        for server in &cluster.servers {
+            let Some(status) = server.log().map(|log| log.status()) else { continue };
+            self.elections = self.elections.max(load.barren_terms(status.term) as usize);
+            if status.is_leader() {
+                let cut_off = health.servers.iter().filter(|it| !health.connects(it, server.name));
+                self.cut_off.extend(cut_off.map(|other| (*other, now)));
+            }
+        }
+    }
+}
