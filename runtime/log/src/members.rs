@@ -123,9 +123,9 @@ impl Handle {
         boxed(async move {
             let status = self.status();
             let others = status.members.iter().filter(|it| it.votes && it.name != status.name);
-            if let Some(successor) =
-                others.min_by_key(|member| member.lag).filter(|_| status.is_leader())
-            {
+            // A member with an unknown lag has not answered this leader, and may be down.
+            let nearest = others.min_by_key(|member| (member.lag.is_none(), member.lag));
+            if let Some(successor) = nearest.filter(|_| status.is_leader()) {
                 // If this fails, the others elect a leader after their timeout.
                 drop(self.hand_over(successor, Instant::now() + HANDOVER_TIME_MAX).await);
             }

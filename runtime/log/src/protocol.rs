@@ -21,7 +21,7 @@ pub(crate) const MESSAGE_BYTES: i64 = 1 << 20;
 
 /// How many AppendEntries messages may be on their way to one peer. Like [`MESSAGE_BYTES`], it must
 /// not change.
-const MESSAGES_IN_FLIGHT: i64 = 8;
+pub(crate) const MESSAGES_IN_FLIGHT: i64 = 8;
 
 /// The approximate memory overhead of an entry, besides the bytes of its batch.
 pub(crate) const ENTRY_BYTES: i64 = 128;

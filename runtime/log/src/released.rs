@@ -7,21 +7,26 @@
 
 #[rustfmt::skip]
 mod raft_0_1_0;
+#[rustfmt::skip]
+mod raft_0_1_1;
 
 use evc_net::{Config, Predecessor};
 
 use crate::batch::Batch;
 use crate::identity::Identity;
-use crate::protocol::process_of;
+use crate::protocol::{MESSAGES_IN_FLIGHT, process_of};
 use crate::settings::Settings;
 
 /// The protocols that a member may have run before.
 pub(crate) fn protocols(config: &Config, identity: &Identity, settings: &Settings) -> Predecessor {
-    let identity = identity.clone();
-    let settings = settings.clone();
-    let install = move |_: &Config, _| {
-        let process = process_of!(raft_0_1_0, &identity, &settings);
-        Ok((raft_0_1_0::Messages::<Batch, ()>::new(), Some(process)))
-    };
-    Predecessor::new("evc-log 0.1.0", config.clone(), install).released()
+    let first = process_of!(raft_0_1_0, identity, settings);
+    let second =
+        process_of!(raft_0_1_1, identity, settings, window: MESSAGES_IN_FLIGHT, defers: true);
+    let first = Predecessor::new("evc-log 0.1.0", config.clone(), move |_, _| {
+        Ok((raft_0_1_0::Messages::<Batch, ()>::new(), Some(first.clone())))
+    });
+    let second = Predecessor::new("evc-log 0.1.1", config.clone(), move |_, _| {
+        Ok((raft_0_1_1::Messages::<Batch, ()>::new(), Some(second.clone())))
+    });
+    first.released().and(Some(second.released()))
 }

@@ -34,7 +34,7 @@ pub struct Settings {
     /// The time between two heartbeats of a leader: 50 ms.
     pub heartbeat: Duration,
     /// The minimum election timeout: 300 ms. A member without a leader waits between one and two
-    /// times as long before it starts an election. After elections that have led to no commit, it
+    /// times as long before it starts an election. After elections that have led to no leader, it
     /// waits three and then nine times as long.
     pub election_timeout: Duration,
     /// How long a call waits for its result: 10 s.

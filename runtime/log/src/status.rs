@@ -45,7 +45,8 @@ pub struct Member {
     pub address: Option<String>,
     /// Whether it counts towards a majority. A learner does not until it has caught up.
     pub votes: bool,
-    /// How many entries of the leader's log it lacks. Only the leader knows that.
+    /// How many entries of the leader's log it lacks. Only the leader knows that, and only once
+    /// the member has confirmed a part of this log in the leader's term.
     pub lag: Option<u64>,
     /// Its address in the committed roster, which is empty for a founder.
     pub(crate) roster_address: String,
