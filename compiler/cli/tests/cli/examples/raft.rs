@@ -45,7 +45,7 @@ fn the_claims_hold_in_two_terms() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_pre_votes() {
-    holds("pre-votes", 8, &expect!["raft: 154104 states"]);
+    holds("pre-votes", 8, &expect!["raft: 351206 states"]);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn the_claims_hold_with_snapshots() {
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_while_the_members_change() {
-    holds("members", 9, &expect!["raft: 18482 states"]);
+    holds("members", 9, &expect!["raft: 18909 states"]);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn the_claims_hold_while_the_leader_hands_over() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_timers() {
-    holds("timers", 8, &expect!["raft: 365475 states"]);
+    holds("timers", 8, &expect!["raft: 651081 states"]);
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn a_running_majority_elects_a_leader_while_a_server_joins() {
 #[ignore = "slow"]
 fn servers_back_off_until_an_election_succeeds_on_slow_links() {
     let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
-    let steady = replaced(&text, ("imax 0 (imin 2 (s.term - s.machine.term - 1))", "0"));
+    let steady = replaced(&text, ("imin 3 (s.elections + 1)", "0"));
     let steady = file(&folder("raft backoff"), "raft-server.evml", &steady);
     let config = config("cluster");
     for (spec, commits) in [(SPEC, true), (&steady, false)] {
@@ -411,8 +411,8 @@ fn a_voter_forgets_its_vote_at_its_timeout() {
 #[ignore = "long"]
 fn a_learner_votes_before_it_has_caught_up() {
     let mistake = Mistake {
-        right: "has_entry s.machine.index known",
-        wrong: "answers known",
+        right: "has_entry round.goal known then",
+        wrong: "answers known then",
         config: Some("members"),
         ..Mistake::default()
     };

@@ -1,6 +1,7 @@
 //! Runs of Raft: lost commands and messages, clusters without a leader, and servers that lose data.
 
 use super::{Outcomes, Run, Session};
+use crate::command::{file, folder};
 
 fn raft(script: &'static str) -> Run {
     Run { script, example: "raft-server", config: "raft-server/cluster.toml", ..Run::default() }
@@ -8,6 +9,8 @@ fn raft(script: &'static str) -> Run {
 
 const JOIN: [&str; 3] = ["s1", "change", r#"Join (s4, "")"#];
 const NO_OBJECTION: (&str, &str) = ("if append_contradicts m s", "if false");
+const NO_SUSPICION: (&str, &str) =
+    ("on suspect slf _ s = {s with role := Leaderless {| |}}", "on suspect slf _ s = s");
 
 /// A leader sends `committed` for an entry of an earlier term.
 fn telling_early(script: &'static str) -> Run {
@@ -79,6 +82,7 @@ fn a_learner_that_has_missed_its_promotion_gives_up_its_leader() {
     let run = Run {
         settings: &[("s2; s3}", "s2}")],
         messages: &[["s1", "change", r#"Join (s3, "")"#]],
+        second: Some(NO_SUSPICION),
         ..only_voters_stand("raft-promoted-learner")
     };
     let Outcomes { mistaken, shipped } = counts(&run);
@@ -205,4 +209,91 @@ fn a_server_repeats_no_command_that_is_withdrawn_or_from_before_its_restart() {
         assert!(mistaken.first().is_some_and(|s1| s1.ends_with("value := 30}")), "{mistaken:?}");
         assert!(shipped.first().is_some_and(|s1| s1.ends_with("value := 0}")), "{shipped:?}");
     }
+}
+
+/// Whether s1 has committed the promotion of s4, with the mistaken text and with the shipped one.
+fn is_promoted(run: &Run) -> [bool; 2] {
+    let Outcomes { mistaken, shipped } = run.outcomes("Server.machine = ");
+    [mistaken, shipped].map(|machines| {
+        machines.first().expect("s1 has a machine").contains("voters := {| s1; s2; s3; s4 |}")
+    })
+}
+
+fn distant_learner(right: &'static str, wrong: &'static str) -> Run {
+    Run { messages: &[JOIN], right, wrong, ..raft("raft-distant-learner") }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_learner_with_a_constant_delay_is_promoted_while_the_leader_commits() {
+    let moving_goal = distant_learner("round.goal known then", "s.machine.index known then");
+    let fixed_limit = distant_learner("patience := number", "patience := 1");
+    for run in [moving_goal, fixed_limit] {
+        assert_eq!(is_promoted(&run), [false, true], "{}", run.wrong);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_learner_is_not_promoted_after_a_late_round() {
+    let run = Run { until: Some("# The second"), ..distant_learner("round.patience = 0", "false") };
+    assert_eq!(is_promoted(&run), [true, false]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_first_poll_elects_a_leader_although_a_voter_lags_or_also_polls() {
+    let (right, wrong) = NO_SUSPICION;
+    let messages = &[["s1", "change", "Transfer s2"], ["s2", "change", "Transfer s1"]];
+    let lagging = Run { messages, right, wrong, ..raft("raft-lagging-voter") };
+    let crossing = Run { right: " & is_later", wrong: " & false", ..raft("raft-crossing-polls") };
+    for run in [lagging, crossing] {
+        let Outcomes { mistaken, shipped } = run.outcomes("Server.role = ");
+        assert!(!mistaken.iter().any(|role| role == "Follower s2"), "{mistaken:?}");
+        assert!(shipped.iter().any(|role| role == "Follower s2"), "{shipped:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_leader_writes_although_a_failed_transfer_is_repeated() {
+    let run = Run {
+        messages: &[["s1", "change", "Transfer s3"]; 2],
+        right: "cooldown := 3",
+        wrong: "cooldown := 0",
+        ..raft("raft-repeated-transfer")
+    };
+    let Outcomes { mistaken, shipped } = counts(&run);
+    assert_eq!(mistaken, ["0", "0", "0", "0"]);
+    assert_eq!(shipped, ["1", "0", "0", "0"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_server_repeats_sooner_if_its_proposals_are_small_or_its_leader_is_new() {
+    let lost = raft("raft-lost-proposal");
+    let small =
+        Run { right: "bytes < batch then", wrong: "false then", until: Some("# s3 leads"), ..lost };
+    let Outcomes { mistaken, shipped } = small.outcomes("Server.repeats = ");
+    assert_eq!(mistaken, ["0", "2", "0", "0"]);
+    assert_eq!(shipped, ["0", "1", "0", "0"]);
+
+    let new_leader = Run { right: "true; repeats := 0;", wrong: "true;", ..lost };
+    let Outcomes { mistaken, shipped } = new_leader.outcomes("Server.repeats = ");
+    assert_eq!(mistaken, ["0", "1", "0", "0"]);
+    assert_eq!(shipped, ["0"; 4]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_leader_reports_nothing_about_a_peer_that_has_not_answered() {
+    let config = Run { messages: &[["s1", "inspect", "()"]], ..raft("") }.configuration();
+    let config = file(&folder("raft report"), "run.toml", &config);
+    let mut session =
+        Session::start(&["examples/raft-server/raft-server.evml", "--config", &config]);
+    assert_eq!(session.play("take s1 *time_out\nsettle s1 to s2 | s2 to s1"), [""; 0]);
+    let inspect = session.in_flight("inspect").pop().expect("the configuration sends it");
+    let step = session.ask(&format!("deliver {inspect}"));
+    assert!(step.contains("matched := {s2 -> 1};"), "{step}");
+    session.end();
 }

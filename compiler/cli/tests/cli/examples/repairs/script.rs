@@ -130,7 +130,7 @@ impl Session {
     }
 
     /// The numbers of the messages in flight that match a pattern.
-    fn in_flight(&mut self, pattern: &str) -> Vec<u64> {
+    pub fn in_flight(&mut self, pattern: &str) -> Vec<u64> {
         let list = self.ask("list");
         let matching = list.lines().filter(|line| matches(pattern, line));
         matching.filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()
