@@ -20,6 +20,7 @@ use crate::chain::Chain;
 use crate::erased::{AnyMachine, AnyReply};
 use crate::error::{CallError, Failure};
 use crate::identity::{FORMAT, Identity};
+use crate::incidents::Incidents;
 use crate::recovery::Recovery;
 use crate::refusals::Refusals;
 use crate::replica::{Image, Replica};
@@ -72,6 +73,7 @@ pub(crate) struct Progress {
     pub backlog_bytes: AtomicUsize,
     /// Whether it has to drop its remaining jobs.
     pub is_cancelled: AtomicBool,
+    pub incidents: Incidents,
 }
 
 /// The sending end of an applier's queue.
@@ -370,6 +372,9 @@ impl Applier {
         written: io::Result<u64>,
     ) -> Result<(), Failure> {
         let SnapshotTask { path, header, .. } = task;
+        if written.is_err() {
+            self.progress.incidents.failed_snapshots.increment();
+        }
         match written {
             Ok(_) => {
                 self.archive.install_snapshot(&path, header)?;

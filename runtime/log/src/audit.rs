@@ -122,6 +122,7 @@ impl Audit {
         if now != before {
             self.standing.send_replace(now);
             if now == Standing::Disputed {
+                self.jobs.progress.incidents.disputes.increment();
                 warn!(
                     "{}: answers no call until a majority confirms its commands; {DISPUTE_ADVICE}",
                     self.at

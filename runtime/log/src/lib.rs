@@ -87,6 +87,7 @@ mod files;
 mod folder;
 mod handle;
 mod identity;
+mod incidents;
 mod item;
 mod ledger;
 mod log;

@@ -95,9 +95,7 @@ pub(crate) fn open<'a>(
         let recovered_peers = recovery.peers.clone();
         let in_flight = InFlight::new();
         let opened = async {
-            if can_repair {
-                repair.run().await?;
-            }
+            let is_repaired = can_repair && repair.run().await?;
             let folder = folder.clone();
             let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
@@ -109,6 +107,9 @@ pub(crate) fn open<'a>(
                 let renewed = Identity { format, has_run: true, ..identity.clone() };
                 if renewed != identity {
                     renewed.write(&folder)?;
+                }
+                if is_repaired {
+                    jobs.progress.incidents.repairs.increment();
                 }
                 Ok((applier, jobs, renewed, dispute))
             };

@@ -12,6 +12,7 @@ mod tests;
 
 use std::collections::VecDeque;
 
+use evc_net::instruments::{Histogram, Stopwatch};
 use tokio::time::Instant;
 
 use crate::batch::{BATCH_BYTES, Batch, BatchId};
@@ -35,6 +36,7 @@ struct Pending {
     number: u64,
     /// The deadline of its last caller.
     deadline: Instant,
+    _stopwatch: Stopwatch,
 }
 
 /// The proposals of a member that are not committed.
@@ -52,6 +54,8 @@ pub(crate) struct Proposals<R> {
     committed: u64,
     /// The last number that it may have used before its restart.
     fence: u64,
+    /// The times from the proposal of a batch to its commit or its withdrawal.
+    pub commits: Histogram,
 }
 
 impl<R> Proposals<R> {
@@ -68,6 +72,7 @@ impl<R> Proposals<R> {
             proposed: 0,
             committed: 0,
             fence: logged.map_or(0, |logged| logged + WINDOW),
+            commits: Histogram::default(),
         }
     }
 
@@ -118,7 +123,11 @@ impl<R> Proposals<R> {
         let id = BatchId { proposer: self.proposer, number: self.proposed };
         let batch = Batch::new(id, self.queue.iter().take(count).map(|it| &it.item[..]));
         self.in_flight.insert(id.number, self.queue.drain(..count).map(|it| it.waiter));
-        self.pending.push_back(Pending { number: id.number, deadline });
+        self.pending.push_back(Pending {
+            number: id.number,
+            deadline,
+            _stopwatch: self.commits.start(),
+        });
         Some(batch)
     }
 

@@ -74,8 +74,8 @@ pub(crate) struct Repair {
 
 impl Repair {
     /// Checks the archive, and replaces it if it is damaged. If no peer helps in time, the result
-    /// is the damage.
-    pub async fn run(self) -> Result<(), Failure> {
+    /// is the damage. Returns whether it has replaced the archive.
+    pub async fn run(self) -> Result<bool, Failure> {
         let Self { at, synced, .. } = self;
         let folder = self.folder.clone();
         let damage = match blocking(move || check(&folder, synced)).await {
@@ -83,7 +83,7 @@ impl Repair {
                 warn!("{at}: `{}` is damaged, so it asks its peers for theirs", path.display());
                 Failure::File { path, source }
             }
-            checked => return checked,
+            checked => return checked.map(|()| false),
         };
         let subfolder = subfolder(&self.folder);
         let archive = blocking(move || {
@@ -100,7 +100,7 @@ impl Repair {
         };
         blocking(finish).await?;
         info!("{at}: has repaired its archive from {}", peer.ok_or(damage)?);
-        Ok(())
+        Ok(true)
     }
 
     /// Asks the peers in turn, and returns the one that has completed the replacement.

@@ -30,6 +30,7 @@ fn check(at: Loc, jobs: &Jobs) {
     // A new snapshot removes files, which is no damage.
     if jobs.sync().is_ok_and(|now| now.snapshot == catalog.snapshot) {
         warn!("{at}: replaces its damaged archive by a new snapshot: {failure}");
+        jobs.progress.incidents.repairs.increment();
         jobs.send(Job::Rewrite);
     }
 }

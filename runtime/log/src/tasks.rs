@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 use evc_net::bulk::Incoming;
+use evc_net::instruments::Instrument;
 use evc_net::{Cluster, Companion, Config, Unready, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, watch};
@@ -61,6 +62,9 @@ impl Parts {
         let at = identity.loc();
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
+        jobs.progress.incidents.register(&counters);
+        let commits = Instrument::Histogram(self.proposals.commits.clone());
+        counters.register("log_commit", "Time until a batch is committed or given up.", commits);
         let status = watch::Sender::new(Status {
             name: identity.name.clone(),
             applied: *jobs.progress.index.borrow(),

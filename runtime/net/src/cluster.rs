@@ -292,6 +292,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let (local_dialer, local) = LocalDialer::new();
         let started = self.start(config, schema, loc, process, first, options);
         let (mut start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
+        if let Some(journal) = &start.journal {
+            journal.register(&reporter.counters);
+        }
         let keys = Arc::clone(&self.keys);
         let link_context =
             LinkContext { versions: Arc::clone(&versions), keys, signer: signer.clone() };

@@ -39,6 +39,8 @@ use tracing::{info, warn};
 
 use crate::config::file_name;
 use crate::directory::Directory;
+use crate::report::counters::Counters;
+use crate::report::instruments::Instrument;
 use crate::transport::handshake::MessageId;
 use crate::versions::lineage::Lineage;
 use barriers::{Barrier, Offsets};
@@ -229,6 +231,12 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
 }
 
 impl<M> Journal<M> {
+    /// Adds the times of its syncs to the metrics of the node.
+    pub fn register(&self, counters: &Counters) {
+        let help = "Time to write and sync a batch of events.";
+        counters.register("sync", help, Instrument::Histogram(self.writer.syncs()));
+    }
+
     /// How long the node has run, in milliseconds.
     fn age(&self) -> u64 {
         let age = u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX);

@@ -95,6 +95,7 @@ pub use clients::gateway;
 pub use clients::inputs;
 pub use report::counters;
 pub use report::inspect;
+pub use report::instruments;
 pub use report::metrics;
 pub use report::observe;
 pub use transport::bulk;

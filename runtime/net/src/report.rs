@@ -3,6 +3,7 @@
 pub mod counters;
 pub(crate) mod http;
 pub mod inspect;
+pub mod instruments;
 pub mod metrics;
 pub mod observe;
 pub(crate) mod printable;

@@ -8,6 +8,7 @@ use evc_log::{CallError, Failure, Log, StreamError};
 use tokio::time::{sleep, timeout};
 
 use crate::cluster::{Cluster, List};
+use crate::metrics::Metrics;
 
 const RIGHT: [(u64, u32); 3] = [(1, 1), (2, 1), (3, 1)];
 
@@ -87,12 +88,13 @@ async fn two_members_that_differ_wait_until_a_third_decides() {
     let mut cluster = diverged().await;
     let hung = TcpListener::bind(&cluster.config.named("s3").unwrap().address).unwrap();
     cluster.settings.call_timeout = Duration::from_millis(100);
-    let first = cluster.list("s1").await;
+    let (first, metrics) = Metrics::open(&mut cluster, List::default()).await;
     let second = cluster.list("s2").await;
     for log in [&first, &second] {
         assert_waits(log).await;
         await_dispute(&cluster, log).await;
     }
+    assert_eq!(metrics.get("log_disputes_total").await, Some(1.0));
     let mut commands = first.commands(1);
     timeout(cluster.settings.call_timeout, commands.next()).await.unwrap_err();
 

@@ -10,6 +10,7 @@ use tokio::time::sleep;
 
 use crate::cluster::{Cluster, List};
 use crate::files::{damages, files, write_folder};
+use crate::metrics::Metrics;
 
 /// Proposes commands until the member has a snapshot, and has removed its first segment.
 async fn fill(log: &Log<List<u32>>, folder: &Path) {
@@ -81,6 +82,18 @@ async fn a_member_that_starts_with_a_damaged_archive_fetches_that_of_a_peer() {
 }
 
 #[tokio::test]
+async fn a_repair_at_a_start_is_counted() {
+    let (mut cluster, [first, _second]) = settled_pair().await;
+    first.stop().await.unwrap();
+    flip(&cluster.folder.path().join("s1/snapshot"));
+    for repairs in [1.0, 0.0] {
+        let (first, metrics) = Metrics::open(&mut cluster, List::<u32>::default()).await;
+        assert_eq!(metrics.get("log_repairs_total").await, Some(repairs));
+        first.stop().await.unwrap();
+    }
+}
+
+#[tokio::test]
 async fn a_damaged_archive_stays_if_no_peer_answers() {
     let (mut cluster, logs) = settled_pair().await;
     for log in logs {
@@ -100,7 +113,7 @@ async fn a_running_member_replaces_damaged_files_by_a_new_snapshot() {
     let folder = cluster.folder.path().join("s1");
     first.stop().await.unwrap();
     cluster.settings.scrub_interval = Duration::from_millis(20);
-    let first = cluster.list("s1").await;
+    let (first, metrics) = Metrics::open(&mut cluster, List::<u32>::default()).await;
     first.propose(9).await.unwrap();
     for path in [archive(&folder).remove(0), folder.join("snapshot")] {
         let damaged = flip(&path);
@@ -108,6 +121,7 @@ async fn a_running_member_replaces_damaged_files_by_a_new_snapshot() {
             sleep(Duration::from_millis(5)).await;
         }
     }
+    assert!(metrics.get("log_repairs_total").await >= Some(1.0));
     let list = first.read(List::all).await.unwrap();
     first.stop().await.unwrap();
     second.stop().await.unwrap();

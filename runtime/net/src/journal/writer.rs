@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use tracing::warn;
 
 use crate::host::{self, Condvar};
+use crate::report::instruments::Histogram;
 
 /// How many batches can be written at the same time. With a limit of one, each batch would wait for
 /// the previous write, which has often just begun.
@@ -47,6 +48,7 @@ struct Shared {
     synced: AtomicU64,
     /// Notifies the node that `synced` has changed, that a state is written, or of the end.
     changed: Notify,
+    syncs: Histogram,
 }
 
 #[derive(Default)]
@@ -140,6 +142,7 @@ impl Shared {
             begun: Condvar::default(),
             synced: AtomicU64::new(0),
             changed: Notify::new(),
+            syncs: Histogram::default(),
         }
     }
 
@@ -182,6 +185,7 @@ impl Shared {
                 continue;
             };
             let is_idle = log.store.is_idle();
+            let stopwatch = self.syncs.start();
             match job {
                 Job::Entries(entries, last) => match log.change(|store| store.place(&entries))? {
                     Some(placed) => {
@@ -191,11 +195,13 @@ impl Shared {
                         self.written(shared_log, &placed)?;
                     }
                     None => {
+                        stopwatch.cancel();
                         self.lock().jobs.push_front(Job::Entries(entries, last));
                         shared_log.wait_idle(log);
                     }
                 },
                 Job::Log(_) if !is_idle => {
+                    stopwatch.cancel();
                     self.lock().jobs.push_front(job);
                     shared_log.wait_idle(log);
                 }
@@ -431,6 +437,11 @@ impl Writer {
     /// The number of entries that are durable.
     pub fn synced(&self) -> u64 {
         self.0.synced.load(Ordering::Acquire)
+    }
+
+    /// The times in which batches and the beginnings of logs have become durable.
+    pub fn syncs(&self) -> Histogram {
+        self.0.syncs.clone()
     }
 
     /// Waits until more entries are durable, or the thread has ended.

@@ -18,6 +18,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         for loc in self.destinations.remove(|loc| self.routes.directory.is_retired(loc)) {
             queues.retain(|(to, _)| *to != loc);
             self.admission.forget(loc);
+            self.reporter.counters.remove_peer(loc);
         }
         for (peer, route) in self.routes.all() {
             if self.destinations.get(peer.loc).is_none() {
@@ -26,6 +27,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 queues.push((peer.loc, link.waiting()));
                 let local_channel = local_channel(peer.loc);
                 let external = peer.external;
+                if !external && !self.routes.local_dialers.contains_key(&peer.loc) {
+                    self.reporter.counters.add_peer(peer.loc);
+                }
                 self.destinations.insert(peer.loc, Destination { link, local_channel, external });
             }
         }

@@ -14,6 +14,7 @@ use std::time::Duration;
 use evc_runtime::{Header, Loc};
 use tokio::time::Instant;
 
+use crate::report::instruments::Instrument;
 use crate::report::readiness::Readiness;
 
 /// The least time between two log lines about the same cause (and the same other location). It
@@ -86,7 +87,13 @@ pub struct Counters {
     causes: Mutex<Causes>,
     readiness: Readiness,
     figures: Mutex<Vec<Figure>>,
+    instruments: Mutex<Instruments>,
+    /// The time of the last message from each peer, if metrics are enabled.
+    contacts: Option<Mutex<BTreeMap<Loc, Instant>>>,
 }
+
+/// Instruments by their names, each with its description.
+type Instruments = BTreeMap<&'static str, (&'static str, Instrument)>;
 
 /// The current value of a gauge of the application.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,7 +136,8 @@ impl Counters {
             itself.into_iter().chain(others).map(move |of| ((cause, of), Entry::default()))
         });
         let causes = Mutex::new(causes.collect());
-        Self { headers: Some(Mutex::new(headers)), causes, ..Self::default() }
+        let contacts = Some(Mutex::default());
+        Self { headers: Some(Mutex::new(headers)), causes, contacts, ..Self::default() }
     }
 
     /// The reasons for which the node is not ready.
@@ -144,6 +152,41 @@ impl Counters {
 
     pub(crate) fn figures(&self) -> Vec<Figure> {
         locked(&self.figures).clone()
+    }
+
+    /// Adds an instrument to the node's metrics, in place of an earlier one with this name.
+    pub fn register(&self, name: &'static str, help: &'static str, instrument: Instrument) {
+        locked(&self.instruments).insert(name, (help, instrument));
+    }
+
+    pub(crate) fn instruments(&self) -> Instruments {
+        locked(&self.instruments).clone()
+    }
+
+    /// Begins to track the contact with a peer. A peer that never sends is silent from now on.
+    pub(crate) fn add_peer(&self, peer: Loc) {
+        if let Some(contacts) = &self.contacts {
+            locked(contacts).insert(peer, Instant::now());
+        }
+    }
+
+    pub(crate) fn remove_peer(&self, peer: Loc) {
+        if let Some(contacts) = &self.contacts {
+            locked(contacts).remove(&peer);
+        }
+    }
+
+    /// Records that a message has arrived, if its sender is a peer.
+    #[inline]
+    pub(crate) fn heard(&self, from: Loc) {
+        if let Some(contacts) = &self.contacts {
+            locked(contacts).entry(from).and_modify(|last| *last = Instant::now());
+        }
+    }
+
+    /// The time of the last message from each peer.
+    pub(crate) fn contacts(&self) -> BTreeMap<Loc, Instant> {
+        self.contacts.as_ref().map_or_else(BTreeMap::new, |contacts| locked(contacts).clone())
     }
 
     /// Counters that start at 0 for a client within the program of the nodes.

@@ -14,9 +14,13 @@
 //! | `evc_connections` | `node` | connections that others have opened |
 //! | `evc_unready` | `node`, `cause` | 1 while the node is [not ready](Unready) for that cause |
 //! | `evc_certificate_expiry_seconds` | `node`, `certificate` | with TLS: its end, in Unix time |
+//! | `evc_last_contact_seconds` | `node`, `peer` | the silence of a node of another program |
+//! | `evc_sync_seconds` | `node` | with a data folder: a histogram of the times of syncs |
+//! | `evc_sync_pending_seconds` | `node` | the age of the oldest unfinished sync |
 //!
 //! A gateway or another client in the program has these metrics, too, with its location as `node`.
-//! An application can [publish](Counters::publish) gauges of its own.
+//! An application can [publish](Counters::publish) gauges of its own, and
+//! [register](Counters::register) counters and histograms.
 //!
 //! Counters start at 0, so that the first count is visible as an increase; only locations that are
 //! not in the configuration appear with the first message to them. The page is `/metrics`;
@@ -30,11 +34,14 @@ mod server;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use evc_runtime::Loc;
 
 use crate::report::counters::Counters;
+use crate::report::instruments::Instrument;
 use crate::report::readiness::Unready;
 
 pub(crate) use server::Server;
@@ -58,26 +65,26 @@ pub(crate) struct MetricSources {
 }
 
 /// The description of a metric.
-struct Metric {
+struct Metric<'a> {
     /// The end of its name.
-    name: &'static str,
+    name: &'a str,
     /// Its type in Prometheus.
     kind: &'static str,
-    help: &'static str,
+    help: &'a str,
 }
 
-impl Metric {
-    fn counter(name: &'static str, help: &'static str) -> Self {
+impl<'a> Metric<'a> {
+    fn counter(name: &'a str, help: &'a str) -> Self {
         Self { name, kind: "counter", help }
     }
 
-    fn gauge(name: &'static str, help: &'static str) -> Self {
+    fn gauge(name: &'a str, help: &'a str) -> Self {
         Self { name, kind: "gauge", help }
     }
 }
 
 /// A number with its labels besides the node.
-type Sample = (Vec<(&'static str, String)>, u64);
+type Sample<V = u64> = (Vec<(&'static str, String)>, V);
 
 /// The page with the metrics of those nodes.
 pub(crate) fn text(nodes: &[MetricSources]) -> String {
@@ -144,10 +151,22 @@ pub(crate) fn text(nodes: &[MetricSources]) -> String {
             (node.expiries)().into_iter().map(sample).collect()
         });
     }
+    let label = |peer: Loc| ("peer", peer.name().to_owned());
+    let contact = Metric::gauge("last_contact_seconds", "Time since the peer's last message.");
+    family(&mut text, contact, nodes, |node| {
+        let contacts = node.counters.contacts().into_iter();
+        contacts.map(|(peer, last)| (vec![label(peer)], decimal(last.elapsed()))).collect()
+    });
+    let instruments = nodes.iter().flat_map(|node| node.counters.instruments());
+    for (name, (help, instrument)) in instruments.collect::<BTreeMap<_, _>>() {
+        match instrument {
+            Instrument::Counter(_) => counter(&mut text, name, help, nodes),
+            Instrument::Histogram(_) => histogram(&mut text, name, help, nodes),
+        }
+    }
     let figures = nodes.iter().flat_map(|node| node.counters.figures());
     for (name, help) in figures.map(|it| (it.name, it.help)).collect::<BTreeMap<_, _>>() {
         family(&mut text, Metric::gauge(name, help), nodes, |node| {
-            let label = |peer: Loc| ("peer", peer.name().to_owned());
             let own = node.counters.figures().into_iter().filter(|figure| figure.name == name);
             own.map(|it| (it.peer.into_iter().map(label).collect(), it.value)).collect()
         });
@@ -166,23 +185,71 @@ fn unready_lines(nodes: &[MetricSources]) -> String {
     lines
 }
 
+/// Appends the counter that nodes have registered under a name.
+fn counter(text: &mut String, name: &str, help: &str, nodes: &[MetricSources]) {
+    family(text, Metric::counter(&format!("{name}_total"), help), nodes, |node| {
+        match node.counters.instruments().get(name) {
+            Some((_, Instrument::Counter(counter))) => vec![(Vec::new(), counter.get())],
+            _ => Vec::new(),
+        }
+    });
+}
+
+/// Appends the histogram that nodes have registered under a name, and its gauge.
+fn histogram(text: &mut String, name: &str, help: &str, nodes: &[MetricSources]) {
+    let durations = |node: &MetricSources| match node.counters.instruments().get(name) {
+        Some((_, Instrument::Histogram(histogram))) => Some(histogram.get()),
+        _ => None,
+    };
+    let seconds = format!("{name}_seconds");
+    describe(text, &Metric { name: &seconds, kind: "histogram", help });
+    for node in nodes {
+        let Some(durations) = durations(node) else { continue };
+        let finite = durations.cumulative().map(|(bound, count)| (decimal(bound), count));
+        for (bound, count) in finite.chain([("+Inf".to_owned(), durations.count)]) {
+            line(text, &format!("{seconds}_bucket"), node.at, &[("le", bound)], &count);
+        }
+        line(text, &format!("{seconds}_sum"), node.at, &[], &decimal(durations.sum));
+        line(text, &format!("{seconds}_count"), node.at, &[], &durations.count);
+    }
+    let help = format!("Age of the oldest unfinished operation of evc_{seconds}, or 0.");
+    family(text, Metric::gauge(&format!("{name}_pending_seconds"), &help), nodes, |node| {
+        durations(node).iter().map(|it| (Vec::new(), decimal(it.longest_pending()))).collect()
+    });
+}
+
+/// A duration in seconds. One division gives the shortest digits, unlike `as_secs_f64`.
+fn decimal(duration: Duration) -> String {
+    (duration.as_micros() as f64 / 1e6).to_string()
+}
+
 /// Appends one metric of all nodes.
-fn family(
+fn family<V: Display>(
     text: &mut String,
-    Metric { name, kind, help }: Metric,
+    metric: Metric<'_>,
     nodes: &[MetricSources],
-    samples: impl Fn(&MetricSources) -> Vec<Sample>,
+    samples: impl Fn(&MetricSources) -> Vec<Sample<V>>,
 ) {
-    *text += &format!("# HELP evc_{name} {help}\n# TYPE evc_{name} {kind}\n");
+    describe(text, &metric);
     for node in nodes {
         for (labels, value) in samples(node) {
-            *text += &format!("evc_{name}{{node=\"{}\"", escaped(node.at.name()));
-            for (label, of) in labels {
-                *text += &format!(",{label}=\"{}\"", escaped(&of));
-            }
-            *text += &format!("}} {value}\n");
+            line(text, metric.name, node.at, &labels, &value);
         }
     }
+}
+
+/// Appends the comments that begin a metric.
+fn describe(text: &mut String, Metric { name, kind, help }: &Metric<'_>) {
+    *text += &format!("# HELP evc_{name} {help}\n# TYPE evc_{name} {kind}\n");
+}
+
+/// Appends one sample.
+fn line(text: &mut String, name: &str, node: Loc, labels: &[(&str, String)], value: &dyn Display) {
+    *text += &format!("evc_{name}{{node=\"{}\"", escaped(node.name()));
+    for (label, of) in labels {
+        *text += &format!(",{label}=\"{}\"", escaped(of));
+    }
+    *text += &format!("}} {value}\n");
 }
 
 /// Escapes a label value for the format.

@@ -454,6 +454,7 @@ impl<S: Schema> Shared<S> {
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
             connection_guard.mark_used();
+            self.reporter.counters.heard(from);
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;

@@ -1,11 +1,15 @@
 //! The metrics page, and valid and invalid requests.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::time::advance;
 
+use super::{MetricSources, text};
 use crate::report::http::READERS_MAX;
+use crate::report::instruments::{Histogram, Instrument};
 use crate::tests::kit::{self, Running, Seen, client, config, exchange, msg, player, send, within};
 use crate::{Cluster, Options};
 
@@ -89,6 +93,40 @@ async fn a_node_is_not_ready_while_a_reason_applies() {
         assert_eq!(answer.starts_with("HTTP/1.1 503"), applies, "{answer}");
     }
     nodes.stop().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_histogram_has_the_finished_operations_and_a_gauge_the_oldest_other_one() {
+    let node = MetricSources {
+        at: evc_runtime::Loc::new("a"),
+        counters: Arc::default(),
+        inbox: Box::new(|| 0),
+        queues: Arc::default(),
+        expiries: Box::new(Vec::new),
+    };
+    let histogram = Histogram::default();
+    node.counters.register("job", "Jobs.", Instrument::Histogram(histogram.clone()));
+    let _hung = histogram.start();
+    histogram.start().cancel();
+    for milliseconds in [2, 3, 20_000] {
+        let _stopwatch = histogram.start();
+        advance(Duration::from_millis(milliseconds)).await;
+    }
+    let _young = histogram.start();
+    let page = text(&[node]);
+    for line in [
+        "# TYPE evc_job_seconds histogram",
+        "evc_job_seconds_bucket{node=\"a\",le=\"0.000125\"} 0",
+        "evc_job_seconds_bucket{node=\"a\",le=\"0.002\"} 1",
+        "evc_job_seconds_bucket{node=\"a\",le=\"0.004\"} 2",
+        "evc_job_seconds_bucket{node=\"a\",le=\"16.384\"} 2",
+        "evc_job_seconds_bucket{node=\"a\",le=\"+Inf\"} 3",
+        "evc_job_seconds_sum{node=\"a\"} 20.005",
+        "evc_job_seconds_count{node=\"a\"} 3",
+        "evc_job_pending_seconds{node=\"a\"} 20.005",
+    ] {
+        assert!(page.lines().any(|other| other == line), "{line} is not in\n{page}");
+    }
 }
 
 /// Monitoring sees the first count as an increase only if the counter existed before.
