@@ -34,11 +34,15 @@ mod trouble;
 
 use std::io::Write;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use evc_net::{RunError, Signals, block_on};
 
 use crate::options::{Agreement, Request, Task};
-use crate::trouble::Trouble;
+use crate::trouble::{FAILURE, Trouble};
+
+/// The time that a member of Raft has to transfer its leadership and store its state.
+const STOP_TIME_MAX: Duration = Duration::from_secs(10);
 
 /// The allocator. Commands and replies are allocated on one thread and freed on another, which is
 /// slow with the system's.
@@ -63,7 +67,7 @@ fn main() -> ExitCode {
         Err(error) => {
             // Nothing can be said if standard error is closed; the exit status still tells.
             drop(writeln!(std::io::stderr(), "kv: error: {error}"));
-            ExitCode::from(2)
+            ExitCode::from(error.status())
         }
     }
 }
@@ -75,8 +79,7 @@ async fn run(request: Request) -> Result<(), Trouble> {
     match request.agreement()? {
         Agreement::Raft => {
             let signals = signals.expect("Raft has neither swaps nor liars");
-            // A forced exit would end the program while a leader still transfers its leadership.
-            raft::serve(request, signals.without_forced_exit()).await
+            raft::serve(request, signals.with_forced_exit(STOP_TIME_MAX, FAILURE)).await
         }
         Agreement::Aneris => aneris::serve(request, signals).await,
         Agreement::Pbft => pbft::serve(request, signals).await,

@@ -3,6 +3,12 @@
 use evc_net::{ClientError, ConfigError, RunError};
 use evc_runtime::{Fault, Loc};
 
+/// The exit status after a failure.
+pub const FAILURE: u8 = 2;
+
+/// The exit status of a member that must not be restarted.
+const PERMANENT_FAILURE: u8 = 3;
+
 /// Why the program ends.
 #[derive(Debug, thiserror::Error)]
 pub enum Trouble {
@@ -80,6 +86,14 @@ impl Trouble {
     /// A mistake in the command line.
     pub fn usage(problem: &'static str) -> Self {
         Self::Usage(problem.into())
+    }
+
+    /// The exit status of the program.
+    pub fn status(&self) -> u8 {
+        match self {
+            Self::Member(failure) if failure.is_permanent() => PERMANENT_FAILURE,
+            _ => FAILURE,
+        }
     }
 }
 

@@ -224,13 +224,15 @@ pub enum Failure {
     /// The state machine or a read has panicked.
     #[error("the thread of the state machine has panicked")]
     Panicked,
-    /// Another member has a log that contradicts the commands that this one has applied.
+    /// Another member has a log that contradicts the commands that this one has applied. The
+    /// member's folder records this, so each later start fails, too.
     #[error(
         "the log of a leader contradicts commands that this member has applied, so the cluster may \
-         have lost answered commands. Keep a copy of this member's folder, and start it once \
-         more. If it stops again, remove it and let it join with an empty folder. To keep its \
-         commands instead, stop all other members, start this one, make a backup of it, and \
-         restore a new cluster from that backup"
+         have lost answered commands. Keep a copy of this member's folder, delete the file \
+         `contradicted` in it, and start the member once more. If it stops again, remove it and \
+         let it join with an empty folder. To keep its commands instead, stop all other members, \
+         delete that file, start this member, make a backup of it, and restore a new cluster from \
+         that backup"
     )]
     Contradicted,
     /// A majority of the voters has applied other commands. The member's folder records this, so
@@ -259,7 +261,43 @@ pub enum Failure {
     },
 }
 
+/// The error of a file that neither a restart nor a peer can make usable.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct Irreparable(pub String);
+
 impl Failure {
+    /// Whether the member's data make each restart of the same program fail, until an operator
+    /// acts. Give such a failure an exit status after which your service manager does not restart.
+    ///
+    /// A full disk, a folder that is not mounted yet, and damage that a peer can repair are not
+    /// permanent. Nor are mistakes in the configuration, which say nothing about the data.
+    pub fn is_permanent(&self) -> bool {
+        match self {
+            Self::Contradicted
+            | Self::Diverged { .. }
+            | Self::MachineAhead { .. }
+            | Self::NotRestored { .. }
+            | Self::Outdated { .. }
+            | Self::Undecodable { .. } => true,
+            Self::File { source, .. } => source.get_ref().is_some_and(|it| it.is::<Irreparable>()),
+            Self::Node(error) => match &**error {
+                RunError::Data { source: DataError::Store(error), .. } => {
+                    matches!(error, StoreError::Version { .. })
+                }
+                RunError::Data { source, .. } => {
+                    !matches!(source, DataError::Folder { .. } | DataError::Busy(_))
+                }
+                _ => false,
+            },
+            Self::Config(_)
+            | Self::Settings(_)
+            | Self::NoFolder(_)
+            | Self::Machine(_)
+            | Self::Panicked => false,
+        }
+    }
+
     /// The conversion for the errors of a file.
     pub(crate) fn of_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::File { path: path.into(), source: Arc::new(source) }
@@ -271,6 +309,17 @@ impl Failure {
         move |error| {
             let with_remedy = |error| damaged(format!("{error}. {REPLACE}"));
             Self::of_file(path)(if is_damage(&error) { with_remedy(error) } else { error })
+        }
+    }
+
+    /// Like [`Self::of_own_file`], for a file of which no peer has a copy. Its damage is permanent.
+    pub(crate) fn of_unique_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+        move |error| {
+            let irreparable = |error| {
+                let reason = Irreparable(format!("{error}. {REPLACE}"));
+                io::Error::new(io::ErrorKind::InvalidData, reason)
+            };
+            Self::of_file(path)(if is_damage(&error) { irreparable(error) } else { error })
         }
     }
 
@@ -292,10 +341,10 @@ impl From<RunError> for Failure {
         };
         // The store's message gives the remedy for a plain node, which does not work for a member.
         match source {
-            StoreError::Damaged { path, place } => Self::of_own_file(path)(damaged(format!(
+            StoreError::Damaged { path, place } => Self::of_unique_file(path)(damaged(format!(
                 "it is damaged or truncated at byte {place}"
             ))),
-            StoreError::Missing { path } => Self::of_own_file(path)(damaged(
+            StoreError::Missing { path } => Self::of_unique_file(path)(damaged(
                 "it is missing, or a `log-*` beside it is missing or truncated",
             )),
             _ => Self::Node(Arc::new(error)),

@@ -7,6 +7,7 @@
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
 //! | `disputed` | an undecided audit: the position, and then one opponent on each line |
 //! | `diverged` | the verdict of an audit that it has lost: the name of a peer of the majority |
+//! | `contradicted` | the verdict that a leader's log contradicts its commands; it has no text |
 //! | `node` | the data folder of its node |
 
 use std::io::{self, ErrorKind};
@@ -61,7 +62,7 @@ pub(crate) fn read_dispute(folder: &Path) -> Result<Dispute, Failure> {
         let opponents = names.lines().map(Loc::new).collect();
         Some(Dispute { position: position.trim().parse().ok()?, opponents })
     });
-    dispute.ok_or_else(|| Failure::of_own_file(path)(damaged("expected a position and names")))
+    dispute.ok_or_else(|| Failure::of_unique_file(path)(damaged("expected a position and names")))
 }
 
 fn verdict_path(folder: &Path) -> PathBuf {
@@ -76,11 +77,22 @@ pub(crate) fn store_verdict(folder: &Path, peer: Loc) -> Result<(), Failure> {
     store_dispute(folder, &Dispute::default())
 }
 
+fn contradiction_path(folder: &Path) -> PathBuf {
+    folder.join("contradicted")
+}
+
+/// Records that a leader has contradicted the member, so that the member starts no more.
+pub(crate) fn store_contradiction(folder: &Path) -> Result<(), Failure> {
+    let path = contradiction_path(folder);
+    files::replace(&path, "").map_err(Failure::of_file(path))
+}
+
 /// Fails if the folder has a verdict, whatever the content of that file is.
 fn check_verdict(folder: &Path) -> Result<(), Failure> {
     let path = verdict_path(folder);
     match files::if_found(fs::read(&path)).map_err(Failure::of_file(path))? {
         Some(peer) => Err(Failure::Diverged { peer: String::from_utf8_lossy(&peer).trim().into() }),
+        None if fs::exists(&contradiction_path(folder)) => Err(Failure::Contradicted),
         None => Ok(()),
     }
 }
@@ -101,7 +113,7 @@ pub(crate) fn open_identity(
     let starts = node_folder(folder).join(file_name(identity.loc())).join(Note::Starts.name());
     if identity.has_run && !fs::exists(&starts) {
         let lost = damaged("it is missing, so the votes of the member are lost");
-        return Err(Failure::of_own_file(starts)(lost));
+        return Err(Failure::of_unique_file(starts)(lost));
     }
     if let Start::Restore(backup) = start {
         check_restored_from(&identity, folder, backup)?;
@@ -144,7 +156,7 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
     let segments = files::if_found(segment::list(folder)).map_err(Failure::of_file(folder))?;
     if fs::exists(&node_folder(folder)) || segments.is_some_and(|segments| !segments.is_empty()) {
         let lost = damaged("it is missing, but the folder has other files of a member");
-        return Err(Failure::of_own_file(identity::path(folder))(lost));
+        return Err(Failure::of_unique_file(identity::path(folder))(lost));
     }
     if *start == Start::Existing {
         return Err(Failure::NoFolder(folder.to_owned()));

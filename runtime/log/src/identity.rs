@@ -9,7 +9,7 @@ use evc_store::fs;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::hash64;
-use crate::error::Failure;
+use crate::error::{Failure, Irreparable};
 use crate::files::{self, damaged, if_found};
 use crate::snapshot::Header;
 
@@ -97,17 +97,17 @@ impl Identity {
     pub fn read(folder: &Path) -> Result<Option<Self>, Failure> {
         let bytes = if_found(fs::read(&path(folder)));
         let read = bytes.and_then(|bytes| bytes.as_deref().map(Self::parse).transpose());
-        read.map_err(Failure::of_own_file(path(folder)))
+        read.map_err(Failure::of_unique_file(path(folder)))
     }
 
     fn parse(bytes: &[u8]) -> io::Result<Self> {
         let malformed = |error| damaged(format!("it is damaged: {error}"));
         let Format { format } = serde_json::from_slice(bytes).map_err(malformed)?;
         if format > FORMAT {
-            return Err(io::Error::other(format!(
+            return Err(io::Error::other(Irreparable(format!(
                 "expected a format up to {FORMAT}, found {format}; use the newer program that has \
                  written it"
-            )));
+            ))));
         }
         let Checksummed { identity, checksum } =
             serde_json::from_slice(bytes).map_err(malformed)?;

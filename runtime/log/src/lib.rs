@@ -119,7 +119,7 @@ mod versions;
 
 pub use backup::write_backup;
 pub use error::{CallError, ChangeError, Failure, StreamError};
-pub use evc_net::{Config, ConfigError};
+pub use evc_net::{Config, ConfigError, Signal, Signals};
 pub use log::Log;
 pub use machine::{StateMachine, WriteTo};
 pub use request::{ParseRequestIdError, Replies, RequestId};

@@ -76,7 +76,7 @@ pub(crate) fn open<'a>(
             if recovery.has_term {
                 cluster.discard().await;
                 let older = damaged("it is older than the other files of the member");
-                return Err(Failure::of_own_file(identity::path(&folder))(older));
+                return Err(Failure::of_unique_file(identity::path(&folder))(older));
             }
             info!("{at}: waits until a member adds `{name}`");
         }

@@ -16,11 +16,12 @@ use tracing::error;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
-use crate::blocking::on_ample_stack;
+use crate::blocking::{blocking, on_ample_stack};
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
 use crate::error::Failure;
+use crate::folder::store_contradiction;
 use crate::handle::Handle;
 use crate::identity::Identity;
 use crate::proposals::Proposals;
@@ -133,6 +134,7 @@ impl Parts {
         let stopper = cluster.stopper();
         let end = Arc::clone(&member.end);
         let transfers = member.peers.shutdown.clone();
+        let folder = member.server.folder.clone();
         tokio::spawn(async move {
             let node = async {
                 let (ended, driven) =
@@ -151,6 +153,11 @@ impl Parts {
             let (node, applier) = tokio::join!(node, applier);
             transfers.join().await;
             let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
+            if matches!(ended, Err(Failure::Contradicted))
+                && let Err(failure) = blocking(move || store_contradiction(&folder)).await
+            {
+                error!("{at}: cannot store that it is contradicted: {failure}");
+            }
             end.set(ended).expect("a member ends once");
         });
         Ok(member)

@@ -73,7 +73,23 @@ impl Server {
     /// # Errors
     /// If it has ended.
     pub fn stop(&mut self) -> io::Result<ExitStatus> {
-        self.signal(Signal::SIGTERM)?;
+        self.terminate()?;
+        self.wait()
+    }
+
+    /// Asks it to end (SIGTERM).
+    ///
+    /// # Errors
+    /// If it has ended.
+    pub fn terminate(&self) -> io::Result<()> {
+        self.signal(Signal::SIGTERM)
+    }
+
+    /// Waits for its exit status.
+    ///
+    /// # Errors
+    /// If the system does not tell.
+    pub fn wait(&mut self) -> io::Result<ExitStatus> {
         self.child.wait()
     }
 

@@ -1,6 +1,7 @@
 //! Servers on Raft: their commands, their members, and faults under load.
 
 mod commands;
+mod exits;
 mod members;
 mod rounds;
 mod sizes;

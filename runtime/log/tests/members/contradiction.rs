@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_log::{CallError, Failure};
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, List};
 
 /// The files below a folder, with their contents.
 fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
@@ -65,6 +65,9 @@ async fn a_member_whose_commands_a_leader_contradicts_stops() {
         let first = cluster.list("s1").await;
         assert_eq!(first.read(|_| ()).await, Err(CallError::Stopped));
         assert!(matches!(first.stopped().await, Err(Failure::Contradicted)));
+        let refusal = cluster.open("s1", List::<u32>::default()).await.err().unwrap();
+        assert!(matches!(refusal, Failure::Contradicted) && refusal.is_permanent());
+        fs::remove_file(cluster.folder.path().join("s1/contradicted")).unwrap();
     }
     third.stop().await.unwrap();
 }

@@ -4,8 +4,7 @@
 //! data folder is read, and while the reader of the output does not read.
 
 use std::io;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -14,6 +13,7 @@ use tracing::warn;
 
 use crate::cluster::background::Background;
 use crate::cluster::stop::Stopper;
+use crate::host::lock;
 
 /// The time limit for the program to end by itself after the first signal, not counting the time in
 /// which nodes store their state. Links need most of this time.
@@ -37,8 +37,15 @@ pub struct Signals {
 /// The data that [`Signals`] shares with its thread.
 struct Shared {
     stopper: OnceLock<Stopper>,
-    /// Whether the thread ends a program that stops too slowly.
-    forces_exit: AtomicBool,
+    forced_exit: Mutex<Option<ForcedExit>>,
+}
+
+/// The way in which the thread ends a program that stops too slowly.
+#[derive(Clone, Copy)]
+struct ForcedExit {
+    /// The time limit after the first signal.
+    limit: Duration,
+    status: u8,
 }
 
 impl Signals {
@@ -49,17 +56,26 @@ impl Signals {
     /// If the system provides no signals or no thread.
     pub fn new() -> io::Result<Self> {
         let (sender, received) = mpsc::unbounded_channel();
-        let shared = Arc::new(Shared { stopper: OnceLock::new(), forces_exit: true.into() });
+        let forced_exit = Mutex::new(Some(ForcedExit { limit: STOP_TIME_MAX, status: 0 }));
+        let shared = Arc::new(Shared { stopper: OnceLock::new(), forced_exit });
         let for_thread = Arc::clone(&shared);
         let start = || Ok(forward(Source::new()?, sender, for_thread));
         Ok(Self { received, shared, _thread: Background::start("signals", start)? })
     }
 
-    /// Turns off the forced exit after [`Signal::Stop`], for a program that needs longer to stop:
-    /// for example, a leader that first transfers its leadership.
+    /// Sets the time limit after the first [`Signal::Stop`], and the status of a forced exit, which
+    /// is otherwise 0. For example, a leader needs time to transfer its leadership.
+    #[must_use]
+    pub fn with_forced_exit(self, limit: Duration, status: u8) -> Self {
+        *lock(&self.shared.forced_exit) = Some(ForcedExit { limit, status });
+        self
+    }
+
+    /// Turns off the forced exit after [`Signal::Stop`]. Only a kill then ends a program whose disk
+    /// hangs.
     #[must_use]
     pub fn without_forced_exit(self) -> Self {
-        self.shared.forces_exit.store(false, Ordering::Release);
+        *lock(&self.shared.forced_exit) = None;
         self
     }
 
@@ -85,18 +101,16 @@ async fn forward(mut source: Source, sender: mpsc::UnboundedSender<Signal>, shar
                 sleep(EXIT_TIME_MAX).await;
                 false
             }
-            () = stop_time(&shared.stopper) => true,
+            () = stop_time(&shared) => true,
         };
-        if !shared.forces_exit.load(Ordering::Acquire) {
-            continue;
-        }
+        let Some(ForcedExit { status, .. }) = *lock(&shared.forced_exit) else { continue };
         if has_timed_out {
             warn!(
                 "the program exits without a clean stop: a step, the start or a write takes too \
                  long"
             );
         }
-        std::process::exit(0);
+        std::process::exit(status.into());
     }
 }
 
@@ -111,13 +125,13 @@ async fn forward_until_stop(source: &mut Source, sender: &mpsc::UnboundedSender<
     }
 }
 
-/// Waits for [`STOP_TIME_MAX`], not counting the time in which a node stores its state.
-async fn stop_time(stopper: &OnceLock<Stopper>) {
-    let mut left = STOP_TIME_MAX;
-    while !left.is_zero() {
+/// Waits for the time limit, not counting the time in which a node stores its state.
+async fn stop_time(shared: &Shared) {
+    let mut waited = Duration::ZERO;
+    while lock(&shared.forced_exit).is_some_and(|exit| waited < exit.limit) {
         sleep(TICK).await;
-        if !stopper.get().is_some_and(Stopper::is_storing) {
-            left = left.saturating_sub(TICK);
+        if !shared.stopper.get().is_some_and(Stopper::is_storing) {
+            waited += TICK;
         }
     }
 }
