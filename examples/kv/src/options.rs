@@ -32,6 +32,8 @@ Options:
   -n, --node NAME         run the node at this location; repeatable [default: all]
   -l, --listen HOST:PORT  where Redis clients connect [default: 127.0.0.1:7381]. Further replicas
                           of this program use the following ports
+      --listen-peers HOST:PORT  with `raft`: where the other servers connect [default: the
+                          server's address in the configuration]
       --data DIR          keep all data in this folder, and go on with it after a restart
       --found             with `raft` and no data yet: found a cluster of all configured servers
       --join              or wait for `MEMBER ADD`, to add a server or replace a lost disk
@@ -130,6 +132,8 @@ pub struct Request {
     pub nodes: Vec<String>,
     /// Where the clients of the first replica connect.
     pub listen: String,
+    /// Where a member of Raft listens for its peers, if not at its configured address.
+    pub listen_peers: Option<String>,
     /// The request of the monitor.
     pub swap: Option<Swap>,
     /// The names of the replicas that lie.
@@ -179,6 +183,7 @@ impl Request {
             protocol: None,
             nodes: Vec::new(),
             listen: "127.0.0.1:7381".to_owned(),
+            listen_peers: None,
             swap: None,
             liars: Vec::new(),
             metrics: None,
@@ -203,6 +208,7 @@ impl Request {
                 }
                 Long("node") | Short('n') => request.nodes.push(parser.value()?.string()?),
                 Long("listen") | Short('l') => request.listen = parser.value()?.string()?,
+                Long("listen-peers") => request.listen_peers = Some(parser.value()?.string()?),
                 Long("swap") => {
                     let number = parser.value()?.parse()?;
                     let protocol = parser.value()?.parse()?;
@@ -295,6 +301,9 @@ impl Request {
                 if self.heartbeat.or(self.election_timeout).is_some() =>
             {
                 "`--heartbeat` and `--election-timeout` are for `--protocol raft`"
+            }
+            Agreement::Aneris | Agreement::Pbft if self.listen_peers.is_some() => {
+                "`--listen-peers` is for `--protocol raft`"
             }
             _ => return Ok(agreement),
         }))

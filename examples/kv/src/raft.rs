@@ -34,6 +34,9 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
             "with Raft, `--metrics` is for one server: name it with `--node`",
         ));
     }
+    if locs.len() > 1 && request.listen_peers.is_some() {
+        return Err(Trouble::usage("`--listen-peers` is for one server: name it with `--node`"));
+    }
     let scratch;
     let data = match &request.data {
         Some(data) => data.as_path(),
@@ -51,6 +54,7 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
     settings.call_timeout = request.timeout;
     settings.heartbeat = request.heartbeat.unwrap_or(settings.heartbeat);
     settings.election_timeout = request.election_timeout.unwrap_or(settings.election_timeout);
+    settings.listen.clone_from(&request.listen_peers);
     settings.metrics.clone_from(&request.metrics);
     if let Some(bytes) = request.snapshot_bytes {
         settings.snapshot_bytes = bytes;

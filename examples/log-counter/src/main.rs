@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{self, Read};
-use std::process::ExitCode;
+use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::routing::get;
-use evc_log::{CallError, Config, Log, Start, StateMachine};
+use evc_log::{CallError, Config, Failure, Log, Signal, Signals, Start, StateMachine};
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
 
@@ -66,6 +66,9 @@ async fn serve() -> Result<(), Box<dyn Error>> {
     let [config, name, data, address] = &arguments[..] else {
         return Err("usage: log-counter CONFIG NAME DATA HOST:PORT".into());
     };
+    // If the disk hangs, this exits with status 2, ten seconds after SIGTERM or Ctrl-C.
+    let mut signals = Signals::new()?.with_forced_exit(Duration::from_secs(10), 2);
+    let stop = async { while !matches!(signals.next().await, Signal::Stop(_)) {} };
     let config = Config::read(config.as_ref())?;
     let socket = TcpListener::bind(address).await?;
     let log = Log::open(&config, name, data, Start::Found, Counters::default()).await?;
@@ -73,11 +76,18 @@ async fn serve() -> Result<(), Box<dyn Error>> {
     tokio::select! {
         served = axum::serve(socket, router) => Ok(served?),
         stopped = log.stopped() => Ok(stopped?),
+        () = stop => Ok(log.stop().await?),
     }
 }
 
 #[tokio::main(flavor = "current_thread")]
-async fn main() -> ExitCode {
+async fn main() {
+    // Without a subscriber, nobody sees the warnings of the log.
+    tracing_subscriber::fmt().init();
     let served = serve().await.inspect_err(|error| eprintln!("log-counter: {error}"));
-    if served.is_ok() { ExitCode::SUCCESS } else { ExitCode::from(2) }
+    std::process::exit(match served {
+        Ok(()) => 0,
+        Err(error) if error.downcast_ref().is_some_and(Failure::is_permanent) => 3,
+        Err(_) => 2,
+    })
 }

@@ -43,6 +43,22 @@ fn counts_survive_the_kill_of_all_servers() {
             assert_eq!(reply, format!("{expected}\n"));
         }
     }
+    let [mut first, _second, _third] = NAMES.map(start);
+    count(&format!("http://{}/visits", http("s1")));
+    assert_eq!(first.stop().unwrap().code(), Some(0));
+    assert!(first.log().unwrap().contains("leads term"));
+    std::fs::write(folder.path().join("data/s1/diverged"), "s2").unwrap();
+    assert_eq!(start("s1").wait().unwrap().code(), Some(3));
+}
+
+#[test]
+fn the_manual_names_the_same_dependencies() {
+    let names = |text: &'static str| -> Vec<&str> {
+        let lines = text.split_once("[dependencies]\n").unwrap().1.lines();
+        lines.map_while(|line| Some(line.split_once([' ', '.'])?.0)).collect()
+    };
+    let manual = include_str!("../../../stdlib/doc/reference/log.md");
+    assert_eq!(names(manual), names(include_str!("../Cargo.toml")));
 }
 
 #[test]

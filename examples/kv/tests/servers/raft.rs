@@ -4,5 +4,6 @@ mod commands;
 mod exits;
 mod members;
 mod rounds;
+mod services;
 mod sizes;
 mod trio;

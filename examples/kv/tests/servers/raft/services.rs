@@ -1,0 +1,71 @@
+//! The command lines of the files for systemd and Kubernetes, with local paths and addresses.
+
+use std::fs;
+use std::process::Command;
+
+use evc_cluster::{Addresses, Server};
+use redis::cmd;
+
+use crate::machines::{page, until};
+use crate::store::connect;
+
+/// The ports of the files: for peers, for clients, and for metrics.
+const PORTS: [&str; 3] = ["7000", "7381", "9101"];
+
+/// Founds a cluster with the options in a file, and restarts it with `--join`, as the file advises.
+/// `variable` stands for a member's name.
+fn run(file: &str, variable: &str, config: &str, names: [&str; 3]) {
+    let folder = tempfile::tempdir().unwrap();
+    let places = names.map(|name| PORTS.map(|port| format!("{name} {port} = \"127.0.0.1:1\"\n")));
+    let addresses = Addresses::fresh(&places.concat().concat()).unwrap();
+    let address = |name: &str, port: &str| addresses.of(&format!("{name} {port}")).unwrap();
+    let start = |name: &str, mode: &str| {
+        let machine = folder.path().join(name);
+        let mut config = Addresses::new(config);
+        for peer in names {
+            // The name of a new pod may still lead to its old address, which it cannot bind.
+            let is_stale = peer == name && file.contains("StatefulSet");
+            config = config.with(peer, address(peer, if is_stale { "9101" } else { "7000" }));
+        }
+        fs::create_dir_all(machine.join("etc/kv")).unwrap();
+        fs::write(machine.join("etc/kv/raft.toml"), config.text()).unwrap();
+        fs::write(machine.join("etc/kv/password"), "secret").unwrap();
+        let localise = |option: &str| match option.split_once('=').zip(option.rsplit_once(':')) {
+            Some(((key, _), (_, port))) => format!("{key}={}", address(name, port)),
+            None => option.replace("=/", "=").replace(variable, name).replace("--found", mode),
+        };
+        let options = file.split_whitespace().filter(|it| it.starts_with("--") && *it != "---");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
+        command.args(options.map(localise)).current_dir(&machine);
+        Server::start(name, &command, &machine).unwrap()
+    };
+    for mode in ["--found", "--join"] {
+        let mut servers = names.map(|name| start(name, mode));
+        for (name, server) in names.into_iter().zip(&mut servers) {
+            let port = address(name, "7381").rsplit_once(':').unwrap().1.parse().unwrap();
+            let write = || {
+                let mut connection = connect(port)?;
+                cmd("AUTH").arg("secret").exec(&mut connection)?;
+                cmd("SET").arg("a").arg(1).exec(&mut connection)
+            };
+            until("the member is ready, and writes", || {
+                assert!(server.is_running().unwrap(), "{}", server.log().unwrap());
+                let ready = page(address(name, "9101"), "/ready");
+                ready.is_some_and(|page| page.contains("accept messages")) && write().is_ok()
+            });
+        }
+    }
+}
+
+#[test]
+fn the_unit_of_systemd_runs_a_cluster() {
+    let unit = include_str!("../../../service/kv@.service");
+    run(unit, "%i", include_str!("../../../raft.toml"), ["s1", "s2", "s3"]);
+}
+
+#[test]
+fn the_pods_of_kubernetes_run_a_cluster() {
+    let objects = include_str!("../../../service/kv.yaml");
+    let (config, _) = objects.split_once("raft.toml: |\n").unwrap().1.split_once("---").unwrap();
+    run(objects, "$(NAME)", config, ["kv-0", "kv-1", "kv-2"]);
+}
