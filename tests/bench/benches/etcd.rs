@@ -1,8 +1,9 @@
 //! `kv` on Raft beside etcd: three servers each on loopback, with disks and their usual settings.
 //!
 //! Clients are spread over the servers, and write keys of 16 bytes with values of 100. Both systems
-//! sync each write before they answer. `ETCD` names the program if it is not on the path. The slow
-//! disks need strace and user namespaces.
+//! sync each write before they answer. `KV` and `ETCD` can name the programs, by absolute paths.
+//! Slow disks and failovers need strace and user namespaces. With the argument `failovers`, only
+//! those are measured.
 //!
 //! ```text
 //! cargo build --release -p kv
@@ -14,18 +15,20 @@ use std::path::Path;
 use std::time::Duration;
 
 use evc_bench::table;
-use evc_cluster::Server;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 #[path = "etcd/clients.rs"]
 mod clients;
+#[path = "etcd/failover.rs"]
+mod failover;
 #[path = "pbft/processes.rs"]
 mod processes;
 #[path = "etcd/servers.rs"]
 mod servers;
 
 use clients::{Client, System};
+use failover::Fault;
 use servers::{Hardware, Servers};
 
 /// How long each system is measured in each of three rounds.
@@ -63,11 +66,7 @@ impl Cluster {
             }
             sleep(Duration::from_millis(100)).await;
         }
-        panic!(
-            "{:?} does not answer: {:?}",
-            self.system,
-            self.servers.processes.first().map(Server::log)
-        );
+        panic!("{:?} does not answer:\n{}", self.system, self.servers.logs());
     }
 
     fn processor_time(&self) -> Duration {
@@ -138,18 +137,14 @@ async fn compare(clusters: &[Cluster; 2], clients: usize, call: Call) -> [[f64; 
     rounds.map(|figures| figures.map(|mut all| all.select_nth_unstable(1).1.as_secs_f64() * 1e6))
 }
 
-async fn run(folder: &Path) {
+/// Measures clusters without faults. `row` takes a name, a unit, and the figures of both systems.
+async fn compare_healthy(folder: &Path, mut row: impl FnMut(&str, &str, f64, f64)) {
     let start = |hardware| {
         [System::Kv, System::Etcd]
             .map(|system| Cluster { system, servers: Servers::start(system, hardware, folder) })
     };
     let clusters = start(Hardware::Native);
     let write = Call::Write { bytes: VALUE_BYTES };
-    let mut rows = Vec::new();
-    let mut row = |name: &str, unit: &str, ours: f64, theirs: f64| {
-        let both = format!("{ours:.0} and {theirs:.0} {unit}");
-        rows.push([name.to_owned(), both, format!("{:.2}", ours / theirs)]);
-    };
     let [[our_time, our_wait], [time, wait]] = compare(&clusters, 50, write).await;
     row("50 clients: processor time of a write", "µs", our_time, time);
     row("50 clients: wait for a write", "µs", our_wait, wait);
@@ -169,6 +164,22 @@ async fn run(folder: &Path) {
         row(&format!("{name}: wait for a write of {bytes} bytes"), "µs", our_wait, wait);
         let [[_, our_wait], [_, wait]] = compare(&clusters, 1, Call::Read).await;
         row(&format!("{name}: wait for a read"), "µs", our_wait, wait);
+    }
+}
+
+async fn run(folder: &Path) {
+    let mut rows = Vec::new();
+    let mut row = |name: &str, unit: &str, ours: f64, theirs: f64| {
+        let both = format!("{ours:.0} and {theirs:.0} {unit}");
+        rows.push([name.to_owned(), both, format!("{:.2}", ours / theirs)]);
+    };
+    if std::env::args().all(|argument| argument != "failovers") {
+        compare_healthy(folder, &mut row).await;
+    }
+    for (fault, name) in [(Fault::Kill, "killed leader"), (Fault::HungDisk, "leader's disk hangs")]
+    {
+        let [ours, theirs] = failover::compare(fault, folder).await;
+        row(&format!("{name}: time without answers"), "ms", ours, theirs);
     }
     println!("{}", table(["three servers", "kv and etcd", "ratio"], &rows));
 }

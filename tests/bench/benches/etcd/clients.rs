@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use h2::client::SendRequest;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 
 type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
@@ -65,6 +65,17 @@ impl Client {
             Self::Etcd(requests) => call(requests, "Range", &field(1, &key(number))).await,
         }
     }
+}
+
+/// Whether the server with this address of metrics takes itself for the leader.
+pub async fn is_leader(metrics: &str) -> Outcome<bool> {
+    let mut stream = TcpStream::connect(metrics).await?;
+    stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").await?;
+    let mut page = String::new();
+    stream.read_to_string(&mut page).await?;
+    let gauges = ["evc_log_is_leader", "etcd_server_is_leader"];
+    let mut ones = page.lines().filter(|line| line.ends_with(" 1"));
+    Ok(ones.any(|line| gauges.iter().any(|gauge| line.starts_with(gauge))))
 }
 
 async fn get(stream: &mut BufReader<TcpStream>, key: &[u8]) -> Outcome<()> {
