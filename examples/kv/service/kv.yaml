@@ -66,7 +66,7 @@ spec:
       labels:
         app.kubernetes.io/name: kv
     spec:
-      # kv ends by itself within ten seconds.
+      # kv gives up a clean stop after ten seconds.
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true

@@ -65,7 +65,7 @@ Options:
   -V, --version           print the version, and the commit if it is known
 
 Exit status: 0 after a clean stop, 3 if a member of `raft` must not be restarted, 2 after other
-failures. A member ends at most 10 s after SIGTERM or Ctrl-C, and at once after a second one.
+failures. A member has 10 s to stop after SIGTERM or Ctrl-C, and ends at once after a second one.
 ";
 
 /// The commit of the sources in brackets, if git knows it.
