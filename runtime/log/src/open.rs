@@ -96,7 +96,7 @@ fn recover<'a>(
             if recovery.has_term {
                 cluster.discard().await;
                 let older = damaged("it is older than the other files of the member");
-                return Err(Failure::of_own_file(identity::path(&folder))(older));
+                return Err(Failure::of_unique_file(identity::path(&folder))(older));
             }
             info!("{at}: waits until a member adds `{name}`");
         }
@@ -116,9 +116,7 @@ fn recover<'a>(
         let recovered_peers = recovery.peers.clone();
         let in_flight = InFlight::new();
         let opened = async {
-            if can_repair {
-                repair.run().await?;
-            }
+            let is_repaired = can_repair && repair.run().await?;
             let folder = folder.clone();
             let in_flight = in_flight.clone();
             let bytes = settings.snapshot_bytes;
@@ -130,6 +128,9 @@ fn recover<'a>(
                 let renewed = Identity { format, has_run: true, ..identity.clone() };
                 if renewed != identity {
                     renewed.write(&folder)?;
+                }
+                if is_repaired {
+                    jobs.progress.incidents.repairs.increment();
                 }
                 Ok((applier, jobs, renewed, dispute))
             };

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 use evc_net::bulk::Incoming;
+use evc_net::instruments::Instrument;
 use evc_net::{Cluster, Companion, Config, Unready, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, watch};
@@ -15,12 +16,13 @@ use tracing::error;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
-use crate::blocking::on_ample_stack;
+use crate::blocking::{blocking, on_ample_stack};
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
 use crate::error::Failure;
 use crate::fetcher::Fetcher;
+use crate::folder::store_contradiction;
 use crate::handle::Handle;
 use crate::identity::Identity;
 use crate::probe;
@@ -64,6 +66,9 @@ impl Parts {
         let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
         counters.readiness().set(Unready::Stalled, true);
+        jobs.progress.incidents.register(&counters);
+        let commits = Instrument::Histogram(self.proposals.commits.clone());
+        counters.register("log_commit", "Time until a batch is committed or given up.", commits);
         let status = watch::Sender::new(Status {
             name: identity.name.clone(),
             applied: *jobs.progress.index.borrow(),
@@ -134,6 +139,7 @@ impl Parts {
         let stopper = cluster.stopper();
         let end = Arc::clone(&member.end);
         let transfers = member.peers.shutdown.clone();
+        let folder = member.server.folder.clone();
         tokio::spawn(async move {
             let node = async {
                 let (ended, driven) =
@@ -152,6 +158,11 @@ impl Parts {
             let (node, applier) = tokio::join!(node, applier);
             transfers.join().await;
             let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
+            if matches!(ended, Err(Failure::Contradicted))
+                && let Err(failure) = blocking(move || store_contradiction(&folder)).await
+            {
+                error!("{at}: cannot store that it is contradicted: {failure}");
+            }
             end.set(ended).expect("a member ends once");
         });
         Ok(member)

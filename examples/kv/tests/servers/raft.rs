@@ -1,7 +1,9 @@
 //! Servers on Raft: their commands, their members, and faults under load.
 
 mod commands;
+mod exits;
 mod members;
 mod rounds;
+mod services;
 mod sizes;
 mod trio;
