@@ -63,12 +63,16 @@ async fn count(State(log): State<Log<Counters>>, Path(name): Path<String>) -> Re
 
 async fn serve() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [config, name, data, address] = &arguments[..] else {
-        return Err("usage: log-counter CONFIG NAME DATA HOST:PORT".into());
+    let usage = "usage: log-counter CONFIG NAME DATA HOST:PORT [--existing]";
+    let ([config, name, data, address], options) = arguments.split_first_chunk().ok_or(usage)?;
+    let start = match options {
+        [] => Start::Found,
+        [option] if option == "--existing" => Start::Existing,
+        _ => return Err(usage.into()),
     };
     let config = Config::read(config.as_ref())?;
     let socket = TcpListener::bind(address).await?;
-    let log = Log::open(&config, name, data, Start::Found, Counters::default()).await?;
+    let log = Log::open(&config, name, data, start, Counters::default()).await?;
     let router = Router::new().route("/{name}", get(count).post(increment)).with_state(log.clone());
     tokio::select! {
         served = axum::serve(socket, router) => Ok(served?),

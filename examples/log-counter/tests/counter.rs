@@ -46,6 +46,16 @@ fn counts_survive_the_kill_of_all_servers() {
 }
 
 #[test]
+fn a_later_start_without_data_founds_no_cluster() {
+    let folder = tempfile::tempdir().unwrap();
+    let config = concat!(env!("CARGO_MANIFEST_DIR"), "/cluster.toml");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_log-counter"));
+    command.args([config, "s1", "data", "127.0.0.1:0", "--existing"]).current_dir(&folder);
+    let error = String::from_utf8(command.output().unwrap().stderr).unwrap();
+    assert!(error.contains("has no data of this member"), "{error}");
+}
+
+#[test]
 fn the_service_has_fewer_than_100_lines() {
     assert!(include_str!("../src/main.rs").lines().count() < 100);
 }

@@ -257,6 +257,20 @@ pub enum Failure {
         /// The version of the cluster.
         agreed: u32,
     },
+    /// The member has founded a cluster, but the members of another one take it for theirs. Its
+    /// folder records this, so each later start fails, too.
+    #[error(
+        "this member has founded a new cluster, but `{peer}` expects it in an earlier one. If it \
+         has lost its disk, remove it from the earlier cluster, and let it join with an empty \
+         folder. If you want the new cluster, create the file `intended` in `{}`, and start again",
+        .folder.display()
+    )]
+    SecondCluster {
+        /// The folder.
+        folder: PathBuf,
+        /// A member of the other cluster.
+        peer: String,
+    },
 }
 
 impl Failure {

@@ -7,6 +7,8 @@
 //! | `repair` | the archive of a peer, while it is fetched to replace a damaged one |
 //! | `disputed` | an undecided audit: the position, and then one opponent on each line |
 //! | `diverged` | the verdict of an audit that it has lost: the name of a peer of the majority |
+//! | `second-cluster` | the verdict that its founding was a mistake: a peer of the first cluster |
+//! | `intended` | the operator's mark that overrules this verdict |
 //! | `node` | the data folder of its node |
 
 use std::io::{self, ErrorKind};

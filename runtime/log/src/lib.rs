@@ -59,7 +59,7 @@
 //! 1. `log`, `request` and `streams` are the interface. Below it, the type of the state machine is
 //!    `erased`. The `handle` takes the calls, and changes the `members`.
 //! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
-//!    `tasks` starts and ends its parts.
+//!    `tasks` starts and ends its parts, and `founding` stops a cluster that is a mistake.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
 //!    outputs.
 //! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
@@ -85,6 +85,7 @@ mod erased;
 mod error;
 mod files;
 mod folder;
+mod founding;
 mod handle;
 mod identity;
 mod item;

@@ -17,6 +17,7 @@ use crate::erased::{AnyMachine, BoxFuture, boxed};
 use crate::error::Failure;
 use crate::files::damaged;
 use crate::folder::{node_folder, open_identity, read_dispute};
+use crate::founding;
 use crate::handle::{Handle, for_node};
 use crate::identity::{self, FORMAT, Identity};
 use crate::proposals::Proposals;
@@ -45,7 +46,11 @@ pub(crate) fn open<'a>(
             let config = config.clone();
             let name = name.to_owned();
             let folder = folder.clone();
-            blocking(move || open_identity(&config, &name, &folder, &start)).await?
+            let open = move || {
+                founding::check(&folder)?;
+                open_identity(&config, &name, &folder, &start)
+            };
+            blocking(open).await?
         };
         let at = identity.loc();
         let node = OpenNode {

@@ -17,7 +17,8 @@ pub enum Start {
     /// It fails.
     Existing,
     /// It bootstraps a new cluster with all nodes of the configuration, and waits until they have
-    /// started. These *founders* later refuse one of them that has lost its folder.
+    /// started. These *founders* later refuse one of them that has lost its folder. If all lose
+    /// their folders, they found a [second cluster](crate::Failure::SecondCluster).
     Found,
     /// It bootstraps a new cluster from this [backup](crate::Log::backup). All founders need the
     /// same file. The start fails if the member has a folder that was not restored from it.

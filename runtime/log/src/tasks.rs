@@ -20,6 +20,7 @@ use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
 use crate::error::Failure;
+use crate::founding;
 use crate::handle::Handle;
 use crate::identity::Identity;
 use crate::proposals::Proposals;
@@ -184,6 +185,9 @@ impl Background {
         let mut checks = JoinSet::new();
         let stopper = cluster.stopper();
         checks.spawn(async move { audit.run().await.inspect_err(|_| stopper.stop()) });
+        let guard = founding::guard(Arc::clone(server));
+        let stopper = cluster.stopper();
+        checks.spawn(async move { guard.await.inspect_err(|_| stopper.stop()) });
         let identity = server.identity().clone();
         if identity.is_founder() && identity.cluster == 0 {
             // An operator may have removed a founder that never started from the configuration.

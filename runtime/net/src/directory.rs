@@ -20,6 +20,7 @@ mod address;
 pub(crate) mod destination;
 pub(crate) mod guest_links;
 pub(crate) mod routes;
+mod strangers;
 #[cfg(test)]
 mod tests;
 
@@ -33,6 +34,7 @@ use evc_runtime::{Datum, Loc};
 use tokio::sync::watch;
 
 use crate::config::Config;
+use strangers::Strangers;
 
 pub(crate) use address::Address;
 
@@ -52,6 +54,7 @@ struct Shared {
     is_open: bool,
     /// The signal that a location is new or retired, or that an added one has moved.
     changes: watch::Sender<()>,
+    strangers: watch::Sender<Strangers>,
 }
 
 #[derive(Debug, Default)]
@@ -193,7 +196,8 @@ impl Directory {
 
     fn new(is_open: bool) -> Self {
         let changes = watch::Sender::new(());
-        Self(Arc::new(Shared { entries: Mutex::default(), is_open, changes }))
+        let strangers = watch::Sender::default();
+        Self(Arc::new(Shared { entries: Mutex::default(), is_open, changes, strangers }))
     }
 
     fn lock(&self) -> MutexGuard<'_, Entries> {
@@ -298,6 +302,26 @@ impl Directory {
     /// The number of the cluster, if the directory is open.
     pub(crate) fn cluster(&self) -> Option<u64> {
         self.0.is_open.then(|| self.lock().cluster)
+    }
+
+    /// Records a peer that connects, if its cluster is known to be another one.
+    pub(crate) fn record_stranger(&self, loc: Loc, cluster: u64, has_messages: bool) {
+        let own = self.lock().cluster;
+        if own != 0 && ![0, own].contains(&cluster) {
+            self.0.strangers.send_modify(|strangers| strangers.insert(cluster, loc, has_messages));
+        }
+    }
+
+    /// Waits until another cluster takes this machine for one of its own: at least `count` of its
+    /// nodes have tried to connect, one of them with messages. Returns that node.
+    pub async fn claimant(&self, count: usize) -> Loc {
+        let mut strangers = self.0.strangers.subscribe();
+        loop {
+            if let Some(claimant) = strangers.borrow_and_update().sender_among(count) {
+                return claimant;
+            }
+            strangers.changed().await.expect("the directory has the sender");
+        }
     }
 
     pub(crate) fn is_open(&self) -> bool {

@@ -10,6 +10,7 @@ mod damage;
 mod depth;
 mod divergence;
 mod files;
+mod foundings;
 mod moves;
 mod repairs;
 mod retries;

@@ -85,7 +85,7 @@ use evc_runtime::wire::Reader;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
-use crate::directory::Directory;
+use crate::directory::{Directory, INCARNATION};
 use crate::journal::starts::Starts;
 use crate::versions::lineage::Stage;
 use crate::versions::{Purpose, VersionInfo, Versions};
@@ -460,6 +460,14 @@ async fn check_hello(
     let mut opening = None;
     if their_version == OPEN {
         opening = Some((stream.read_u64().await?, read_reason(stream).await?));
+    }
+    // The number in an inquiry may be a provisional one.
+    if let Some((theirs, _)) = opening
+        && negotiated.purpose != Purpose::Inquiry
+        && wanted.split(INCARNATION).next() == Some(policy.at.name())
+        && let Ok(from) = identify(&from, directory, proof)
+    {
+        directory.record_stranger(from, theirs, negotiated.purpose == Purpose::Messages);
     }
     let is_bulk = negotiated.purpose == Purpose::Bulk;
     if wanted != policy.at.name() && !(is_bulk && wanted == directory.machine(policy.at).name()) {
