@@ -11,7 +11,7 @@
 //! | `intended` | the operator's mark that overrules this verdict |
 //! | `node` | the data folder of its node |
 
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
 use evc_net::Config;
@@ -112,20 +112,20 @@ pub(crate) fn open_identity(
 }
 
 /// Checks that a folder was restored from `backup`. A service may pass the same `Start::Restore` at
-/// every start, so that is allowed. But an operator who names another backup expects its data, so
-/// that is an error.
+/// every start, while later backups replace that file. But an operator who names another backup, or
+/// puts an older one in its place, expects its data, so that is an error.
 fn check_restored_from(identity: &Identity, folder: &Path, backup: &Path) -> Result<(), Failure> {
     let was_founded_with = |header| identity.founding == founding_hash(&identity.founders, header);
-    let is_restored_from_it = match snapshot::Reader::open(backup) {
-        // The operator may delete a backup after it is restored. Only its path can be compared
-        // then.
-        Err(error) if error.kind() == ErrorKind::NotFound => {
-            let is_same_path = |path: &String| *path == backup.display().to_string();
-            identity.is_founder()
-                && !was_founded_with(None)
-                && identity.backup.iter().all(is_same_path)
-        }
-        reader => was_founded_with(Some(reader.map_err(Failure::of_file(backup))?.cursor.header)),
+    let is_same_path = identity.is_founder()
+        && !was_founded_with(None)
+        && identity.backup.iter().all(|path| *path == backup.display().to_string());
+    let is_restored_from_it = match snapshot::Reader::open(backup).map(|it| it.cursor.header) {
+        Ok(header) if is_same_path => header.position >= identity.inherited,
+        Ok(header) => was_founded_with(Some(header)),
+        // The member needs the file no more, so it may be deleted, damaged or half copied.
+        Err(_) if is_same_path => true,
+        Err(error) if error.kind() == ErrorKind::NotFound => false,
+        Err(error) => return Err(Failure::of_file(backup)(error)),
     };
     if !is_restored_from_it {
         return Err(Failure::NotRestored { folder: folder.to_owned(), backup: backup.to_owned() });
@@ -188,12 +188,13 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
     Ok(identity)
 }
 
-/// Checks a backup, and copies it.
+/// Checks and copies a backup. It opens the file once, because a new backup may replace it.
 fn import(backup: &Path, to: &Path) -> io::Result<Header> {
-    let mut reader = snapshot::Reader::open(backup)?;
-    reader.check()?;
+    let reader = snapshot::Reader::open(backup)?;
+    let first = reader.cursor;
     let mut copy = File::create(to)?;
-    io::copy(&mut File::open(backup)?, &mut copy)?;
+    copy.write_all(&first.header.bytes())?;
+    reader.copy(first, &mut copy)?;
     copy.sync()?;
-    Ok(reader.cursor.header)
+    Ok(first.header)
 }

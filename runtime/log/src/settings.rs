@@ -22,6 +22,7 @@ pub enum Start {
     Found,
     /// It bootstraps a new cluster from this [backup](crate::Log::backup). All founders need the
     /// same file. The start fails if the member has a folder that was not restored from it.
+    /// Once all founders have started, later backups may replace the file.
     Restore(PathBuf),
     /// It waits until a member [adds](crate::Log::add) it. Its name gets a random suffix, as in
     /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same host.

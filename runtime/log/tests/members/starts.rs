@@ -108,8 +108,16 @@ async fn a_backup_is_refused_unless_the_folder_is_new_or_has_begun_with_it() {
         }
         log.stop().await.unwrap();
     }
-    assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
     assert!(matches!(start(&absent).await, Err(Failure::NotRestored { .. })));
+
+    // The path has a later backup, then a damaged one, and then an older one.
+    start(&restore).await.unwrap().stop().await.unwrap();
+    fs::rename(&backup, &moved).unwrap();
+    assert!(matches!(start(&Start::Restore(moved)).await, Err(Failure::NotRestored { .. })));
+    fs::write(&backup, "evc").unwrap();
+    start(&restore).await.unwrap().stop().await.unwrap();
+    evc_log::write_backup(&backup, Vec::new()).unwrap();
+    assert!(matches!(start(&restore).await, Err(Failure::NotRestored { .. })));
 }
 
 #[tokio::test]
