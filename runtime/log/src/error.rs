@@ -44,8 +44,8 @@ pub enum CallError {
         /// The index of its command.
         index: u64,
     },
-    /// The identifier is older than the requests that the members remember. An earlier attempt may
-    /// have been applied.
+    /// The identifier is older than the requests that the members remember, or than a restore. An
+    /// earlier attempt may have been applied.
     #[error(
         "the request identifier is too old, or from another cluster, so the outcome of earlier \
          attempts is unknown"

@@ -10,6 +10,7 @@ use evc_net::directory::INCARNATION;
 use evc_net::{Certificates, Config, ConfigError, Stopper, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
+use tokio::time::Instant;
 use tracing::warn;
 
 use crate::applier::Job;
@@ -18,12 +19,16 @@ use crate::calls::{Limits, PendingRead, Waiter};
 use crate::driver::Call;
 use crate::erased::{AnyReply, BoxFuture, boxed};
 use crate::error::{CallError, Failure};
+use crate::item::Item;
 use crate::proposals::Proposal;
 use crate::protocol::application;
 use crate::request::RequestId;
 use crate::status::Status;
 use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
+
+/// The channel for the result of a proposal.
+pub(crate) type Outcome = oneshot::Receiver<Result<AnyReply, CallError>>;
 
 /// The state that all clones of a [`Log`](crate::Log) share.
 pub(crate) struct Handle {
@@ -70,7 +75,7 @@ impl Handle {
         &self,
         item: Vec<u8>,
         version: u32,
-    ) -> Result<oneshot::Receiver<Result<AnyReply, CallError>>, CallError> {
+    ) -> Result<Outcome, CallError> {
         let own = self.server.command_version;
         if version > own {
             return Err(CallError::Invalid(format!(
@@ -88,11 +93,43 @@ impl Handle {
         Ok(result)
     }
 
+    /// Proposes the command of a request, and returns the channel of its result. Only a member that
+    /// does not know its cluster yet leaves that to the future.
+    pub fn propose_once(
+        self: &Arc<Self>,
+        id: RequestId,
+        command: Vec<u8>,
+        version: u32,
+    ) -> BoxFuture<'static, Result<Outcome, CallError>> {
+        let requests_max = self.limits.requests_max;
+        let item = move |cluster| {
+            Item::Request { id: id.in_cluster(cluster), requests_max, command: &command }.bytes()
+        };
+        let cluster = self.server.identity().cluster;
+        if cluster != 0 || !id.has_cluster() {
+            return boxed(std::future::ready(self.propose(item(cluster), version)));
+        }
+        let member = Arc::clone(self);
+        boxed(async move { member.propose(item(member.cluster().await?), version) })
+    }
+
+    /// The cluster ID, for which a new member waits as for a read.
+    pub fn cluster(&self) -> BoxFuture<'_, Result<u64, CallError>> {
+        boxed(async move {
+            let deadline = Instant::now() + self.limits.timeout;
+            if self.server.identity().cluster == 0 {
+                self.read(|_| ()).await?;
+            }
+            self.cluster_id(deadline).await.map_err(|_| CallError::NotSent)
+        })
+    }
+
     /// A new request identifier, after a read.
     pub fn request_id(&self) -> BoxFuture<'_, Result<RequestId, CallError>> {
         boxed(async move {
             self.read(|_| ()).await?;
-            Ok(RequestId::random(*self.server.jobs.progress.index.borrow()))
+            let cluster = self.cluster().await?;
+            Ok(RequestId::random(cluster, *self.server.jobs.progress.index.borrow()))
         })
     }
 

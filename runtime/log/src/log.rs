@@ -9,8 +9,7 @@ use evc_net::{Config, ConfigError};
 
 use crate::command::encode;
 use crate::error::{CallError, ChangeError, Failure};
-use crate::handle::Handle;
-use crate::item::Item;
+use crate::handle::{Handle, Outcome};
 use crate::machine::StateMachine;
 use crate::open::open;
 use crate::request::RequestId;
@@ -79,7 +78,10 @@ impl<M: StateMachine> Log<M> {
         &self,
         command: M::Command,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
-        self.submit(encode(&command), M::required_version(&command))
+        let version = M::required_version(&command);
+        let encoded = encode(&command).map_err(CallError::Invalid);
+        let sent = encoded.and_then(|item| self.member.propose(item, version));
+        async move { Self::reply(sent?).await }
     }
 
     /// A new identifier for [`propose_once`](Self::propose_once). It takes a read, because the
@@ -103,23 +105,15 @@ impl<M: StateMachine> Log<M> {
         id: RequestId,
         command: M::Command,
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
-        let requests_max = self.member.limits.requests_max;
-        let item = |command: Vec<u8>| Item::Request { id, requests_max, command: &command }.bytes();
-        self.submit(encode(&command).map(item), M::required_version(&command))
+        let version = M::required_version(&command);
+        let encoded = encode(&command).map_err(CallError::Invalid);
+        let sent = encoded.map(|command| self.member.propose_once(id, command, version));
+        async move { Self::reply(sent?.await?).await }
     }
 
-    /// Proposes an item that needs a version of commands, unless its encoding has failed.
-    fn submit(
-        &self,
-        item: Result<Vec<u8>, String>,
-        version: u32,
-    ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
-        let sent =
-            item.map_err(CallError::Invalid).and_then(|item| self.member.propose(item, version));
-        async move {
-            let reply = sent?.await.unwrap_or(Err(CallError::Unknown))?;
-            Ok(*reply.downcast().expect("the reply comes from an `M`"))
-        }
+    async fn reply(outcome: Outcome) -> Result<M::Reply, CallError> {
+        let reply = outcome.await.unwrap_or(Err(CallError::Unknown))?;
+        Ok(*reply.downcast().expect("the reply comes from an `M`"))
     }
 
     /// A linearizable read: runs a function on this member's state machine. The state then contains
@@ -138,6 +132,16 @@ impl<M: StateMachine> Log<M> {
     /// This member's view of its cluster.
     pub fn status(&self) -> Status {
         self.member.status()
+    }
+
+    /// The ID of the cluster, which is the same at all members and never changes. A restored cluster
+    /// has a new ID, and gives the indices after its backup to other commands. So store the ID with
+    /// an index, and compare it before you resume a [stream](Self::commands) there.
+    ///
+    /// # Errors
+    /// As for [`read`](Self::read), but only if the member has not founded or joined a cluster yet.
+    pub async fn cluster_id(&self) -> Result<u64, CallError> {
+        self.member.cluster().await
     }
 
     /// The commands that this member has applied and will apply, from an index on. The first

@@ -64,11 +64,17 @@ pub trait StateMachine: Send + 'static {
 
     /// The current state. Commands wait during this call, so it should be cheap.
     ///
+    /// Members with an older program may fetch it. So write a new format only if the state contains
+    /// a command that [needs](Self::required_version) the new program.
+    ///
     /// # Errors
     /// If the state cannot be read.
     fn snapshot(&mut self) -> io::Result<Self::Snapshot>;
 
     /// Replaces the state by a snapshot that was taken after the command `index`.
+    ///
+    /// After a crash or an error in this call, a machine with its own disk must have the old state,
+    /// the new one or an empty one, and [`applied`](Self::applied) must give the index of that state.
     ///
     /// # Errors
     /// If the bytes cannot be read.

@@ -135,7 +135,7 @@ impl Handle {
     }
 
     /// Waits for the cluster ID. A founder stores it shortly after it has met all other founders.
-    async fn cluster_id(&self, deadline: Instant) -> Result<u64, ChangeError> {
+    pub async fn cluster_id(&self, deadline: Instant) -> Result<u64, ChangeError> {
         loop {
             let cluster = self.server.identity().cluster;
             match cluster {

@@ -1,4 +1,8 @@
 //! Request identifiers, and the replies that members keep for retries.
+//!
+//! An index means nothing in another cluster, such as the one after a restore. So a random key has
+//! three parts: 24 bits of [`MARK`], 24 bits of the cluster ID, and 80 random bits. Version 0.1.1
+//! makes keys that are all random, and takes a marked key like any other.
 
 use std::fmt::{self, Display};
 use std::str::FromStr;
@@ -9,6 +13,19 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::nesting;
+
+/// The beginning of a key that names its cluster.
+const MARK: u128 = 0xe7_c1d5;
+const CLUSTER_BITS: u32 = 24;
+const RANDOM_BITS: u32 = 80;
+
+/// An index that no cluster reaches. In an item, `u64::MAX` stands for no index.
+const UNREACHABLE: u64 = u64::MAX - 1;
+
+/// The bits that all random keys of a cluster begin with.
+fn prefix(cluster: u64) -> u128 {
+    MARK << CLUSTER_BITS | u128::from(cluster >> (u64::BITS - CLUSTER_BITS))
+}
 
 /// The identifier of a request, which all its attempts pass to
 /// [`Log::propose_once`](crate::Log::propose_once). A client can keep it as text.
@@ -37,10 +54,23 @@ impl RequestId {
         Self { key, after: None }
     }
 
-    /// A random identifier for a request that follows the command with this index.
-    pub(crate) fn random(after: u64) -> Self {
+    /// A random identifier for a request that follows the command with this index in a cluster.
+    pub(crate) fn random(cluster: u64, after: u64) -> Self {
         let half = || u128::from(MessageId::begin().run);
-        Self { key: half() << 64 | half(), after: Some(after) }
+        let random = (half() << 64 | half()) % (1 << RANDOM_BITS);
+        Self { key: prefix(cluster) << RANDOM_BITS | random, after: Some(after) }
+    }
+
+    /// Whether it names the cluster that has made it.
+    pub(crate) fn has_cluster(self) -> bool {
+        self.after.is_some() && self.key >> (CLUSTER_BITS + RANDOM_BITS) == MARK
+    }
+
+    /// The identifier as a member of a cluster proposes it. One of another cluster gets an index in
+    /// the future, so that the ledgers of all releases either know the request or refuse it.
+    pub(crate) fn in_cluster(self, cluster: u64) -> Self {
+        let is_foreign = self.has_cluster() && self.key >> RANDOM_BITS != prefix(cluster);
+        if is_foreign { Self { after: Some(UNREACHABLE), ..self } } else { self }
     }
 }
 

@@ -52,3 +52,41 @@ async fn the_retry_of_a_forgotten_request_is_refused() {
     }
     assert_eq!(log.propose_once(id, 0).await, Err(CallError::Expired));
 }
+
+#[tokio::test]
+async fn a_request_that_a_restore_has_lost_stays_expired() {
+    let cluster = Cluster::new(1);
+    let backup = cluster.folder.path().join("backup");
+    let old = cluster.open("s1", Program::new(0)).await.unwrap();
+    let kept = old.request_id().await.unwrap();
+    old.propose_once(kept, 0).await.unwrap();
+    old.backup(&backup).await.unwrap();
+    old.propose(0).await.unwrap();
+    let lost = old.request_id().await.unwrap().to_string().parse().unwrap();
+
+    let restored = Cluster::new(1);
+    let log = restored.start("s1", Start::Restore(backup), Program::new(0)).await.unwrap();
+    for index in 2..5 {
+        assert_eq!(log.propose_once(lost, 0).await, Err(CallError::Expired));
+        assert_eq!(log.propose_once(kept, 0).await, Ok(1));
+        assert_eq!(log.propose_once(log.request_id().await.unwrap(), 0).await, Ok(index));
+    }
+    assert_ne!(log.cluster_id().await.unwrap(), old.cluster_id().await.unwrap());
+    // A member with version 0.1.1 makes such identifiers.
+    let unmarked = "5f0c1d7be2a94c03a1b86e7d90f2c4aa-4".parse().unwrap();
+    assert_eq!(log.propose_once(unmarked, 0).await, Ok(5));
+}
+
+#[tokio::test]
+async fn a_request_at_a_server_that_is_not_added_yet_does_not_expire() {
+    let mut cluster = Cluster::new(2);
+    cluster.settings.snapshot_bytes = u64::MAX;
+    let joined = cluster.start("s2", Start::Join, List::<u32>::default()).await.unwrap();
+    let address = cluster.config.places.pop().unwrap().address;
+    let founder = cluster.list("s1").await;
+    let attempt = joined.propose_once(founder.request_id().await.unwrap(), 7);
+    let (reply, added) = tokio::join!(attempt, founder.add("s2", &address));
+    added.unwrap();
+    assert_eq!(reply, Ok(1));
+    assert_eq!(joined.cluster_id().await.unwrap(), founder.cluster_id().await.unwrap());
+}
