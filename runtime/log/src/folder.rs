@@ -105,6 +105,11 @@ pub(crate) fn open_identity(
         let lost = damaged("it is missing, so the votes of the member are lost");
         return Err(Failure::of_own_file(starts)(lost));
     }
+    if !identity.has_run {
+        // After a kill, the name of the identity may be only in the cache. A power loss must not
+        // leave the node's folder without it.
+        fs::sync_folder(folder).map_err(Failure::of_file(folder))?;
+    }
     if let Start::Restore(backup) = start {
         check_restored_from(&identity, folder, backup)?;
     }
@@ -184,6 +189,8 @@ fn create(config: &Config, name: &str, folder: &Path, start: &Start) -> Result<I
         identity.inherited = header.map_or(0, |header| header.position);
         identity.founding = founding_hash(&identity.founders, header);
     }
+    // Otherwise a power loss could leave the identity without the backup, or with an earlier one.
+    files::sync_parent(&snapshot_path(folder)).map_err(Failure::of_file(folder))?;
     identity.write(folder)?;
     Ok(identity)
 }
