@@ -56,6 +56,9 @@ fn main() -> ExitCode {
             drop(std::io::stdout().write_all(text.as_bytes()));
             Ok(())
         }
+        Ok(Task::CheckBackup(path)) => raft::backup::check(&path)
+            .map(|text| drop(std::io::stdout().write_all(text.as_bytes())))
+            .map_err(Trouble::Member),
         Err(error) => Err(error.into()),
     };
     match result {

@@ -22,6 +22,7 @@ Usage: kv --demo [--protocol NAME] [--data DIR]
        kv --config FILE [--protocol NAME] [--node NAME]... [--listen HOST:PORT] [--data DIR]
                         [--found | --join | --restore FILE]
        kv --config FILE --swap NUMBER PROTOCOL
+       kv --check-backup FILE
 
 Options:
       --demo              run a whole cluster: raft.toml, servers.toml, or pbft.toml with new
@@ -36,6 +37,7 @@ Options:
       --found             with `raft` and no data yet: found a cluster of all configured servers
       --join              or wait for `MEMBER ADD`, to add a server or replace a lost disk
       --restore FILE      or found a cluster that begins with this backup
+      --check-backup FILE  run no node, but decode a backup, and print what it holds
       --export FILE       run no node, but write the data of a stopped replica of `aneris` as
                           such a backup
       --quota-mib N       with `raft`: the size of the data at which writes fail [default: 2048]
@@ -115,6 +117,8 @@ pub enum Task {
     Run(Box<Request>),
     /// To print a text.
     Print(String),
+    /// To check a backup.
+    CheckBackup(PathBuf),
 }
 
 /// The options of the command line.
@@ -222,6 +226,13 @@ impl Request {
                 Long("found") => request.start = Some(Start::Found),
                 Long("join") => request.start = Some(Start::Join),
                 Long("restore") => request.start = Some(Start::Restore(parser.value()?.into())),
+                Long("check-backup") => {
+                    let path = parser.value()?.into();
+                    return match parser.next()? {
+                        Some(_) => Err("expected nothing after `--check-backup FILE`".into()),
+                        None => Ok(Task::CheckBackup(path)),
+                    };
+                }
                 Long("export") => request.export = Some(parser.value()?.into()),
                 Long("quota-mib") => {
                     let mib: NonZero<u32> = parser.value()?.parse()?;

@@ -1,5 +1,6 @@
 //! The server on Raft: a user of [`evc_log`], whose members can be replaced.
 
+pub mod backup;
 pub mod member;
 
 use std::path::Path;

@@ -4,7 +4,7 @@
 //! name of its own, `PATH.NONCE.new`, and renames the draft when it is complete.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -17,6 +17,7 @@ use tracing::warn;
 use crate::blocking::{blocking, on_ample_stack};
 use crate::error::Failure;
 use crate::files::{self, if_found};
+use crate::ledger::Ledger;
 use crate::machine::WriteTo;
 use crate::snapshot::{self, Header};
 
@@ -124,4 +125,45 @@ impl Destination {
 /// If the file cannot be written.
 pub fn write_backup(path: &Path, state: impl WriteTo) -> Result<(), Failure> {
     Destination::new(path).replace(Header::new(1, 1), state, &AtomicBool::new(false)).map(drop)
+}
+
+/// The content of a backup, from [`check_backup`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Backup<T> {
+    /// The index of its last command.
+    pub index: u64,
+    /// The [version of commands](crate::StateMachine::command_version) that a program has to know
+    /// to restore it.
+    pub command_version: u32,
+    /// The decoded state.
+    pub state: T,
+}
+
+/// Checks a backup without a cluster, and blocks. If all checksums are right, `decode` gets the
+/// arguments of [`restore`](crate::StateMachine::restore). It need not read the state.
+///
+/// # Errors
+/// If the file cannot be read or is damaged, or if `decode` fails.
+pub fn check_backup<T>(
+    path: &Path,
+    decode: impl FnOnce(u64, &mut dyn Read) -> io::Result<T>,
+) -> Result<Backup<T>, Failure> {
+    let check = || {
+        let mut reader = snapshot::Reader::open(path)?;
+        reader.check().map_err(|error| {
+            let place = reader.cursor.offset;
+            io::Error::new(error.kind(), format!("{error}, in the chunk at byte {place}"))
+        })?;
+        reader.rewind()?;
+        let Header { index, has_ledger, .. } = reader.cursor.header;
+        let command_version =
+            if has_ledger { Ledger::read(index, &mut reader)?.version() } else { 0 };
+        let state = decode(index, &mut reader).map_err(|error| {
+            let why = format!("its checksums are right, but its state cannot be decoded: {error}");
+            io::Error::new(error.kind(), why)
+        })?;
+        Ok(Backup { index, command_version, state })
+    };
+    check().map_err(Failure::of_file(path))
 }

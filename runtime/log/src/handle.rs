@@ -71,11 +71,7 @@ pub(crate) fn for_node(config: &Config, host: &str, at: Loc) -> Result<Config, C
 
 impl Handle {
     /// Proposes an item that needs a version of commands, and returns the channel of its result.
-    pub fn propose(
-        &self,
-        item: Vec<u8>,
-        version: u32,
-    ) -> Result<Outcome, CallError> {
+    pub fn propose(&self, item: Vec<u8>, version: u32) -> Result<Outcome, CallError> {
         let own = self.server.command_version;
         if version > own {
             return Err(CallError::Invalid(format!(

@@ -117,7 +117,7 @@ mod tasks;
 mod transfer;
 mod versions;
 
-pub use backup::write_backup;
+pub use backup::{Backup, check_backup, write_backup};
 pub use error::{CallError, ChangeError, Failure, StreamError};
 pub use evc_net::{Config, ConfigError};
 pub use log::Log;

@@ -172,6 +172,14 @@ impl Reader {
         io::copy(self, &mut io::sink()).map(drop)
     }
 
+    /// Goes back to the first chunk.
+    pub fn rewind(&mut self) -> io::Result<()> {
+        self.cursor.offset = self.input.seek(SeekFrom::Start(HEADER_BYTES))?;
+        self.chunk = io::Cursor::default();
+        self.has_ended = false;
+        Ok(())
+    }
+
     /// The checkpoint in the trailer, or else the origin of a new chain.
     pub fn into_checkpoint(mut self) -> io::Result<Checkpoint> {
         let length = self.input.seek(SeekFrom::End(0))?;

@@ -12,7 +12,7 @@ mod pattern;
 pub mod table;
 #[cfg(test)]
 mod tests;
-mod time;
+pub mod time;
 mod timestamps;
 
 use std::path::{Path, PathBuf};

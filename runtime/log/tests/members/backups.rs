@@ -1,17 +1,17 @@
-//! Backups to one path that overlap, are cancelled, or were interrupted by a kill.
+//! Backups to one path that overlap, are cancelled, or were interrupted by a kill, and their check.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use evc_log::{Failure, Log, Start, StateMachine, WriteTo, write_backup};
+use evc_log::{Failure, Log, Start, StateMachine, WriteTo, check_backup, write_backup};
 use tempfile::TempDir;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Program};
 
 /// A channel whose snapshot waits until it is dropped.
 type Gate = oneshot::Sender<()>;
@@ -144,4 +144,29 @@ fn a_backup_removes_only_old_drafts_of_its_own_path() {
     }
     write_backup(&folder.path().join("a"), Vec::new()).unwrap();
     assert_eq!(paths.map(|path| path.exists()), [false, true, true]);
+}
+
+#[tokio::test]
+async fn a_check_decodes_both_formats_and_finds_each_changed_byte_and_each_cut() {
+    for (version, format) in [(0, 1), (3, 2)] {
+        let cluster = Cluster::new(1);
+        let path = cluster.folder.path().join("backup");
+        let log = cluster.open("s1", Program::new(version)).await.unwrap();
+        log.propose(version).await.unwrap();
+        log.backup(&path).await.unwrap();
+        let backup = check_backup(&path, |_, from| io::read_to_string(from)).unwrap();
+        assert_eq!((backup.index, backup.command_version), (1, version));
+        assert_eq!(backup.state, format!("[[1,{version}]]"));
+
+        let bytes = fs::read(&path).unwrap();
+        assert_eq!(bytes.get(7), Some(&format));
+        for place in 0..bytes.len() {
+            let mut changed = bytes.clone();
+            *changed.get_mut(place).unwrap() ^= 1 << (place % 8);
+            for damaged in [&changed, bytes.get(..place).unwrap()] {
+                fs::write(&path, damaged).unwrap();
+                assert!(check_backup(&path, |_, _| Ok(())).is_err(), "{place}");
+            }
+        }
+    }
 }

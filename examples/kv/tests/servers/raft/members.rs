@@ -5,6 +5,7 @@ use std::process::Command;
 
 use redis::{Value, cmd};
 
+use super::backups::check;
 use super::trio::{NAMES, Trio};
 use crate::machines::{Machines, addresses, until};
 use crate::store::connect;
@@ -84,6 +85,7 @@ fn a_new_cluster_begins_from_a_backup_and_gives_it_to_later_members() {
     old.insist::<()>(0, "SET a 1 EX 3600");
     old.insist::<()>(1, "SAVE");
     let backup = old.path("data/s2.backup").display().to_string();
+    assert!(check(backup.as_ref(), 0).ends_with("command_version:1\n"));
 
     let mut trio = Trio::new(&[], false);
     let mut damaged = fs::read(&backup).unwrap();

@@ -1,0 +1,25 @@
+//! The check of a backup, without a cluster.
+
+use std::path::Path;
+
+use evc_log::{Backup, Failure, check_backup};
+
+use super::member::table::Table;
+use super::member::time::REPORTS_VERSION;
+
+/// Decodes a backup, and describes its content.
+///
+/// # Errors
+/// If this program could not restore it.
+pub fn check(path: &Path) -> Result<String, Failure> {
+    let Backup { index, command_version, state, .. } = check_backup(path, Table::read)?;
+    if command_version > REPORTS_VERSION {
+        return Err(Failure::Outdated { own: REPORTS_VERSION, agreed: command_version });
+    }
+    Ok(format!(
+        "`{}` is intact\nkeys:{}\nbytes:{}\napplied:{index}\ncommand_version:{command_version}\n",
+        path.display(),
+        state.len(),
+        state.bytes
+    ))
+}
