@@ -64,7 +64,7 @@ impl Clients {
         }
     }
 
-    fn command(&self, version: u32) -> Command {
+    pub fn command(&self, version: u32) -> Command {
         let length = self.cluster.world.dice.pick(self.lengths);
         self.bytes.fetch_add(length as u64, Ordering::Relaxed);
         let id = self.commands.fetch_add(1, Ordering::Relaxed);

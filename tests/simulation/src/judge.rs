@@ -106,6 +106,13 @@ impl Judge {
         self.require(is_first, format_args!("{id} is applied twice, or although it was refused"));
     }
 
+    /// Goes back to the backup with an index. The later commands must not be applied again.
+    pub fn rewind(&self, index: u64) {
+        let mut record = lock(&self.0);
+        record.order.truncate(index as usize);
+        record.seen = index;
+    }
+
     fn applied(&self, id: u32, index: u64) {
         if index == self.length() + 1 {
             lock(&self.0).order.push(id);

@@ -15,6 +15,7 @@ use crate::divergence;
 use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
 use crate::operator;
+use crate::restore;
 use crate::servers::{Cluster, End, POLL, Server};
 use crate::threads::{begin_run, elapsed, stay_on_this_core};
 use crate::world::{MACHINES, World};
@@ -128,6 +129,9 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     }
 
     background.shutdown().await;
+    if dice.one_in(8) {
+        restore::cause(&cluster, &clients).await;
+    }
     for server in &cluster.servers {
         server.state().stays_down = true;
         cluster.end(server, End::Stop);
