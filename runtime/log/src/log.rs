@@ -134,7 +134,7 @@ impl<M: StateMachine> Log<M> {
         self.member.status()
     }
 
-    /// The ID of the cluster, which is the same at all members and never changes. A restored cluster
+    /// The cluster ID, which is the same at all members and never changes. A restored cluster
     /// has a new ID, and gives the indices after its backup to other commands. So store the ID with
     /// an index, and compare it before you resume a [stream](Self::commands) there.
     ///

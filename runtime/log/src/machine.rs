@@ -74,7 +74,7 @@ pub trait StateMachine: Send + 'static {
     /// Replaces the state by a snapshot that was taken after the command `index`.
     ///
     /// After a crash or an error in this call, a machine with its own disk must have the old state,
-    /// the new one or an empty one, and [`applied`](Self::applied) must give the index of that state.
+    /// the new one or an empty one, and [`applied`](Self::applied) must give its index.
     ///
     /// # Errors
     /// If the bytes cannot be read.
