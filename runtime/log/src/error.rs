@@ -44,8 +44,8 @@ pub enum CallError {
         /// The index of its command.
         index: u64,
     },
-    /// The identifier is older than the requests that the members remember. An earlier attempt may
-    /// have been applied.
+    /// The identifier is older than the requests that the members remember, or than a restore. An
+    /// earlier attempt may have been applied.
     #[error(
         "the request identifier is too old, or from another cluster, so the outcome of earlier \
          attempts is unknown"
@@ -259,6 +259,20 @@ pub enum Failure {
         /// The version of the cluster.
         agreed: u32,
     },
+    /// The member has founded a cluster, but the members of another one take it for theirs. Its
+    /// folder records this, so each later start fails, too.
+    #[error(
+        "this member has founded a new cluster, but `{peer}` expects it in an earlier one. If it \
+         has lost its disk, remove it from the earlier cluster, and let it join with an empty \
+         folder. If you want the new cluster, create the file `intended` in `{}`, and start again",
+        .folder.display()
+    )]
+    SecondCluster {
+        /// The folder.
+        folder: PathBuf,
+        /// A member of the other cluster.
+        peer: String,
+    },
 }
 
 /// The error of a file that neither a restart nor a peer can make usable.
@@ -279,6 +293,7 @@ impl Failure {
             | Self::MachineAhead { .. }
             | Self::NotRestored { .. }
             | Self::Outdated { .. }
+            | Self::SecondCluster { .. }
             | Self::Undecodable { .. } => true,
             Self::File { source, .. } => source.get_ref().is_some_and(|it| it.is::<Irreparable>()),
             Self::Node(error) => match &**error {

@@ -59,7 +59,8 @@
 //! 1. `log`, `request` and `streams` are the interface. Below it, the type of the state machine is
 //!    `erased`. The `handle` takes the calls, and changes the `members`.
 //! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
-//!    `openings` completes a cancelled start. `tasks` starts and ends the parts of a member.
+//!    `openings` completes a cancelled start. `tasks` starts and ends the parts of a member,
+//!    and `founding` stops a cluster that is a mistake.
 //! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
 //!    outputs. Its `fetcher` catches up from a peer, and the `probe` decides the readiness.
 //! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
@@ -86,6 +87,7 @@ mod error;
 mod fetcher;
 mod files;
 mod folder;
+mod founding;
 mod handle;
 mod identity;
 mod incidents;
@@ -120,7 +122,7 @@ mod tasks;
 mod transfer;
 mod versions;
 
-pub use backup::write_backup;
+pub use backup::{Backup, check_backup, write_backup};
 pub use error::{CallError, ChangeError, Failure, StreamError};
 pub use evc_net::{Config, ConfigError, Signal, Signals};
 pub use log::Log;

@@ -17,10 +17,12 @@ pub enum Start {
     /// It fails.
     Existing,
     /// It bootstraps a new cluster with all nodes of the configuration, and waits until they have
-    /// started. These *founders* later refuse one of them that has lost its folder.
+    /// started. These *founders* later refuse one of them that has lost its folder. If all lose
+    /// their folders, they found a [second cluster](crate::Failure::SecondCluster).
     Found,
     /// It bootstraps a new cluster from this [backup](crate::Log::backup). All founders need the
     /// same file. The start fails if the member has a folder that was not restored from it.
+    /// Once all founders have started, later backups may replace the file.
     Restore(PathBuf),
     /// It waits until a member [adds](crate::Log::add) it. Its name gets a random suffix, as in
     /// `s3+7f3a09c2`, so it cannot be mistaken for an earlier member on the same host.

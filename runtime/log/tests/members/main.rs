@@ -11,6 +11,7 @@ mod depth;
 mod divergence;
 mod files;
 mod metrics;
+mod foundings;
 mod moves;
 mod repairs;
 mod retries;
