@@ -2,8 +2,8 @@
 //!
 //! The node stores each batch before the archive gets it. After a crash, the node replays the
 //! batches since its last stored state. So the archive is synced only before the node drops
-//! batches, and may end in a torn record. A damaged record counts as torn only if the node can
-//! still replay its batch; any other damage is an error.
+//! batches, and may end in a torn record. A corrupt record counts as torn only if the node can
+//! still replay its batch; any other damage is an error, and so is any unreadable record.
 //!
 //! The archive keeps the segments since the previous snapshot, because a member may still be
 //! fetching that snapshot, and needs them next.
@@ -14,13 +14,14 @@ mod tests;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
+use evc_store::Cause;
 use evc_store::fs::{self, File};
 
 use crate::batch::Batch;
 use crate::catalog::{Catalog, snapshot_path};
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
-use crate::files::{self, SYNC_BYTES, damaged, if_found, is_damage};
+use crate::files::{self, SYNC_BYTES, damaged, if_found};
 use crate::segment;
 use crate::snapshot::{self, Header};
 
@@ -129,7 +130,7 @@ impl Archive {
     }
 
     /// Replays a segment, and returns its reader, positioned after the last intact record. Only the
-    /// last segment may end in a damaged record.
+    /// last segment may end in a corrupt record.
     fn replay(
         &mut self,
         first: u64,
@@ -148,7 +149,9 @@ impl Archive {
                     self.catalog.position = position;
                     self.tail_bytes += batch.bytes().len() as u64;
                 }
-                Err(error) if !(is_last && is_damage(&error)) => return Err(failed(error)),
+                Err(error) if !(is_last && Cause::of(&error) == Cause::Corrupt) => {
+                    return Err(failed(error));
+                }
                 Ok(None) | Err(_) => return Ok(reader),
             }
         }

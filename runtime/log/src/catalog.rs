@@ -68,7 +68,7 @@ impl Catalog {
         while !is_cancelled.load(Ordering::Relaxed)
             && io::copy(&mut reader.by_ref().take(CHECK_BYTES), &mut io::sink())? > 0
         {}
-        Ok(())
+        reader.into_checkpoint().map(drop)
     }
 
     /// Reads all files, unless it is cancelled, and fails at the first that is not intact.

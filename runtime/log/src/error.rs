@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use evc_net::{ConfigError, DataError, DirectoryError, RunError};
-use evc_store::StoreError;
+use evc_store::{Cause, StoreError};
 
 use crate::files::{damaged, is_damage};
 
@@ -298,6 +298,9 @@ impl From<RunError> for Failure {
             StoreError::Missing { path } => Self::of_own_file(path)(damaged(
                 "it is missing, or a `log-*` beside it is missing or truncated",
             )),
+            StoreError::System { path, source, .. } if Cause::of(source) == Cause::Unreadable => {
+                Self::of_own_file(path)(damaged(source.to_string()))
+            }
             _ => Self::Node(Arc::new(error)),
         }
     }

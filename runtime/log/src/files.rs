@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
+use evc_store::Cause;
 use evc_store::fs::{self, File};
 
 /// How many bytes are written between two syncs. One long sync would delay those of the node.
@@ -89,7 +90,7 @@ pub(crate) fn damaged(what: impl Into<String>) -> io::Error {
     io::Error::new(ErrorKind::InvalidData, what.into())
 }
 
-/// Whether an error of a read means that the bytes are damaged or end early.
+/// Whether an error of a read means that the bytes are wrong, unreadable or end early.
 pub(crate) fn is_damage(error: &io::Error) -> bool {
-    matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::UnexpectedEof)
+    Cause::of(error).is_damage()
 }

@@ -30,11 +30,12 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use evc_net::handshake::MessageId;
+use evc_store::Cause;
 use evc_store::fs::File;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::Checkpoint;
-use crate::files::{self, SYNC_BYTES, damaged, is_damage};
+use crate::files::{self, SYNC_BYTES, damaged};
 use crate::machine::WriteTo;
 use crate::segment::{read_record, write_record};
 
@@ -133,7 +134,7 @@ impl Cursor {
     pub fn read_trailer(mut self, input: &mut impl Read) -> io::Result<Option<Checkpoint>> {
         let mut content = Vec::new();
         match self.read(input, &mut content) {
-            Err(error) if is_damage(&error) => return Ok(None),
+            Err(error) if Cause::of(&error) == Cause::Corrupt => return Ok(None),
             read => read?,
         }
         let [origin, hash] = *content.as_chunks().0 else { return Ok(None) };

@@ -4,10 +4,11 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use crate::cause::Cause;
 use crate::files::Files;
 use crate::format::{self, CONTENT_BYTES_MAX, Start};
 use crate::fs;
-use crate::problems::{Notice, StoreError, is_full, system};
+use crate::problems::{Notice, StoreError, system};
 
 /// The file that is given up when the disk is full.
 const RESERVE: &str = "reserve";
@@ -96,7 +97,7 @@ impl<F: Files> Folder<F> {
 
     /// Gives up the reserve if the disk is full; `false` if that cannot help.
     pub fn makes_room(&mut self, error: &io::Error) -> Result<bool, StoreError> {
-        if !is_full(error) {
+        if Cause::of(error) != Cause::Full {
             return Ok(false);
         }
         if self.given_up.load(Ordering::Acquire) == self.known {
@@ -131,7 +132,7 @@ impl<F: Files> Folder<F> {
         let path = self.files.path(RESERVE);
         match self.write(RESERVE, &noise(length)) {
             Ok(()) => Ok(()),
-            Err(error) if is_full(&error) => {
+            Err(error) if Cause::of(&error) == Cause::Full => {
                 // There may have been no space even for an empty file.
                 let new = format!("{RESERVE}{NEW}");
                 if self.names()?.contains(&new) {

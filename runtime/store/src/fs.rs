@@ -9,6 +9,8 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::Arc;
 
+use crate::cause::of_read;
+
 /// A simulated file system. All methods fail as the real one would.
 #[allow(missing_docs, reason = "the methods are the functions of this module")]
 pub trait FileSystem: Send + Sync {
@@ -70,7 +72,7 @@ impl File {
 
     /// Opens a file for reading.
     pub fn open(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().read(true), false)
+        Self::with(path, OpenOptions::new().read(true), false).map_err(of_read)
     }
 
     /// Opens a file for writing, at its beginning.
@@ -102,10 +104,11 @@ impl File {
 
 impl Read for File {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        match &mut self.0 {
+        let read = match &mut self.0 {
             Handle::Real(file) => file.read(buffer),
             Handle::Simulated(file) => file.read(buffer),
-        }
+        };
+        read.map_err(of_read)
     }
 }
 
@@ -134,9 +137,12 @@ impl Seek for File {
 
 /// The bytes of a file.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    let Some(files) = simulated() else { return fs::read(path) };
     let mut bytes = Vec::new();
-    files.open(path, false)?.read_to_end(&mut bytes)?;
+    let read = match File::open(path)?.0 {
+        Handle::Real(mut file) => file.read_to_end(&mut bytes),
+        Handle::Simulated(mut file) => file.read_to_end(&mut bytes),
+    };
+    read.map_err(of_read)?;
     Ok(bytes)
 }
 

@@ -16,6 +16,7 @@
 //! one that loses, tears and reorders what was not synced. A simulation of whole programs keeps
 //! [`Disk`], and replaces the [`fs`] below it.
 
+pub mod cause;
 mod direct;
 pub mod disk;
 pub mod files;
@@ -31,6 +32,7 @@ mod watermark;
 #[cfg(test)]
 mod tests;
 
+pub use cause::Cause;
 pub use disk::Disk;
 pub use files::Files;
 pub use note::Note;

@@ -107,8 +107,3 @@ impl std::fmt::Display for Notice {
 pub(crate) fn system(action: &'static str, path: String) -> impl FnOnce(io::Error) -> StoreError {
     move |source| StoreError::System { action, path, source }
 }
-
-/// Whether the disk is full.
-pub(crate) fn is_full(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
-}

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use crate::cause::Cause;
 use crate::files::Files;
 use crate::folder::{Folder, NEW};
 use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::note::Note;
-use crate::problems::{Notice, StoreError, is_full, system};
+use crate::problems::{Notice, StoreError, system};
 use crate::reading::{Kept, Reading, log, numbers, state};
 use crate::watermark::{self, Watermark};
 
@@ -253,7 +254,7 @@ impl<F: Files> Store<F> {
                 self.space = end;
                 return Ok(());
             };
-            let may_fit = is_full(&error) && end > least;
+            let may_fit = Cause::of(&error) == Cause::Full && end > least;
             if !may_fit && !self.folder.makes_room(&error)? {
                 return Err(system("write to", path)(error));
             }

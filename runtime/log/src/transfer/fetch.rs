@@ -6,6 +6,7 @@ use std::path::Path;
 use evc_net::bulk::Dialer;
 use evc_net::{Directory, host};
 use evc_runtime::Loc;
+use evc_store::Cause;
 use tracing::info;
 
 use super::{Connection, FetchResponse, Request, Shutdown, Whereabouts};
@@ -164,6 +165,8 @@ fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
         reader => reader?,
     };
     match reader.check() {
+        // A new file avoids the bad sector.
+        Err(error) if Cause::of(&error) == Cause::Unreadable => Ok(None),
         Err(error) if is_damage(&error) => Ok(Some(reader.cursor)),
         // The file is complete, but not installed. Resume at its last chunk, which is empty and has
         // 8 bytes.
