@@ -74,6 +74,14 @@ pub(crate) struct Progress {
     pub is_cancelled: AtomicBool,
 }
 
+impl Progress {
+    /// Does work that [waits for files](host::waiting_for_files) until the applier is cancelled.
+    pub fn waiting_for_files<T>(self: &Arc<Self>, at: Loc, work: impl FnOnce() -> T) -> T {
+        let progress = Arc::clone(self);
+        host::waiting_for_files(at, move || progress.is_cancelled.load(Ordering::Relaxed), work)
+    }
+}
+
 /// The sending end of an applier's queue.
 #[derive(Clone)]
 pub(crate) struct Jobs {
@@ -208,7 +216,7 @@ impl Applier {
 
     /// Does jobs until it is stopped. Blocks.
     pub fn run(mut self) -> Result<(), Failure> {
-        let ended = self.work();
+        let ended = Arc::clone(&self.progress).waiting_for_files(self.at, || self.work());
         self.progress.is_cancelled.store(true, Ordering::Relaxed);
         // The result does not matter: the next start removes the temporary file.
         drop(self.snapshot_task.map(|snapshot_task| host::block_on(snapshot_task.written)));
@@ -355,8 +363,12 @@ impl Applier {
         let progress = Arc::clone(&self.progress);
         let file = path.clone();
         let checkpoint = Some(self.archive.chain().last());
-        let write =
-            move || snapshot::write(&file, header, checkpoint, image, &progress.is_cancelled);
+        let at = self.at;
+        let write = move || {
+            progress.waiting_for_files(at, || {
+                snapshot::write(&file, header, checkpoint, image, &progress.is_cancelled)
+            })
+        };
         let written = host::spawn("snapshot", || on_ample_stack(write));
         let written = written.map_err(Failure::of_file(&path))?;
         self.snapshot_task = Some(SnapshotTask { path, header, written });

@@ -18,6 +18,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tracing::{debug, error, info, warn};
 
 use crate::applier::{Job, Jobs};
+use crate::blocking::outlast_shortage;
 use crate::chain::{Chain, Checkpoint};
 use crate::error::Failure;
 use crate::folder::{store_dispute, store_verdict};
@@ -51,6 +52,8 @@ pub(crate) struct Audit {
     pub peers: Peers,
     pub standing: watch::Sender<Standing>,
     pub tally: Tally,
+    /// Whether too many open files have kept it from storing the dispute.
+    pub owes_dispute: bool,
 }
 
 impl Audit {
@@ -111,11 +114,15 @@ impl Audit {
 
     /// Stores the dispute, publishes the standing, and returns whether the member is confirmed.
     fn update_standing(&mut self, is_late: bool) -> bool {
+        let was_owed = std::mem::take(&mut self.owes_dispute);
         // A member that cannot store its dispute keeps running, because a stop would forget it.
-        if self.tally.update_opponents()
+        if (self.tally.update_opponents() || was_owed)
             && let Err(failure) = store_dispute(&self.folder, &self.tally.dispute())
         {
-            error!("{}: cannot store the state of its dispute: {failure}", self.at);
+            self.owes_dispute = failure.is_shortage();
+            if !(was_owed && self.owes_dispute) {
+                error!("{}: cannot store the state of its dispute: {failure}", self.at);
+            }
         }
         let before = *self.standing.borrow();
         let now = self.tally.standing(before, is_late);
@@ -192,7 +199,7 @@ impl Audit {
             others.retain(|_, theirs| self.chain.agrees_with(*theirs) == Some(false));
             if let Some(peer) = self.tally.winner(&others) {
                 // This blocks the task, so that a stop cannot release the folder in between.
-                if let Err(failure) = store_verdict(&self.folder, peer) {
+                if let Err(failure) = outlast_shortage(|| store_verdict(&self.folder, peer)).await {
                     error!("{}: cannot store that it has diverged: {failure}", self.at);
                 }
                 return Err(Failure::Diverged { peer: peer.to_string() });

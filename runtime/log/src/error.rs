@@ -274,6 +274,11 @@ impl Failure {
         }
     }
 
+    /// Whether a file could not be opened only because too many are open.
+    pub(crate) fn is_shortage(&self) -> bool {
+        matches!(self, Self::File { source, .. } if Cause::of(source) == Cause::Shortage)
+    }
+
     pub(crate) fn of_machine(error: io::Error) -> Self {
         Self::Machine(Arc::new(error))
     }

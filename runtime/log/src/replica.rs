@@ -4,6 +4,8 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Arc;
 
+use evc_store::shortage;
+
 use crate::archive::Archive;
 use crate::batch::Batch;
 use crate::catalog::snapshot_path;
@@ -138,6 +140,7 @@ impl Replica {
         let ledger = self.ledger.bytes();
         let index = self.ledger.index().max(self.persisted);
         let header = Header { has_ledger: !ledger.is_empty(), ..Header::new(position, index) };
-        Ok(Image { header, ledger, machine: self.machine.snapshot().map_err(Failure::of_machine)? })
+        let machine = shortage::retry(|| self.machine.snapshot()).map_err(Failure::of_machine)?;
+        Ok(Image { header, ledger, machine })
     }
 }

@@ -26,9 +26,10 @@ pub(crate) async fn run(at: Loc, jobs: Jobs, interval: Duration, suspicion: Arc<
 fn check(at: Loc, jobs: &Jobs) {
     // Without a catalog, the member is stopping.
     let Ok(catalog) = jobs.sync() else { return };
-    let Err(failure) = catalog.check(&jobs.progress.is_cancelled) else { return };
+    let check = || catalog.check(&jobs.progress.is_cancelled);
+    let Err(failure) = jobs.progress.waiting_for_files(at, check) else { return };
     // A new snapshot removes files, which is no damage.
-    if jobs.sync().is_ok_and(|now| now.snapshot == catalog.snapshot) {
+    if !failure.is_shortage() && jobs.sync().is_ok_and(|now| now.snapshot == catalog.snapshot) {
         warn!("{at}: replaces its damaged archive by a new snapshot: {failure}");
         jobs.send(Job::Rewrite);
     }

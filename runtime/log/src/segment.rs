@@ -8,7 +8,7 @@
 //!      8      n  the content
 //! ```
 
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use evc_store::fs::{self, File};
@@ -69,9 +69,18 @@ pub(crate) fn list(folder: &Path) -> io::Result<Vec<u64>> {
     Ok(all)
 }
 
+/// The place of a reader, without its open file.
+#[derive(Clone, Copy)]
+pub(crate) struct Bookmark {
+    first: u64,
+    position: u64,
+    offset: u64,
+}
+
 /// The batches of one segment.
 pub(crate) struct Reader {
     input: BufReader<File>,
+    first: u64,
     /// The position of the next batch, and its offset in the file.
     pub position: u64,
     pub offset: u64,
@@ -80,8 +89,18 @@ pub(crate) struct Reader {
 
 impl Reader {
     pub fn open(folder: &Path, first: u64) -> io::Result<Self> {
-        let input = BufReader::with_capacity(1 << 16, File::open(&path(folder, first))?);
-        Ok(Self { input, position: first, offset: 0, content: Vec::new() })
+        Self::resume(folder, Bookmark { first, position: first, offset: 0 })
+    }
+
+    pub fn resume(folder: &Path, bookmark: Bookmark) -> io::Result<Self> {
+        let Bookmark { first, position, offset } = bookmark;
+        let mut input = BufReader::with_capacity(1 << 16, File::open(&path(folder, first))?);
+        input.seek(SeekFrom::Start(offset))?;
+        Ok(Self { input, first, position, offset, content: Vec::new() })
+    }
+
+    pub fn close(self) -> Bookmark {
+        Bookmark { first: self.first, position: self.position, offset: self.offset }
     }
 
     /// The next batch with its position; `None` at the end of the file.

@@ -1,7 +1,7 @@
 //! Streams of a member's applied commands and of its leaders.
 //!
 //! A stream of commands reads the segments of the archive. So a slow consumer takes no memory, and
-//! does not delay the member.
+//! does not delay the member. A stream has an open file only while it reads a chunk.
 
 use std::collections::VecDeque;
 use std::io::{self, ErrorKind};
@@ -57,7 +57,7 @@ struct EncodedCommands {
 
 /// A place between two batches of an archive.
 struct Place {
-    reader: segment::Reader,
+    bookmark: segment::Bookmark,
     /// The index of the last command before it.
     index: u64,
 }
@@ -163,7 +163,9 @@ impl EncodedCommands {
         }
         let ended = self.reading.join_next().await.expect("a read has begun");
         let chunk = ended.map_err(|_| StreamError::Stopped)?;
-        if let Err(StreamError::Unreadable(_)) = chunk {
+        if let Err(StreamError::Unreadable(failure)) = &chunk
+            && !failure.is_shortage()
+        {
             self.suspicion.notify_one();
         }
         let Chunk { commands, place } = chunk?;
@@ -207,7 +209,7 @@ fn find(history: &History, wanted: u64) -> io::Result<Place> {
             if index < wanted {
                 let mut reader = segment::Reader::open(&catalog.folder, *first)?;
                 counts.iter().try_for_each(|_| reader.next().map(drop))?;
-                return Ok(Place { reader, index });
+                return Ok(Place { bookmark: reader.close(), index });
             }
         }
     }
@@ -215,16 +217,18 @@ fn find(history: &History, wanted: u64) -> io::Result<Place> {
 }
 
 /// Reads commands from the wanted one on, which comes after the place and is in the history.
-fn read_chunk(history: &History, mut place: Place, wanted: u64) -> io::Result<Chunk> {
+fn read_chunk(history: &History, place: Place, wanted: u64) -> io::Result<Chunk> {
     let History { catalog, refusals, .. } = history;
+    let Place { bookmark, mut index } = place;
+    let mut reader = segment::Reader::resume(&catalog.folder, bookmark)?;
     let mut commands = VecDeque::new();
     let mut bytes = 0;
-    while bytes < CHUNK_BYTES && place.reader.position <= catalog.position {
-        match place.reader.next()? {
+    while bytes < CHUNK_BYTES && reader.position <= catalog.position {
+        match reader.next()? {
             Some((position, batch)) => {
                 for command in refusals.commands(position, &batch).ok_or(ErrorKind::NotFound)? {
-                    place.index += 1;
-                    if place.index >= wanted {
+                    index += 1;
+                    if index >= wanted {
                         bytes += command.len();
                         commands.push_back(command.to_vec());
                     }
@@ -232,9 +236,9 @@ fn read_chunk(history: &History, mut place: Place, wanted: u64) -> io::Result<Ch
             }
             // The next segment may be gone, but these commands are not.
             None if !commands.is_empty() => break,
-            None if place.reader.offset == 0 => return Err(damaged("a segment is empty")),
-            None => place.reader = segment::Reader::open(&catalog.folder, place.reader.position)?,
+            None if reader.offset == 0 => return Err(damaged("a segment is empty")),
+            None => reader = segment::Reader::open(&catalog.folder, reader.position)?,
         }
     }
-    Ok(Chunk { commands, place })
+    Ok(Chunk { commands, place: Place { bookmark: reader.close(), index } })
 }

@@ -15,7 +15,7 @@ use tracing::error;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
-use crate::blocking::on_ample_stack;
+use crate::blocking::{on_ample_stack, outlast_shortage};
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
@@ -80,6 +80,7 @@ impl Parts {
             peers: peers.clone(),
             standing: watch::Sender::new(standing),
             tally: Tally::new(at, self.recovered_peers, last.position, self.dispute),
+            owes_dispute: false,
         };
         let server = Server {
             folder: self.folder,
@@ -195,7 +196,8 @@ impl Background {
             let stopper = cluster.stopper();
             checks.spawn(async move {
                 let cluster = Identity::cluster_id(&runs.await);
-                server.store_cluster_id(cluster).inspect_err(|_| stopper.stop())
+                let stored = outlast_shortage(|| server.store_cluster_id(cluster)).await;
+                stored.inspect_err(|_| stopper.stop())
             });
         }
         Self { services, checks }

@@ -256,7 +256,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut start = match (options.data.as_deref(), process) {
             (Some(folder), Some(process)) => {
                 let restorer = Restorer { at, config, schema, process, predecessor };
-                Start::open(folder, restorer, first, &self.directory, self.is_founder)?
+                let stopping = self.stopper.stopping();
+                Start::open(folder, restorer, first, &self.directory, self.is_founder, stopping)?
             }
             (_, process) => Start::new(process, first, self.first),
         };

@@ -10,19 +10,25 @@ use std::collections::hash_map::RandomState;
 use std::hash::{BuildHasher, Hasher};
 use std::io;
 use std::pin::{Pin, pin};
+use std::rc::Rc;
 use std::sync::{self, Arc, Mutex, MutexGuard, PoisonError, TryLockError};
 use std::thread;
 use std::time::Duration;
 
 use evc_runtime::Loc;
+use evc_store::shortage::Patience;
 use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
+use tracing::warn;
 
 use crate::transport::connection::Stream;
 
 /// The pause between two attempts of a simulated thread to take a lock.
 const LOCK_PAUSE: Duration = Duration::from_millis(1);
+
+/// The pause between two attempts to get a file descriptor.
+pub const SHORTAGE_PAUSE: Duration = Duration::from_millis(20);
 
 /// The connections that arrive at a simulated address.
 pub type Incoming = mpsc::UnboundedReceiver<Box<dyn Stream>>;
@@ -108,6 +114,26 @@ pub fn block_on<T>(future: impl Future<Output = T>) -> T {
     let mut result = None;
     host.block_on(pin!(async { result = Some(future.await) }));
     result.expect("the future is ready")
+}
+
+/// Does work on a thread of [`spawn`] or [`blocking`]. If the program has too many open files, the
+/// operations of [`evc_store::fs`] in this work wait, and fail only when `is_stopping` holds.
+pub fn waiting_for_files<T>(
+    at: Loc,
+    is_stopping: impl Fn() -> bool + 'static,
+    work: impl FnOnce() -> T,
+) -> T {
+    let _patience = Patience::new(Rc::new(move |error, attempts| {
+        if attempts == 0 {
+            warn!("{at}: waits until it can open a file; raise `ulimit -n`: {error}");
+        }
+        match simulated() {
+            Some(_) => block_on(sleep(SHORTAGE_PAUSE)),
+            None => thread::sleep(SHORTAGE_PAUSE),
+        }
+        !is_stopping()
+    }));
+    work()
 }
 
 /// Takes a lock, also after a panic of the last thread that had it.

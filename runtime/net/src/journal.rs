@@ -37,6 +37,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tracing::{info, warn};
 
+use crate::cluster::stop::Stopping;
 use crate::config::file_name;
 use crate::directory::Directory;
 use crate::transport::handshake::MessageId;
@@ -144,6 +145,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     restorer: Restorer<'_, P, S>,
     directory: &Directory,
     is_founder: bool,
+    stopping: Stopping,
 ) -> Result<Reopened<P>, DataError> {
     let at = restorer.at;
     let schema = restorer.schema;
@@ -180,7 +182,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let numbers = snapshot.counts.next_numbers();
     // A node that has handled an event was admitted, even if its folder has lost the note about it.
     let is_founding = is_founder && snapshot.events == 0;
-    let restart_notes = stored.renew(&folder, &numbers, store.notes(), is_founding)?;
+    let restart_notes =
+        stored.renew(at, &folder, &numbers, store.notes(), is_founding, stopping.clone())?;
     let is_new = kept.run.is_none();
     if is_new {
         info!("{at}: keeps its state in `{shown}`");
@@ -200,7 +203,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
     let run = store.run();
     let notes = store.notes();
-    let writer = Writer::start(at, head, store)
+    let writer = Writer::start(at, head, store, stopping)
         .map_err(|source| DataError::Folder { folder: shown, source })?;
     let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
     let mut journal = Journal {

@@ -8,6 +8,8 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::Path;
 
+use crate::shortage::retry;
+
 /// The flags `O_DIRECT` and `O_DSYNC` of Linux.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 const FLAGS: Option<i32> = Some(0o40_000 | 0o10_000);
@@ -37,7 +39,7 @@ impl Direct {
     /// If the file cannot be opened, or the file system does not support direct writes.
     pub fn open(path: &Path) -> io::Result<Self> {
         let flags = FLAGS.ok_or(io::ErrorKind::Unsupported)?;
-        Ok(Self { file: open(path, flags)?, buffer: Vec::new() })
+        Ok(Self { file: retry(|| open(path, flags))?, buffer: Vec::new() })
     }
 
     /// Writes blocks, and waits until they would survive a crash.

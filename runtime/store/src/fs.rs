@@ -1,6 +1,7 @@
 //! The file system: the real one, or the one that a simulation has given to this thread.
 //!
-//! The functions do what those of [`std::fs`] with the same names do.
+//! The functions do what those of [`std::fs`] with the same names do. Those that need a file
+//! descriptor may [wait for one](crate::shortage).
 
 use std::cell::RefCell;
 use std::fmt::Debug;
@@ -10,6 +11,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::cause::of_read;
+use crate::shortage::retry;
 
 /// A simulated file system. All methods fail as the real one would.
 #[allow(missing_docs, reason = "the methods are the functions of this module")]
@@ -65,8 +67,8 @@ enum Handle {
 impl File {
     fn with(path: &Path, options: &OpenOptions, creates: bool) -> io::Result<Self> {
         Ok(Self(match simulated() {
-            Some(files) => Handle::Simulated(files.open(path, creates)?),
-            None => Handle::Real(options.open(path)?),
+            Some(files) => Handle::Simulated(retry(|| files.open(path, creates))?),
+            None => Handle::Real(retry(|| options.open(path))?),
         }))
     }
 
@@ -159,9 +161,9 @@ pub fn exists(path: &Path) -> bool {
 /// The names in a folder, without those that are not text.
 pub fn names(folder: &Path) -> io::Result<Vec<String>> {
     if let Some(files) = simulated() {
-        return files.names(folder);
+        return retry(|| files.names(folder));
     }
-    let entries = fs::read_dir(folder)?;
+    let entries = retry(|| fs::read_dir(folder))?;
     let names = entries.map(|entry| entry.map(|entry| entry.file_name().into_string().ok()));
     names.filter_map(Result::transpose).collect()
 }
@@ -183,14 +185,14 @@ pub fn remove_file(path: &Path) -> io::Result<()> {
 
 /// Removes a folder with all that it contains.
 pub fn remove_dir_all(folder: &Path) -> io::Result<()> {
-    simulated().map_or_else(|| fs::remove_dir_all(folder), |files| files.remove(folder))
+    simulated().map_or_else(|| retry(|| fs::remove_dir_all(folder)), |files| files.remove(folder))
 }
 
 /// Waits until the names in a folder would survive a crash.
 pub fn sync_folder(folder: &Path) -> io::Result<()> {
     match simulated() {
-        Some(files) => files.sync_folder(folder),
-        None if cfg!(unix) => fs::File::open(folder)?.sync_all(),
+        Some(files) => retry(|| files.sync_folder(folder)),
+        None if cfg!(unix) => retry(|| fs::File::open(folder))?.sync_all(),
         // Other systems write names in order, and cannot open a folder.
         None => Ok(()),
     }

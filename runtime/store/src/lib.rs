@@ -26,6 +26,7 @@ pub mod fs;
 mod note;
 mod problems;
 mod reading;
+pub mod shortage;
 pub mod store;
 mod watermark;
 

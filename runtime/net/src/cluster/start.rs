@@ -8,6 +8,7 @@ use evc_runtime::{Loc, Process, Schema};
 use evc_store::{Disk, Notes};
 use tokio::time::Instant;
 
+use crate::cluster::stop::Stopping;
 use crate::directory::Directory;
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
@@ -83,6 +84,7 @@ impl<P: Process> Start<P> {
         first: Vec<P::Msg>,
         directory: &Directory,
         is_founder: bool,
+        stopping: Stopping,
     ) -> Result<Self, DataError> {
         let Reopened {
             journal,
@@ -93,7 +95,7 @@ impl<P: Process> Start<P> {
             lineage,
             notes,
             restart_notes,
-        } = journal::open(folder, restorer, directory, is_founder)?;
+        } = journal::open(folder, restorer, directory, is_founder, stopping)?;
         let now = Instant::now();
         let timers = snapshot.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time in which the node did not run does not count.

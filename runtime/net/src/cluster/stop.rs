@@ -3,7 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use evc_runtime::Loc;
 use tokio::sync::watch;
+
+use crate::host;
 
 /// Stops the nodes of a run. Clones stop the same run.
 #[derive(Clone, Debug)]
@@ -71,6 +74,17 @@ impl Stopping {
     #[inline]
     pub fn is_set(&self) -> bool {
         self.is_stopped.load(Ordering::Acquire)
+    }
+
+    /// Does work that [waits for files](host::waiting_for_files) until the run is stopped, or all
+    /// stoppers are dropped.
+    pub fn waiting_for_files<T>(&self, at: Loc, work: impl FnOnce() -> T) -> T {
+        let run = self.clone();
+        host::waiting_for_files(
+            at,
+            move || run.is_set() || run.stopped.has_changed().is_err(),
+            work,
+        )
     }
 
     /// Waits until the run is stopped, or all stoppers are dropped. May be cancelled and called

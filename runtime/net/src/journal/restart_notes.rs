@@ -8,6 +8,7 @@ use evc_runtime::Loc;
 use evc_runtime::wire::WireError;
 use evc_store::{Disk, Kept, Note, Notes, StoreError};
 
+use crate::cluster::stop::Stopping;
 use crate::journal::admission::{DataFolder, Unconfirmed};
 use crate::journal::note_writer::NoteWriter;
 use crate::journal::starts::Starts;
@@ -43,10 +44,12 @@ impl Stored {
     /// folder of a founder gets its note `origin` only when all peers have recorded it.
     pub fn renew(
         self,
+        at: Loc,
         path: &Path,
         sent: &BTreeMap<Loc, u64>,
         mut notes: Notes<Disk>,
         is_founding: bool,
+        stopping: Stopping,
     ) -> Result<RestartNotes, StoreError> {
         let Self { mut starts, peers: found, origin, refusal } = self;
         starts.begin(MessageId::begin().run, sent.clone());
@@ -65,7 +68,7 @@ impl Stored {
             (None, Some(created)) => notes.write(Note::Origin, &created).map(|()| None)?,
             (Some(_), Some(_)) | (_, None) => None,
         };
-        let note_writer = NoteWriter::new(notes);
+        let note_writer = NoteWriter::new(at, notes, stopping);
         let folder =
             DataFolder { path: path.to_owned(), note_writer, starts, unconfirmed, refusal };
         Ok(RestartNotes { folder, peers })

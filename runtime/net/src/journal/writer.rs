@@ -17,6 +17,7 @@ use evc_store::{Files, Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
 
+use crate::cluster::stop::Stopping;
 use crate::host::{self, Condvar};
 
 /// How many batches can be written at the same time. With a limit of one, each batch would wait for
@@ -38,6 +39,7 @@ type WriteState = Box<dyn FnOnce(&[u8]) -> Result<(), StoreError> + Send>;
 
 struct Shared {
     at: Loc,
+    stopping: Stopping,
     waiting: Mutex<Waiting>,
     /// Notifies the threads of the log of work.
     work: Condvar,
@@ -132,9 +134,10 @@ pub(crate) enum Progress {
 }
 
 impl Shared {
-    fn new(at: Loc) -> Self {
+    fn new(at: Loc, stopping: Stopping) -> Self {
         Self {
             at,
+            stopping,
             waiting: Mutex::default(),
             work: Condvar::default(),
             begun: Condvar::default(),
@@ -297,7 +300,8 @@ impl Shared {
         let written = catch_unwind(AssertUnwindSafe(|| {
             let state = stack::ample(state);
             let keep = self.keep();
-            keep.map(|keep| keep(&state).map(|()| state.len())).transpose()
+            let write = || keep.map(|keep| keep(&state).map(|()| state.len())).transpose();
+            self.stopping.waiting_for_files(self.at, write)
         }));
         let mut waiting = self.lock();
         waiting.state = Progress::Written;
@@ -381,8 +385,13 @@ impl Writer {
     ///
     /// # Errors
     /// If the system provides no thread.
-    pub fn start<F: Files>(at: Loc, head: Vec<u8>, store: Store<F>) -> std::io::Result<Self> {
-        let shared = Arc::new(Shared::new(at));
+    pub fn start<F: Files>(
+        at: Loc,
+        head: Vec<u8>,
+        store: Store<F>,
+        stopping: Stopping,
+    ) -> std::io::Result<Self> {
+        let shared = Arc::new(Shared::new(at, stopping));
         let shared_log = Arc::new((head, SharedLog::new(store)));
         // If a thread cannot be started, dropping this writer ends the earlier threads.
         let writer = Self(Arc::clone(&shared));
@@ -392,7 +401,8 @@ impl Writer {
             shared.lock().threads += 1;
             host::spawn(&format!("log of {at}"), move || {
                 let (head, log) = &*shared_log;
-                let written = catch_unwind(AssertUnwindSafe(|| worker.write(head, log)));
+                let write = || worker.stopping.waiting_for_files(at, || worker.write(head, log));
+                let written = catch_unwind(AssertUnwindSafe(write));
                 if let Err(error) = written.unwrap_or_else(|_| Err(panic_error(at))) {
                     worker.fail(log, error);
                 }

@@ -7,6 +7,7 @@ use evc_runtime::Loc;
 use evc_store::{Disk, Store};
 
 use super::{Job, Shared, SharedLog};
+use crate::cluster::stop::Stopper;
 use crate::tests::data::Folder;
 
 #[test]
@@ -15,7 +16,7 @@ fn no_thread_writes_behind_a_batch_that_has_failed() {
     let [here, away] = ["here", "away"].map(|name| folder.0.join(name));
     let (mut store, _) = Store::open(Disk::open(&here).unwrap(), 1).unwrap();
     store.begin(b"head").unwrap();
-    let shared = Shared::new(Loc::new("a"));
+    let shared = Shared::new(Loc::new("a"), Stopper::new().stopping());
     let shared_log = SharedLog::new(store);
     shared.close();
 
