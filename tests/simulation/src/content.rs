@@ -1,6 +1,7 @@
 //! The bytes of a simulated file, in the system's cache and on the disk.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use crate::dice::Dice;
 
@@ -15,6 +16,8 @@ pub struct Content {
     synced: Vec<u8>,
     /// The sectors that a sync has to write, each with the number of its last change.
     dirty: BTreeMap<usize, u64>,
+    /// The sectors that cannot be read until they are written completely, or cut off.
+    bad: BTreeSet<usize>,
     changes: u64,
     /// The number of the last change that a finished sync has covered.
     last_synced: u64,
@@ -54,6 +57,7 @@ impl Content {
     pub fn set_len(&mut self, length: usize) {
         self.mark(self.cached.len().min(length), length);
         resize(&mut self.cached, length);
+        self.bad.retain(|sector| sector * SECTOR_BYTES < length);
     }
 
     pub fn write(&mut self, offset: usize, bytes: &[u8]) {
@@ -62,6 +66,21 @@ impl Content {
         let length = end.max(self.cached.len());
         resize(&mut self.cached, length);
         overwrite(&mut self.cached, offset, bytes);
+        let rewritten = offset.div_ceil(SECTOR_BYTES)..end / SECTOR_BYTES;
+        self.bad.retain(|sector| !rewritten.contains(sector));
+    }
+
+    /// The bytes from an offset up to the next bad sector; `None` if the offset is in one.
+    pub fn readable(&self, offset: usize) -> Option<&[u8]> {
+        let rest = self.cached.get(offset..).unwrap_or_default();
+        let Some(bad) = self.bad.range(offset / SECTOR_BYTES..).next() else { return Some(rest) };
+        let length = (bad * SECTOR_BYTES).saturating_sub(offset);
+        (length > 0 || rest.is_empty()).then(|| rest.get(..length).unwrap_or(rest))
+    }
+
+    /// Makes the sectors with some bytes unreadable.
+    pub fn spoil(&mut self, part: Range<usize>) {
+        self.bad.extend(part.start / SECTOR_BYTES..part.end.div_ceil(SECTOR_BYTES));
     }
 
     /// Changes both copies, as a faulty disk does.

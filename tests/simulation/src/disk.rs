@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use evc_net::host::{block_on, lock};
+use evc_store::cause::{SHORTAGE_CODES, UNREADABLE_CODES};
 use evc_store::fs::{FileSystem, SimulatedFile};
 use tokio::time::sleep;
 
@@ -39,6 +40,8 @@ pub struct Disk {
     pub is_failing: bool,
     /// Whether an operation has failed for one of these two reasons.
     pub has_refused: bool,
+    /// Whether the program has too many open files, so that it can open no file and no folder.
+    pub lacks_files: bool,
     /// The number of syncs that are under way.
     pub open_syncs: u32,
 }
@@ -108,6 +111,16 @@ impl Disk {
         true
     }
 
+    /// Makes one sector of a file unreadable, or all. Returns a word for the damage.
+    pub fn spoil(&mut self, path: &Path, dice: &Dice) -> &'static str {
+        let inode = self.names.get(path).cloned().flatten().expect("the file exists");
+        let mut content = lock(&inode);
+        let length = content.bytes().len();
+        let place = dice.below(length);
+        content.spoil(if dice.one_in(4) { 0..length } else { place..place + 1 });
+        "unreadable"
+    }
+
     /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns
     /// a word for the damage.
     pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {
@@ -141,6 +154,11 @@ impl Disk {
     }
 }
 
+/// The system's error with the first of some codes.
+fn system_error(codes: &[i32]) -> io::Error {
+    io::Error::from_raw_os_error(*codes.first().expect("each system has a code"))
+}
+
 fn parent(path: &Path) -> Option<&Path> {
     path.parent().filter(|parent| !parent.as_os_str().is_empty())
 }
@@ -171,6 +189,12 @@ impl Disks {
             .ok_or_else(|| io::Error::other("the machine is off"))
     }
 
+    /// The same for an operation that needs a file descriptor.
+    fn opening(&self, path: &Path) -> io::Result<MutexGuard<'_, Disk>> {
+        let disk = self.running(path)?;
+        if disk.lacks_files { Err(system_error(SHORTAGE_CODES)) } else { Ok(disk) }
+    }
+
     /// Lets the time of a sync pass. A member that syncs on the thread of the runtime would stall
     /// all machines, so that takes no time.
     fn wait_for_sync(&self, path: &Path) -> io::Result<()> {
@@ -188,7 +212,7 @@ impl Disks {
 
 impl FileSystem for Disks {
     fn open(&self, path: &Path, creates: bool) -> io::Result<Box<dyn SimulatedFile>> {
-        let mut disk = self.running(path)?;
+        let mut disk = self.opening(path)?;
         if creates && parent(path).is_some_and(|parent| disk.names.contains_key(parent)) {
             let inode = disk.names.entry(path.to_owned()).or_insert_with(|| Some(Arc::default()));
             inode.iter().for_each(|content| lock(content).set_len(0));
@@ -209,7 +233,7 @@ impl FileSystem for Disks {
     }
 
     fn names(&self, folder: &Path) -> io::Result<Vec<String>> {
-        let disk = self.running(folder)?;
+        let disk = self.opening(folder)?;
         disk.names.get(folder).ok_or(ErrorKind::NotFound)?;
         let inside = disk.names.keys().filter(|path| parent(path) == Some(folder));
         Ok(inside.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
@@ -245,6 +269,7 @@ impl FileSystem for Disks {
         if folder == Path::new(".") {
             return Ok(());
         }
+        drop(self.opening(folder)?);
         self.wait_for_sync(folder)?;
         let Disk { names, synced_names, .. } = &mut *self.running(folder)?;
         synced_names.retain(|path, _| parent(path) != Some(folder));
@@ -272,8 +297,11 @@ impl fmt::Debug for OpenFile {
 impl Read for OpenFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let _disk = self.disks.running(&self.path)?;
-        let length =
-            lock(&self.content).bytes().get(self.offset..).unwrap_or_default().read(buffer)?;
+        let content = lock(&self.content);
+        let length = content
+            .readable(self.offset)
+            .ok_or_else(|| system_error(UNREADABLE_CODES))?
+            .read(buffer)?;
         self.offset += length;
         Ok(length)
     }

@@ -8,6 +8,7 @@ use evc_net::host::lock;
 use tokio::time::sleep;
 use tracing::info;
 
+use crate::disk::Disk;
 use crate::servers::{Cluster, End, Mishap, Server};
 
 /// A kind of fault.
@@ -29,6 +30,10 @@ pub enum Fault {
     SlowStateMachine,
     /// A file of the archive of a running member is damaged.
     Rot,
+    /// The reads of such a file fail, until it is written again.
+    Unreadable,
+    /// A program has too many open files.
+    NoFiles,
     Mishap(Mishap),
     Transfer,
     /// Some servers with the oldest program restart with the next version.
@@ -36,7 +41,7 @@ pub enum Fault {
 }
 
 /// All kinds.
-pub const FAULTS: [Fault; 18] = [
+pub const FAULTS: [Fault; 21] = [
     Fault::End(End::Stop),
     Fault::End(End::Kill),
     Fault::End(End::PowerLoss),
@@ -50,6 +55,9 @@ pub const FAULTS: [Fault; 18] = [
     Fault::FailingDisk,
     Fault::SlowStateMachine,
     Fault::Rot,
+    Fault::Unreadable,
+    Fault::NoFiles,
+    Fault::Mishap(Mishap::Unreadable),
     Fault::Mishap(Mishap::Rot),
     Fault::Mishap(Mishap::LostDisk),
     Fault::Mishap(Mishap::Move),
@@ -72,6 +80,7 @@ impl Weather {
             *lock(&server.effort) = Duration::ZERO;
             let mut disk = cluster.world.disks.of(server.name);
             disk.sync_millis = self.sync_millis;
+            disk.lacks_files = false;
             disk.is_full = false;
             disk.is_failing = false;
             for other in &cluster.servers {
@@ -125,7 +134,9 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
         Fault::FullDisk => world.disks.of(victim.name).is_full = true,
         Fault::FailingDisk => world.disks.of(victim.name).is_failing = true,
         Fault::SlowStateMachine => *lock(&victim.effort) = world.dice.millis(2000),
-        Fault::Rot if is_whole && !victim.is_down() => cluster.rot(victim),
+        Fault::Rot if is_whole && !victim.is_down() => cluster.rot(victim, Disk::damage),
+        Fault::Unreadable if is_whole && !victim.is_down() => cluster.rot(victim, Disk::spoil),
+        Fault::NoFiles => world.disks.of(victim.name).lacks_files = true,
         // A founder moves by a change of all configurations, so a member that has joined does it.
         Fault::Mishap(Mishap::Move) if !victim.state().has_joined => {
             match cluster.servers.iter().find(|server| server.state().has_joined) {
@@ -137,7 +148,7 @@ fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
             victim.state().mishap = Some(mishap);
             cluster.end(victim, world.dice.pick(&[End::Stop, End::Kill]));
         }
-        Fault::Rot | Fault::Mishap(_) => {}
+        Fault::Rot | Fault::Unreadable | Fault::Mishap(_) => {}
         Fault::Upgrade => {
             let oldest = cluster.common_version();
             let outdated = cluster.servers.iter().filter(|it| it.state().version == oldest);

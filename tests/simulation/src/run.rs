@@ -130,6 +130,7 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     background.shutdown().await;
     for server in &cluster.servers {
         server.state().stays_down = true;
+        cluster.world.disks.of(server.name).lacks_files = dice.one_in(4);
         cluster.end(server, End::Stop);
     }
     let stopped = timeout(PROGRESS_TIME, supervisors.join_all()).await;

@@ -6,10 +6,14 @@ use std::time::Duration;
 
 use evc_log::{Config, Failure, Log, Settings, Start, StateMachine};
 use evc_net::host::lock;
+use evc_net::{DataError, RunError};
+use evc_store::{Cause, StoreError};
 use tokio::sync::Notify;
 use tokio::time::sleep;
 use tracing::info;
 
+use crate::dice::Dice;
+use crate::disk::Disk;
 use crate::judge::{Judge, List};
 use crate::world::World;
 
@@ -32,6 +36,8 @@ pub enum End {
 pub enum Mishap {
     /// One of its files is damaged.
     Rot,
+    /// One of its files cannot be read.
+    Unreadable,
     /// Its first batch changes, and keeps a valid checksum.
     Forgery,
     /// It gets an empty disk.
@@ -137,7 +143,25 @@ pub struct Cluster {
 /// Whether a file belongs to the archive of a member.
 fn is_archived(path: &Path) -> bool {
     let name = path.file_name().and_then(|name| name.to_str());
-    name.is_some_and(|name| name == "snapshot" || name.starts_with("batches-"))
+    name.is_some_and(|name| {
+        ["snapshot", "snapshot.part"].contains(&name) || name.starts_with("batches-")
+    })
+}
+
+/// Whether the reason for a failure is that too many files are open.
+fn is_shortage(failure: &Failure) -> bool {
+    let source = match failure {
+        Failure::File { source, .. } => &**source,
+        Failure::Node(error) => match &**error {
+            RunError::Data { source: DataError::Folder { source, .. }, .. }
+            | RunError::Data {
+                source: DataError::Store(StoreError::System { source, .. }), ..
+            } => source,
+            _ => return false,
+        },
+        _ => return false,
+    };
+    Cause::of(source) == Cause::Shortage
 }
 
 impl Cluster {
@@ -167,13 +191,13 @@ impl Cluster {
 
     /// Damages a file of a server. While its member runs, that is a file of the archive, because a
     /// member cannot tell later damage at the end of its node's log from a power loss.
-    pub fn rot(&self, server: &Server) {
+    pub fn rot(&self, server: &Server, harm: fn(&mut Disk, &Path, &Dice) -> &'static str) {
         let mut disk = self.world.disks.of(server.name);
         let mut files = disk.files();
         files.retain(|path| server.is_down() || is_archived(path));
         if !files.is_empty() {
             let path = self.world.dice.pick(&files);
-            let damage = disk.damage(&path, &self.world.dice);
+            let damage = harm(&mut disk, &path, &self.world.dice);
             info!("== `{}` is {damage}", path.display());
             self.judge.count("files damaged");
             let mut state = server.state();
@@ -223,7 +247,10 @@ impl Cluster {
     fn suffer(&self, server: &Server, mishap: Mishap) {
         info!("== {}: {mishap:?}", server.name);
         if mishap == Mishap::Rot {
-            return self.rot(server);
+            return self.rot(server, Disk::damage);
+        }
+        if mishap == Mishap::Unreadable {
+            return self.rot(server, Disk::spoil);
         }
         let mut state = server.state();
         if mishap == Mishap::Forgery {
@@ -277,7 +304,7 @@ impl Cluster {
     fn bury(&self, server: &Server, lived: Result<(), Failure>) {
         self.world.set_off(server.name, false);
         let mut state = server.state();
-        state.log = None;
+        let was_running = state.log.take().is_some();
         state.is_down = true;
         let end = state.end.take();
         // A start after a kill reads bytes that are only in the cache.
@@ -295,6 +322,11 @@ impl Cluster {
             _ if end.is_some_and(|end| end != End::Stop) => {}
             Ok(()) => {
                 self.judge.require(end.is_some(), format_args!("{} ends by itself", server.name))
+            }
+            // Only the calls `open` and `stop` may fail for this reason.
+            Err(failure) if is_shortage(&failure) => {
+                self.judge.require(!was_running, format_args!("{} stops: {failure}", server.name));
+                self.judge.count("starts and stops without files");
             }
             Err(Failure::File { .. } | Failure::Node(_)) if has_refused => {
                 self.judge.count("members stopped by their disks");
