@@ -131,7 +131,7 @@ pub(crate) struct Reopened<P: Process> {
     pub has_taken_over: bool,
     pub lineage: Lineage,
     /// The writer of the [`Lineage::agreement`].
-    pub notes: Notes<Disk>,
+    pub notes: Notes,
     pub restart_notes: RestartNotes,
 }
 

@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use evc_runtime::upgrade::Table;
-use evc_store::{Disk, Note, Notes};
+use evc_store::{Note, Notes};
 
 use crate::directory::Directory;
 use crate::versions::lineage::{ANY, Agreement, Stage, UNKNOWN};
@@ -72,7 +72,7 @@ pub(crate) struct Versions {
     agreement: Mutex<Agreement>,
     /// The writer that keeps the agreement in a data folder. Changes of the agreement hold its
     /// lock.
-    notes: Arc<tokio::sync::Mutex<Option<Notes<Disk>>>>,
+    notes: Arc<tokio::sync::Mutex<Option<Notes>>>,
 }
 
 /// The versions that a node knows when it starts.
@@ -83,7 +83,7 @@ pub(crate) struct VersionSettings {
     pub has_named_predecessor: bool,
     pub directory: Option<Directory>,
     pub agreement: Agreement,
-    pub notes: Option<Notes<Disk>>,
+    pub notes: Option<Notes>,
 }
 
 impl Versions {

@@ -4,22 +4,10 @@
 //! If the file does not grow, one write can do both, which is faster. Such a write has to consist
 //! of whole blocks.
 
-use std::fs::{File, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::Path;
 
-use crate::shortage::retry;
-
-/// The flags `O_DIRECT` and `O_DSYNC` of Linux.
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-const FLAGS: Option<i32> = Some(0o40_000 | 0o10_000);
-#[cfg(all(target_os = "linux", target_arch = "aarch64"))]
-const FLAGS: Option<i32> = Some(0o200_000 | 0o10_000);
-#[cfg(not(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64"))))]
-const FLAGS: Option<i32> = None;
-
-/// Places, lengths and addresses are multiples of this, which suffices for all usual disks.
-pub(crate) const BLOCK: usize = 4096;
+use crate::fs::{BLOCK, File};
 
 /// How much memory is kept for later writes.
 const KEPT_BYTES_MAX: usize = 1 << 18;
@@ -38,8 +26,7 @@ impl Direct {
     /// # Errors
     /// If the file cannot be opened, or the file system does not support direct writes.
     pub fn open(path: &Path) -> io::Result<Self> {
-        let flags = FLAGS.ok_or(io::ErrorKind::Unsupported)?;
-        Ok(Self { file: retry(|| open(path, flags))?, buffer: Vec::new() })
+        Ok(Self { file: File::direct(path)?, buffer: Vec::new() })
     }
 
     /// Writes blocks, and waits until they would survive a crash.
@@ -63,15 +50,4 @@ impl Direct {
         }
         Ok(())
     }
-}
-
-#[cfg(unix)]
-fn open(path: &Path, flags: i32) -> io::Result<File> {
-    use std::os::unix::fs::OpenOptionsExt;
-    OpenOptions::new().write(true).custom_flags(flags).open(path)
-}
-
-#[cfg(not(unix))]
-fn open(path: &Path, _flags: i32) -> io::Result<File> {
-    OpenOptions::new().write(true).open(path)
 }

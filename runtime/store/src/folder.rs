@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::cause::Cause;
-use crate::files::Files;
+use crate::disk::Disk;
 use crate::format::{self, CONTENT_BYTES_MAX, Start};
-use crate::fs;
 use crate::problems::{Notice, StoreError, system};
 
 /// The file that is given up when the disk is full.
@@ -18,8 +17,8 @@ pub(crate) const NEW: &str = ".new";
 
 /// A folder of a run.
 #[derive(Debug)]
-pub(crate) struct Folder<F> {
-    pub files: F,
+pub(crate) struct Folder {
+    pub files: Disk,
     pub run: u64,
     /// Notices for the user.
     pub notices: Vec<Notice>,
@@ -29,8 +28,8 @@ pub(crate) struct Folder<F> {
     known: u64,
 }
 
-impl<F: Files> Folder<F> {
-    pub fn new(files: F, run: u64) -> Self {
+impl Folder {
+    pub fn new(files: Disk, run: u64) -> Self {
         Self { files, run, notices: Vec::new(), given_up: Arc::default(), known: 0 }
     }
 
@@ -111,7 +110,7 @@ impl<F: Files> Folder<F> {
         let path = self.files.path(RESERVE);
         match self.files.remove(RESERVE) {
             Ok(()) => {
-                let megabytes = F::RESERVE_BYTES >> 20;
+                let megabytes = self.files.geometry.reserve_bytes >> 20;
                 self.notices.push(Notice::Full { path: path.clone(), megabytes });
             }
             // Another handle has removed the reserve first.
@@ -124,13 +123,11 @@ impl<F: Files> Folder<F> {
 
     /// Provides the reserve, if there is space.
     pub fn reserve(&mut self) -> Result<(), StoreError> {
-        // A simulated disk counts no bytes, and the noise would take a fifth of a run's time.
-        let length = if fs::is_simulated() { 0 } else { F::RESERVE_BYTES };
         if self.names()?.iter().any(|name| name == RESERVE) {
             return Ok(());
         }
         let path = self.files.path(RESERVE);
-        match self.write(RESERVE, &noise(length)) {
+        match self.write(RESERVE, &noise(self.files.geometry.reserve_bytes)) {
             Ok(()) => Ok(()),
             Err(error) if Cause::of(&error) == Cause::Full => {
                 // There may have been no space even for an empty file.
@@ -138,7 +135,7 @@ impl<F: Files> Folder<F> {
                 if self.names()?.contains(&new) {
                     self.remove(&new)?;
                 }
-                let megabytes = F::RESERVE_BYTES >> 20;
+                let megabytes = self.files.geometry.reserve_bytes >> 20;
                 self.notices.push(Notice::NoReserve { path, megabytes });
                 Ok(())
             }

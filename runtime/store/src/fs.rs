@@ -13,11 +13,53 @@ use std::sync::Arc;
 use crate::cause::of_read;
 use crate::shortage::retry;
 
+/// The flags `O_DIRECT` and `O_DSYNC` of Linux.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+const DIRECT_FLAGS: Option<i32> = Some(0o40_000 | 0o10_000);
+#[cfg(all(target_os = "linux", target_arch = "aarch64"))]
+const DIRECT_FLAGS: Option<i32> = Some(0o200_000 | 0o10_000);
+#[cfg(not(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64"))))]
+const DIRECT_FLAGS: Option<i32> = None;
+
+/// The unit of the places, lengths and addresses of direct writes. It suffices for all usual disks.
+pub(crate) const BLOCK: usize = 4096;
+
+/// The sizes with which a store lays out its files.
+#[derive(Clone, Copy, Debug)]
+pub struct Geometry {
+    /// The length of a block. Writes in different blocks do not affect each other.
+    pub block_bytes: usize,
+    /// The least and the greatest space that is preallocated for a log. Syncing bytes in
+    /// preallocated space is cheaper than syncing a file that has grown.
+    pub space_bytes: (usize, usize),
+    /// The length of the reserve: a file that is removed when the disk is full, so that this many
+    /// bytes can still be written.
+    pub reserve_bytes: usize,
+}
+
+impl Geometry {
+    /// The sizes for real disks.
+    pub const REAL: Self =
+        Self { block_bytes: BLOCK, space_bytes: (1 << 16, 1 << 20), reserve_bytes: 16 << 20 };
+}
+
+/// The ways to open a simulated file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// The file keeps its bytes.
+    Existing,
+    /// The file is new or truncated.
+    Create,
+    /// The file keeps its bytes, and each write syncs its own blocks.
+    Direct,
+}
+
 /// A simulated file system. All methods fail as the real one would.
 #[allow(missing_docs, reason = "the methods are the functions of this module")]
 pub trait FileSystem: Send + Sync {
-    /// Opens a file for reading and writing. With `creates`, the file is new or truncated.
-    fn open(&self, path: &Path, creates: bool) -> io::Result<Box<dyn SimulatedFile>>;
+    fn geometry(&self) -> Geometry;
+    /// Opens a file for reading and writing.
+    fn open(&self, path: &Path, mode: Mode) -> io::Result<Box<dyn SimulatedFile>>;
     fn exists(&self, path: &Path) -> bool;
     fn names(&self, folder: &Path) -> io::Result<Vec<String>>;
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
@@ -49,9 +91,14 @@ fn simulated() -> Option<Arc<dyn FileSystem>> {
     SIMULATED.with_borrow(Clone::clone)
 }
 
-/// Whether this thread has a simulated file system, which has no locks, direct writes or times.
+/// Whether this thread has a simulated file system, which has no locks or times.
 pub fn is_simulated() -> bool {
     simulated().is_some()
+}
+
+/// The sizes for the file system of this thread.
+pub(crate) fn geometry() -> Geometry {
+    simulated().map_or(Geometry::REAL, |files| files.geometry())
 }
 
 /// An open file.
@@ -65,26 +112,40 @@ enum Handle {
 }
 
 impl File {
-    fn with(path: &Path, options: &OpenOptions, creates: bool) -> io::Result<Self> {
+    fn with(path: &Path, options: &OpenOptions, mode: Mode) -> io::Result<Self> {
         Ok(Self(match simulated() {
-            Some(files) => Handle::Simulated(retry(|| files.open(path, creates))?),
+            Some(files) => Handle::Simulated(retry(|| files.open(path, mode))?),
             None => Handle::Real(retry(|| options.open(path))?),
         }))
     }
 
     /// Opens a file for reading.
     pub fn open(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().read(true), false).map_err(of_read)
+        Self::with(path, OpenOptions::new().read(true), Mode::Existing).map_err(of_read)
     }
 
     /// Opens a file for writing, at its beginning.
     pub fn edit(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().write(true), false)
+        Self::with(path, OpenOptions::new().write(true), Mode::Existing)
     }
 
     /// Creates an empty file for writing, in place of an older one.
     pub fn create(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().write(true).create(true).truncate(true), true)
+        Self::with(path, OpenOptions::new().write(true).create(true).truncate(true), Mode::Create)
+    }
+
+    /// Opens a file for writes of whole blocks, which bypass the system's cache.
+    pub(crate) fn direct(path: &Path) -> io::Result<Self> {
+        let mut options = OpenOptions::new();
+        match DIRECT_FLAGS {
+            _ if is_simulated() => {}
+            #[cfg(unix)]
+            Some(flags) => {
+                std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, flags);
+            }
+            _ => return Err(io::ErrorKind::Unsupported.into()),
+        }
+        Self::with(path, options.write(true), Mode::Direct)
     }
 
     /// Shortens or extends it.

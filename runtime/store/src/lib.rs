@@ -12,14 +12,12 @@
 //!   batches behind the `watermark` are cut off, and [reported](Notice): a crash may have
 //!   interrupted them.
 //!
-//! [`Files`] is what the store needs from a file system. [`Disk`] is the real one; the tests use
-//! one that loses, tears and reorders what was not synced. A simulation of whole programs keeps
-//! [`Disk`], and replaces the [`fs`] below it.
+//! A [`Disk`] is the store's folder in the [`fs`]. Tests and simulations replace that file system
+//! by one that loses, tears and reorders what was not synced.
 
 pub mod cause;
 mod direct;
 pub mod disk;
-pub mod files;
 mod folder;
 pub mod format;
 pub mod fs;
@@ -30,12 +28,8 @@ pub mod shortage;
 pub mod store;
 mod watermark;
 
-#[cfg(test)]
-mod tests;
-
 pub use cause::Cause;
 pub use disk::Disk;
-pub use files::Files;
 pub use note::Note;
 pub use problems::{Notice, StoreError};
 pub use reading::{Kept, Log, read};

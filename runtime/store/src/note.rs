@@ -20,7 +20,8 @@ pub enum Note {
 }
 
 impl Note {
-    pub(crate) const ALL: [Self; 7] = [
+    /// All subjects.
+    pub const ALL: [Self; 7] = [
         Self::Agreement,
         Self::Starts,
         Self::Peers,

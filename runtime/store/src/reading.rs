@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 
-use crate::files::Files;
+use crate::disk::Disk;
 use crate::format::{self, Frame, START_BYTES, Start, Unusable};
 use crate::note::Note;
 use crate::problems::{Notice, StoreError, system};
@@ -60,7 +60,7 @@ pub struct Kept {
 ///
 /// # Errors
 /// If something is damaged or missing, or the system refuses something.
-pub fn read<F: Files>(files: &F) -> Result<Kept, StoreError> {
+pub fn read(files: &Disk) -> Result<Kept, StoreError> {
     let mut before = None;
     loop {
         let found = Reading::of(files).map(|reading| reading.kept);
@@ -91,7 +91,7 @@ pub(crate) struct Reading {
 }
 
 impl Reading {
-    pub fn of<F: Files>(files: &F) -> Result<Self, StoreError> {
+    pub fn of(files: &Disk) -> Result<Self, StoreError> {
         let mut found = Self {
             kept: Kept::default(),
             last: None,
@@ -148,7 +148,7 @@ impl Reading {
     }
 
     /// The watermark of a folder, if it has one.
-    fn watermark<F: Files>(&mut self, files: &F) -> Result<Option<Watermark>, StoreError> {
+    fn watermark(&mut self, files: &Disk) -> Result<Option<Watermark>, StoreError> {
         let (start, frames) = match self.open(files, watermark::NAME) {
             Err(StoreError::System { source, .. }) if source.kind() == ErrorKind::NotFound => {
                 return Ok(None);
@@ -161,7 +161,7 @@ impl Reading {
 
     /// The start of a file, and the bytes behind it. The file must have the same run as the other
     /// files.
-    fn open<F: Files>(&mut self, files: &F, name: &str) -> Result<(Start, Vec<u8>), StoreError> {
+    fn open(&mut self, files: &Disk, name: &str) -> Result<(Start, Vec<u8>), StoreError> {
         let path = files.path(name);
         let mut bytes = files.read(name).map_err(system("read", path.clone()))?;
         let start = match Start::read(&bytes) {
@@ -175,12 +175,7 @@ impl Reading {
     }
 
     /// The content of a file with one frame of that number.
-    fn single<F: Files>(
-        &mut self,
-        files: &F,
-        name: &str,
-        number: u64,
-    ) -> Result<Vec<u8>, StoreError> {
+    fn single(&mut self, files: &Disk, name: &str, number: u64) -> Result<Vec<u8>, StoreError> {
         let (start, bytes) = self.open(files, name)?;
         match start.take(number, &bytes) {
             Some(Frame { content, rest: [], .. }) => Ok(content.into_owned()),
@@ -188,7 +183,7 @@ impl Reading {
         }
     }
 
-    fn log<F: Files>(&mut self, files: &F, number: u64, is_last: bool) -> Result<(), StoreError> {
+    fn log(&mut self, files: &Disk, number: u64, is_last: bool) -> Result<(), StoreError> {
         let name = log(number);
         let (start, bytes) = self.open(files, &name)?;
         let mut rest = &bytes[..];

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use crate::cause::Cause;
-use crate::files::Files;
+use crate::disk::Disk;
 use crate::folder::{Folder, NEW};
 use crate::format::{self, CONTENT_BYTES_MAX};
+use crate::fs::Geometry;
 use crate::note::Note;
 use crate::problems::{Notice, StoreError, system};
 use crate::reading::{Kept, Reading, log, numbers, state};
@@ -14,8 +15,8 @@ use crate::watermark::{self, Watermark};
 /// A folder to which batches are appended. The store gives each batch its place, and a
 /// [`BatchWriter`] writes the batch. Several writers can write at the same time.
 #[derive(Debug)]
-pub struct Store<F> {
-    folder: Folder<F>,
+pub struct Store {
+    folder: Folder,
     /// The log that is being written, and its length.
     log: String,
     length: u64,
@@ -48,8 +49,8 @@ impl Placed {
 
 /// A folder that has been read, and is still as it was.
 #[derive(Debug)]
-pub struct Untouched<F> {
-    files: F,
+pub struct Untouched {
+    files: Disk,
     run: Option<u64>,
     /// The last log, and the length of its intact part.
     last: Option<(u64, usize)>,
@@ -60,12 +61,12 @@ pub struct Untouched<F> {
     has_watermark: bool,
 }
 
-impl<F: Files> Untouched<F> {
+impl Untouched {
     /// Reads a folder that no other program writes, and returns what it contains.
     ///
     /// # Errors
     /// If something is damaged or missing, or the system refuses something.
-    pub fn read(files: F) -> Result<(Self, Kept), StoreError> {
+    pub fn read(files: Disk) -> Result<(Self, Kept), StoreError> {
         let Reading { kept, last, unsynced, next, watermark, .. } = Reading::of(&files)?;
         // A new folder gets a new run, so a watermark that a crash has left there is void.
         let has_watermark = watermark.is_some() && kept.run.is_some();
@@ -77,7 +78,7 @@ impl<F: Files> Untouched<F> {
     ///
     /// # Errors
     /// If the system refuses something.
-    pub fn open(self, run: u64) -> Result<Store<F>, StoreError> {
+    pub fn open(self, run: u64) -> Result<Store, StoreError> {
         let Self { mut files, run: stored_run, last, unsynced, next, has_watermark } = self;
         // A program that was killed may have created or written more than it had synced.
         files.sync_folder().map_err(system("sync", files.path("")))?;
@@ -112,12 +113,12 @@ impl<F: Files> Untouched<F> {
     }
 }
 
-impl<F: Files> Store<F> {
+impl Store {
     /// [Reads](Untouched::read) a folder and [opens](Untouched::open) it.
     ///
     /// # Errors
     /// As for those two functions.
-    pub fn open(files: F, run: u64) -> Result<(Self, Kept), StoreError> {
+    pub fn open(files: Disk, run: u64) -> Result<(Self, Kept), StoreError> {
         let (folder, kept) = Untouched::read(files)?;
         Ok((folder.open(run)?, kept))
     }
@@ -133,17 +134,17 @@ impl<F: Files> Store<F> {
     }
 
     /// A writer of states, which works while this one continues the log.
-    pub fn states(&self) -> States<F> {
+    pub fn states(&self) -> States {
         States(self.folder.another())
     }
 
     /// A writer of notes, which works while this one continues the log.
-    pub fn notes(&self) -> Notes<F> {
+    pub fn notes(&self) -> Notes {
         Notes(self.folder.another())
     }
 
     /// A writer of batches that have a place. Each thread needs its own.
-    pub fn batch_writer(&self) -> BatchWriter<F> {
+    pub fn batch_writer(&self) -> BatchWriter {
         BatchWriter(self.folder.another())
     }
 
@@ -187,7 +188,7 @@ impl<F: Files> Store<F> {
         let bytes = self.folder.place(&name, number, head)?;
         self.length = bytes.len() as u64;
         (self.log, self.space) = (name, self.length);
-        self.last_block = last_block::<F>(&bytes);
+        self.last_block = last_block(&bytes, self.folder.files.geometry.block_bytes);
         self.next += 1;
         self.renew_watermark(number)?;
         Ok(number)
@@ -206,16 +207,17 @@ impl<F: Files> Store<F> {
             let path = self.folder.files.path(&self.log);
             return Err(StoreError::TooLong(batch.len(), path));
         }
+        let block_bytes = self.folder.files.geometry.block_bytes;
         // A block that is being written must not be written again.
         let is_alone = self.is_idle();
         let begun = if is_alone { self.last_block.len() } else { 0 };
-        let place = self.length.next_multiple_of(F::BLOCK_BYTES as u64);
+        let place = self.length.next_multiple_of(block_bytes as u64);
         let place = if begun > 0 { self.length - begun as u64 } else { place };
         let mut blocks = self.last_block.get(..begun).unwrap_or_default().to_vec();
         format::put(self.folder.run, self.next, self.synced(), batch, &mut blocks);
         let length = blocks.len();
-        let last_block = last_block::<F>(&blocks);
-        blocks.resize(length.next_multiple_of(F::BLOCK_BYTES), 0);
+        let last_block = last_block(&blocks, block_bytes);
+        blocks.resize(length.next_multiple_of(block_bytes), 0);
         let end = place + blocks.len() as u64;
         if end > self.space {
             if !is_alone {
@@ -243,9 +245,10 @@ impl<F: Files> Store<F> {
     /// Provides space up to that place of the file, and more if the disk has it.
     fn grow(&mut self, least: u64) -> Result<(), StoreError> {
         let path = self.folder.files.path(&self.log);
-        let (shortest, longest) = F::SPACE_BYTES;
+        let Geometry { block_bytes, space_bytes: (shortest, longest), .. } =
+            self.folder.files.geometry;
         let more = usize::try_from(self.length).map_or(longest, |log| log.clamp(shortest, longest));
-        let mut end = (least + more as u64).next_multiple_of(F::BLOCK_BYTES as u64);
+        let mut end = (least + more as u64).next_multiple_of(block_bytes as u64);
         loop {
             let zeros = vec![0; (end - self.space) as usize];
             let files = &mut self.folder.files;
@@ -266,16 +269,16 @@ impl<F: Files> Store<F> {
 }
 
 /// The bytes since the start of the last block, if it is not whole.
-fn last_block<F: Files>(bytes: &[u8]) -> Vec<u8> {
-    let start = bytes.len() - bytes.len() % F::BLOCK_BYTES;
+fn last_block(bytes: &[u8], block_bytes: usize) -> Vec<u8> {
+    let start = bytes.len() - bytes.len() % block_bytes;
     bytes.get(start..).unwrap_or_default().to_vec()
 }
 
 /// A writer of the batches of a [`Store`].
 #[derive(Debug)]
-pub struct BatchWriter<F>(Folder<F>);
+pub struct BatchWriter(Folder);
 
-impl<F: Files> BatchWriter<F> {
+impl BatchWriter {
     /// Writes a batch. It would survive a crash as soon as all before it are written, too.
     ///
     /// # Errors
@@ -300,9 +303,9 @@ impl<F: Files> BatchWriter<F> {
 
 /// A writer of the [notes](Note) of a [`Store`].
 #[derive(Debug)]
-pub struct Notes<F>(Folder<F>);
+pub struct Notes(Folder);
 
-impl<F: Files> Notes<F> {
+impl Notes {
     /// Replaces a note. After a crash, the folder has the old one or the new one.
     ///
     /// # Errors
@@ -314,9 +317,9 @@ impl<F: Files> Notes<F> {
 
 /// A writer of the states of a [`Store`].
 #[derive(Debug)]
-pub struct States<F>(Folder<F>);
+pub struct States(Folder);
 
-impl<F: Files> States<F> {
+impl States {
     /// Replaces everything before the log of that number by a state. The log must have begun.
     ///
     /// # Errors

@@ -1,13 +1,17 @@
 //! The random choices of a run, and its trace.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::ops::Range;
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use evc_net::host::lock;
+use evc_disk::Environment;
+use evc_net::host::{block_on, lock};
 use evc_runtime::rng::Rng;
+use tokio::time::sleep;
 
-use crate::threads::elapsed;
+use crate::threads::{can_wait, elapsed};
 
 /// The source of all choices. Clones share it.
 #[derive(Clone)]
@@ -51,5 +55,23 @@ impl Dice {
 
     pub fn trace(&self) -> u64 {
         lock(&self.trace).finish()
+    }
+}
+
+impl Environment for Dice {
+    fn below(&self, bound: usize) -> usize {
+        self.below(bound)
+    }
+
+    fn can_wait(&self) -> bool {
+        can_wait()
+    }
+
+    fn sleep(&self, millis: u64) {
+        block_on(sleep(Duration::from_millis(millis)));
+    }
+
+    fn record(&self, path: &Path, part: Range<usize>) {
+        self.record((path, part));
     }
 }

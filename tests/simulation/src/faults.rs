@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use evc_disk::Disk;
 use evc_net::host::lock;
 use tokio::time::sleep;
 use tracing::info;
 
-use crate::disk::Disk;
 use crate::servers::{Cluster, End, Mishap, Server};
 
 /// A kind of fault.

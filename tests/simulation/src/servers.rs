@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use evc_disk::{Disk, Environment};
 use evc_log::{Config, Failure, Log, Settings, Start, StateMachine};
 use evc_net::host::lock;
 use evc_net::{DataError, RunError};
@@ -12,8 +13,6 @@ use tokio::sync::Notify;
 use tokio::time::sleep;
 use tracing::info;
 
-use crate::dice::Dice;
-use crate::disk::Disk;
 use crate::judge::{Judge, List};
 use crate::world::World;
 
@@ -191,7 +190,11 @@ impl Cluster {
 
     /// Damages a file of a server. While its member runs, that is a file of the archive, because a
     /// member cannot tell later damage at the end of its node's log from a power loss.
-    pub fn rot(&self, server: &Server, harm: fn(&mut Disk, &Path, &Dice) -> &'static str) {
+    pub fn rot(
+        &self,
+        server: &Server,
+        harm: fn(&mut Disk, &Path, &dyn Environment) -> &'static str,
+    ) {
         let mut disk = self.world.disks.of(server.name);
         let mut files = disk.files();
         files.retain(|path| server.is_down() || is_archived(path));

@@ -4,13 +4,13 @@ use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 
+use evc_disk::Disks;
 use evc_net::directory::INCARNATION;
 use evc_net::host::{self, Connecting, Host, Incoming};
 use evc_runtime::Loc;
 use evc_store::fs;
 
 use crate::dice::Dice;
-use crate::disk::Disks;
 use crate::network::Network;
 use crate::threads;
 

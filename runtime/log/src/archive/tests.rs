@@ -1,8 +1,10 @@
 //! Archives after crashes and damage.
 
-use std::fs;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
+
+use evc_disk::Machine;
+use evc_store::fs;
 
 use super::Archive;
 use crate::batch::{Batch, BatchId};
@@ -55,29 +57,31 @@ fn install_snapshot(archive: &mut Archive, position: u64) {
 #[test]
 fn a_torn_end_loses_only_its_record() {
     for length in 0..=2 * RECORD_BYTES {
-        let folder = tempfile::tempdir().unwrap();
-        drop(fill(folder.path(), 5));
-        let last = segment::path(folder.path(), 4);
-        fs::write(&last, &fs::read(&last).unwrap()[..length]).unwrap();
+        let machine = Machine::new(0);
+        let folder = machine.enter();
+        drop(fill(folder, 5));
+        let last = segment::path(folder, 4);
+        machine.disk().edit(&last, |bytes| bytes.truncate(length));
         let whole = 3 + (length / RECORD_BYTES) as u64;
-        assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=whole), "{length}");
-        drop(fill(folder.path(), 8));
-        assert!(open(folder.path()).unwrap().1.into_iter().eq(1..=8), "{length}");
+        assert!(open(folder).unwrap().1.into_iter().eq(1..=whole), "{length}");
+        drop(fill(folder, 8));
+        assert!(open(folder).unwrap().1.into_iter().eq(1..=8), "{length}");
     }
 }
 
 #[test]
 fn damage_before_the_synced_position_is_refused_and_the_file_stays() {
-    let folder = tempfile::tempdir().unwrap();
-    drop(fill(folder.path(), 6));
-    let last = segment::path(folder.path(), 4);
+    let machine = Machine::new(0);
+    let folder = machine.enter();
+    drop(fill(folder, 6));
+    let last = segment::path(folder, 4);
     let intact = fs::read(&last).unwrap();
     for place in 0..intact.len() {
         let mut flipped = intact.clone();
         flipped[place] ^= 1;
         for bytes in [&flipped[..], &intact[..place]] {
-            fs::write(&last, bytes).unwrap();
-            let opened = open_synced(folder.path(), 5);
+            machine.disk().edit(&last, |file| *file = bytes.to_vec());
+            let opened = open_synced(folder, 5);
             if place < 2 * RECORD_BYTES {
                 assert!(
                     matches!(opened, Err(Failure::File { path, .. }) if path == last),
@@ -93,28 +97,28 @@ fn damage_before_the_synced_position_is_refused_and_the_file_stays() {
 
 #[test]
 fn a_damaged_or_missing_segment_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    drop(fill(folder.path(), 8));
-    let middle = segment::path(folder.path(), 4);
-    let mut bytes = fs::read(&middle).unwrap();
-    bytes[40] ^= 1;
-    fs::write(&middle, bytes).unwrap();
-    let error = || open(folder.path()).err().unwrap().to_string();
+    let machine = Machine::new(0);
+    let folder = machine.enter();
+    drop(fill(folder, 8));
+    let middle = segment::path(folder, 4);
+    machine.disk().edit(&middle, |bytes| bytes[40] ^= 1);
+    let error = || open(folder).err().unwrap().to_string();
     assert!(error().contains("a checksum is wrong"), "{}", error());
-    fs::remove_file(middle).unwrap();
+    fs::remove_file(&middle).unwrap();
     assert!(error().contains("the batches 4 to 6 are missing"), "{}", error());
 }
 
 #[test]
 fn the_segments_since_the_snapshot_before_the_last_stay() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut archive = fill(folder.path(), 14);
+    let machine = Machine::new(0);
+    let folder = machine.enter();
+    let mut archive = fill(folder, 14);
     install_snapshot(&mut archive, 7);
     assert_eq!(archive.catalog().segments, [1, 4, 7, 10, 13]);
     install_snapshot(&mut archive, 11);
     install_snapshot(&mut archive, 9);
-    assert_eq!(segment::list(folder.path()).unwrap(), [7, 10, 13]);
-    assert_eq!(open(folder.path()).unwrap().1, [12, 13, 14]);
+    assert_eq!(segment::list(folder).unwrap(), [7, 10, 13]);
+    assert_eq!(open(folder).unwrap().1, [12, 13, 14]);
 }
 
 #[test]
@@ -125,14 +129,15 @@ fn a_check_finds_damage_in_each_file_and_the_next_snapshot_replaces_them() {
             .into_iter()
             .flat_map(|name| [(name, 0), (name, 2)])
     {
-        let folder = tempfile::tempdir().unwrap();
-        let mut archive = fill(folder.path(), 8);
+        let machine = Machine::new(0);
+        let folder = machine.enter();
+        let mut archive = fill(folder, 8);
         install_snapshot(&mut archive, 8);
         archive.catalog().check(&running).unwrap();
-        let path = folder.path().join(name);
+        let path = folder.join(name);
         let intact = fs::read(&path).unwrap();
         for length in 0..intact.len() {
-            fs::write(&path, &intact[..length]).unwrap();
+            machine.disk().edit(&path, |file| *file = intact[..length].to_vec());
             let checked = archive.catalog().check(&running);
             assert!(matches!(checked, Err(Failure::File { path: named, .. }) if named == path));
         }
@@ -141,40 +146,41 @@ fn a_check_finds_damage_in_each_file_and_the_next_snapshot_replaces_them() {
         (9..9 + later).for_each(|position| archive.append(position, &batch(position)).unwrap());
         install_snapshot(&mut archive, 8);
         archive.catalog().check(&running).unwrap();
-        assert!(open_synced(folder.path(), 8 + later).unwrap().1.into_iter().eq(9..9 + later));
+        assert!(open_synced(folder, 8 + later).unwrap().1.into_iter().eq(9..9 + later));
     }
 }
 
 #[test]
 fn the_chain_goes_on_from_the_trailer_of_a_snapshot() {
-    let [folder, other] = [(); 2].map(|()| tempfile::tempdir().unwrap());
-    let whole = fill(other.path(), 9);
-    let mut archive = fill(folder.path(), 2);
-    let path = incoming_path(folder.path());
+    let whole = fill(Machine::new(0).enter(), 9);
+    let folder = Machine::new(0).enter();
+    let mut archive = fill(folder, 2);
+    let path = incoming_path(folder);
     let header = Header::new(5, 5);
     snapshot::write(&path, header, whole.chain().at(5), Vec::new(), &AtomicBool::new(false))
         .unwrap();
     archive.install_snapshot(&path, header).unwrap();
     assert_eq!(Some(archive.chain().last()), whole.chain().at(5));
-    assert_eq!(fill(folder.path(), 9).chain().last(), whole.chain().last());
+    assert_eq!(fill(folder, 9).chain().last(), whole.chain().last());
     // A snapshot without a trailer begins a new chain.
-    install_snapshot(&mut fill(folder.path(), 9), 7);
-    assert_eq!(fill(folder.path(), 9).chain().last().origin, 7);
+    install_snapshot(&mut fill(folder, 9), 7);
+    assert_eq!(fill(folder, 9).chain().last().origin, 7);
 }
 
 #[test]
 fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
     for is_interrupted in [false, true] {
-        let folder = tempfile::tempdir().unwrap();
-        let mut archive = fill(folder.path(), 5);
+        let machine = Machine::new(0);
+        let folder = machine.enter();
+        let mut archive = fill(folder, 5);
         if is_interrupted {
-            let path = snapshot_path(folder.path());
+            let path = snapshot_path(folder);
             let running = AtomicBool::new(false);
             snapshot::write(&path, Header::new(20, 20), None, Vec::new(), &running).unwrap();
         } else {
             install_snapshot(&mut archive, 20)
         }
-        assert_eq!(fill(folder.path(), 22).catalog().segments, [21]);
-        assert_eq!(open(folder.path()).unwrap().1, [21, 22]);
+        assert_eq!(fill(folder, 22).catalog().segments, [21]);
+        assert_eq!(open(folder).unwrap().1, [21, 22]);
     }
 }

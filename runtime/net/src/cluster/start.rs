@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
 
 use evc_runtime::{Loc, Process, Schema};
-use evc_store::{Disk, Notes};
+use evc_store::Notes;
 use tokio::time::Instant;
 
 use crate::cluster::stop::Stopping;
@@ -37,7 +37,7 @@ pub(crate) struct Start<P: Process> {
     /// The states and messages that clients in this program have to restore.
     pub recovery: ClientRecovery<P::Msg>,
     /// The versions in its folder, and the writer of its agreements.
-    pub lineage: Option<(Lineage, Notes<Disk>)>,
+    pub lineage: Option<(Lineage, Notes)>,
     /// The data by which it and its peers recognise old copies, if it has a data folder.
     pub restart_notes: Option<RestartNotes>,
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use evc_runtime::Loc;
-use evc_store::{Disk, Note, Notes, StoreError};
+use evc_store::{Note, Notes, StoreError};
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::cluster::stop::Stopping;
@@ -14,12 +14,12 @@ use crate::host;
 pub(crate) struct NoteWriter {
     at: Loc,
     /// The notes; `None` when the writer is closed.
-    notes: Arc<Mutex<Option<Notes<Disk>>>>,
+    notes: Arc<Mutex<Option<Notes>>>,
     stopping: Stopping,
 }
 
 impl NoteWriter {
-    pub fn new(at: Loc, notes: Notes<Disk>, stopping: Stopping) -> Self {
+    pub fn new(at: Loc, notes: Notes, stopping: Stopping) -> Self {
         Self { at, notes: Arc::new(Mutex::new(Some(notes))), stopping }
     }
 

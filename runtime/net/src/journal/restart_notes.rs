@@ -6,7 +6,7 @@ use std::time::UNIX_EPOCH;
 
 use evc_runtime::Loc;
 use evc_runtime::wire::WireError;
-use evc_store::{Disk, Kept, Note, Notes, StoreError};
+use evc_store::{Kept, Note, Notes, StoreError};
 
 use crate::cluster::stop::Stopping;
 use crate::journal::admission::{DataFolder, Unconfirmed};
@@ -47,7 +47,7 @@ impl Stored {
         at: Loc,
         path: &Path,
         sent: &BTreeMap<Loc, u64>,
-        mut notes: Notes<Disk>,
+        mut notes: Notes,
         is_founding: bool,
         stopping: Stopping,
     ) -> Result<RestartNotes, StoreError> {

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use evc_runtime::{Loc, stack};
-use evc_store::{Files, Notice, Placed, States, Store, StoreError};
+use evc_store::{Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
 
@@ -72,8 +72,8 @@ struct Waiting {
 }
 
 /// The log, which only one thread changes at a time.
-struct Log<F> {
-    store: Store<F>,
+struct Log {
+    store: Store,
     /// The batches that might not survive a crash: for each, its number and that of its last entry.
     unsynced: VecDeque<(u64, u64)>,
     /// Whether a thread waits until no batch is being written.
@@ -83,11 +83,11 @@ struct Log<F> {
     has_failed: bool,
 }
 
-impl<F> Log<F> {
+impl Log {
     /// Changes the store. After an error or a panic, the next thread finds the log failed.
     fn change<T>(
         &mut self,
-        change: impl FnOnce(&mut Store<F>) -> Result<T, StoreError>,
+        change: impl FnOnce(&mut Store) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
         self.has_failed = true;
         let changed = change(&mut self.store)?;
@@ -97,25 +97,25 @@ impl<F> Log<F> {
 }
 
 /// The log, with the condition variable on which its threads wait for each other.
-struct SharedLog<F> {
-    log: Mutex<Log<F>>,
+struct SharedLog {
+    log: Mutex<Log>,
     /// Notifies a thread that no batch is being written, or that the log has ended.
     idle: Condvar,
 }
 
-impl<F> SharedLog<F> {
-    fn new(store: Store<F>) -> Self {
+impl SharedLog {
+    fn new(store: Store) -> Self {
         let log = Log { store, unsynced: VecDeque::new(), is_awaited: false, has_failed: false };
         Self { log: Mutex::new(log), idle: Condvar::default() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Log<F>> {
+    fn lock(&self) -> MutexGuard<'_, Log> {
         // After a panic, nothing more is written.
         host::lock(&self.log)
     }
 
     /// Waits until no batch is being written. Other threads may take jobs in the meantime.
-    fn wait_idle(&self, mut log: MutexGuard<'_, Log<F>>) {
+    fn wait_idle(&self, mut log: MutexGuard<'_, Log>) {
         log.is_awaited = true;
         drop(self.idle.wait(&self.log, log));
     }
@@ -170,7 +170,7 @@ impl Shared {
 
     /// Writes until the log has ended. The thread that holds the log's lock takes the next job, so
     /// the batches are in the order of the jobs.
-    fn write<F: Files>(&self, head: &[u8], shared_log: &SharedLog<F>) -> Result<(), StoreError> {
+    fn write(&self, head: &[u8], shared_log: &SharedLog) -> Result<(), StoreError> {
         let mut batch_writer = shared_log.lock().store.batch_writer();
         loop {
             let mut log = shared_log.lock();
@@ -210,11 +210,7 @@ impl Shared {
     }
 
     /// Records that a batch is written, and tells the node which entries are durable now.
-    fn written<F: Files>(
-        &self,
-        shared_log: &SharedLog<F>,
-        placed: &Placed,
-    ) -> Result<(), StoreError> {
+    fn written(&self, shared_log: &SharedLog, placed: &Placed) -> Result<(), StoreError> {
         let mut log = shared_log.lock();
         // The other thread may have failed while this one wrote.
         if log.has_failed {
@@ -242,12 +238,7 @@ impl Shared {
     }
 
     /// Begins another log, which the state of that number will precede.
-    fn begin<F: Files>(
-        &self,
-        head: &[u8],
-        store: &mut Store<F>,
-        expected: u64,
-    ) -> Result<(), StoreError> {
+    fn begin(&self, head: &[u8], store: &mut Store, expected: u64) -> Result<(), StoreError> {
         let at = self.at;
         let log = store.begin(head)?;
         let states = store.states();
@@ -268,7 +259,7 @@ impl Shared {
     }
 
     /// Ends all threads of the log, because one of them has failed.
-    fn fail<F>(&self, shared_log: &SharedLog<F>, error: StoreError) {
+    fn fail(&self, shared_log: &SharedLog, error: StoreError) {
         let mut waiting = self.lock();
         waiting.has_ended = true;
         waiting.failure.get_or_insert(error);
@@ -360,12 +351,7 @@ impl Shared {
     }
 }
 
-fn keep<F: Files>(
-    at: Loc,
-    mut states: States<F>,
-    number: u64,
-    state: &[u8],
-) -> Result<(), StoreError> {
+fn keep(at: Loc, mut states: States, number: u64, state: &[u8]) -> Result<(), StoreError> {
     states.keep(number, state)?;
     states.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
     Ok(())
@@ -385,10 +371,10 @@ impl Writer {
     ///
     /// # Errors
     /// If the system provides no thread.
-    pub fn start<F: Files>(
+    pub fn start(
         at: Loc,
         head: Vec<u8>,
-        store: Store<F>,
+        store: Store,
         stopping: Stopping,
     ) -> std::io::Result<Self> {
         let shared = Arc::new(Shared::new(at, stopping));

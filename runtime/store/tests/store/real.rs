@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use evc_runtime::rng::Rng;
 
-use crate::format::without_space;
-use crate::{BatchWriter, Disk, Placed, Store, read};
+use evc_store::format::without_space;
+use evc_store::{BatchWriter, Disk, Placed, Store, read};
 
 /// A folder that is removed at the end.
 struct Folder(PathBuf);
@@ -17,11 +17,7 @@ impl Drop for Folder {
 }
 
 /// Writes batches at the same time.
-fn write(
-    store: &mut Store<Disk>,
-    batch_writers: &mut [BatchWriter<Disk>],
-    placed: &mut Vec<Placed>,
-) {
+fn write(store: &mut Store, batch_writers: &mut [BatchWriter], placed: &mut Vec<Placed>) {
     std::thread::scope(|scope| {
         for (batch_writer, placed) in batch_writers.iter_mut().zip(&*placed) {
             scope.spawn(|| batch_writer.write(placed).unwrap());

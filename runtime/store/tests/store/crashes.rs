@@ -1,8 +1,9 @@
 //! A machine crashes at every step of a store, and nothing is lost that was kept.
 
-use super::append;
-use super::world::World;
-use crate::{BatchWriter, Kept, Placed, Store, StoreError};
+use evc_disk::Machine;
+use evc_store::{BatchWriter, Kept, Placed, Store, StoreError};
+
+use crate::{append, folder};
 
 /// What a store should contain: the batches 0, 1, 2 and so on.
 #[derive(Default)]
@@ -33,24 +34,29 @@ fn count(kept: &Kept) -> u64 {
 
 /// Writes some batches at the same time, in any order.
 fn write(
-    world: &World,
-    store: &mut Store<World>,
-    batch_writer: &mut BatchWriter<World>,
+    machine: &Machine,
+    store: &mut Store,
+    batch_writer: &mut BatchWriter,
     placed: &mut Vec<Placed>,
 ) -> Result<(), StoreError> {
     let mut some = Vec::new();
-    for _ in 0..=world.below(placed.len() as u64) {
-        some.push(placed.swap_remove(world.below(placed.len() as u64) as usize));
+    for _ in 0..=machine.below(placed.len() as u64) {
+        some.push(placed.swap_remove(machine.below(placed.len() as u64) as usize));
     }
-    world.at_once(|| some.iter().try_for_each(|placed| batch_writer.write(placed)))?;
+    let synced = machine.at_once(|| some.iter().try_for_each(|placed| batch_writer.write(placed)));
+    synced.map_err(|source| StoreError::System {
+        action: "sync",
+        path: String::new(),
+        source,
+    })??;
     some.iter().try_for_each(|placed| store.written(placed))
 }
 
 /// Appends some batches, to a new log now and then. Returns the last one that has begun, with what
 /// it follows.
 fn go_on(
-    world: &World,
-    store: &mut Store<World>,
+    machine: &Machine,
+    store: &mut Store,
     expected: &mut Expected,
 ) -> Result<Option<(u64, u64)>, StoreError> {
     let mut begun = None;
@@ -58,9 +64,9 @@ fn go_on(
     // Those that have a place but are not written, and the numbers of all.
     let mut placed = Vec::new();
     let mut numbers = Vec::new();
-    let mut left = 1 + world.below(6);
+    let mut left = 1 + machine.below(6);
     while left > 0 || !placed.is_empty() {
-        if store.is_idle() && world.below(4) == 0 {
+        if store.is_idle() && machine.below(4) == 0 {
             begun = Some((store.begin(b"head")?, expected.kept));
         }
         let next = match left {
@@ -74,8 +80,8 @@ fn go_on(
             numbers.push(next.number());
             placed.push(next);
         }
-        if must_write || world.below(3) == 0 {
-            write(world, store, &mut batch_writer, &mut placed)?;
+        if must_write || machine.below(3) == 0 {
+            write(machine, store, &mut batch_writer, &mut placed)?;
         }
         numbers.retain(|number| *number >= store.synced());
         expected.kept = expected.given - numbers.len() as u64;
@@ -84,8 +90,8 @@ fn go_on(
 }
 
 /// Opens the store, checks it, and works for a while.
-fn live(world: &World, expected: &mut Expected) -> Result<(), StoreError> {
-    let (mut store, kept) = Store::open(world.clone(), 7)?;
+fn live(machine: &Machine, expected: &mut Expected) -> Result<(), StoreError> {
+    let (mut store, kept) = Store::open(folder(machine), 7)?;
     let found = count(&kept);
     assert!((expected.kept..=expected.given).contains(&found), "{found} of {}", expected.kept);
     assert!(kept.run.is_none_or(|run| run == 7));
@@ -94,14 +100,14 @@ fn live(world: &World, expected: &mut Expected) -> Result<(), StoreError> {
     let mut begun = Some((store.begin(b"head")?, found));
     let mut states = store.states();
     for _ in 0..3 {
-        let mut go_on = |expected| go_on(world, &mut store, expected);
+        let mut go_on = |expected| go_on(machine, &mut store, expected);
         begun = match begun {
             Some((number, before)) => {
                 // The log goes on while the state is written.
                 let mut kept = Ok(());
                 let state = before.to_be_bytes();
                 let next =
-                    world.together(|| go_on(expected), || kept = states.keep(number, &state));
+                    machine.together(|| go_on(expected), || kept = states.keep(number, &state));
                 kept?;
                 next?
             }
@@ -113,27 +119,28 @@ fn live(world: &World, expected: &mut Expected) -> Result<(), StoreError> {
 
 /// Whether this is the crash, not a complaint about what is found after it.
 fn is_crash(error: &StoreError) -> bool {
-    matches!(error, StoreError::System { source, .. } if source.to_string().contains("crashed"))
+    matches!(error, StoreError::System { source, .. } if source.to_string().contains("is off"))
 }
 
 #[test]
 fn a_crash_at_any_step_loses_nothing() {
     let mut runs = 0;
     for seed in 0..16 {
-        let calm = World::new(seed);
+        let calm = Machine::new(seed);
         live(&calm, &mut Expected::default()).unwrap();
-        for step in 1..=calm.steps() {
-            let world = World::new(seed);
+        let steps = calm.disk().steps;
+        for step in 1..=steps {
+            let machine = Machine::new(seed);
             let mut expected = Expected::default();
-            world.crash_after(step);
-            for next in [1 + world.below(30), 1 + world.below(60), u64::MAX >> 1] {
-                if let Err(error) = live(&world, &mut expected) {
+            machine.crash_after(step);
+            for next in [1 + machine.below(30), 1 + machine.below(60), u64::MAX >> 1] {
+                if let Err(error) = live(&machine, &mut expected) {
                     assert!(is_crash(&error), "seed {seed}, step {step}: {error}");
                 }
-                world.restart();
-                world.crash_after(next);
+                machine.restart();
+                machine.crash_after(next);
             }
-            live(&world, &mut expected).unwrap();
+            live(&machine, &mut expected).unwrap();
             runs += 1;
         }
     }
@@ -142,10 +149,10 @@ fn a_crash_at_any_step_loses_nothing() {
 
 #[test]
 fn a_full_disk_is_told_before_the_store_ends() {
-    let world = World::new(1);
-    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    let machine = Machine::new(1);
+    let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
     store.begin(b"head").unwrap();
-    world.limit(1000);
+    machine.disk().capacity = Some(1000);
     let mut count = 0;
     let mut told = None;
     while append(&mut store, &batch(count)).is_ok() {
@@ -157,8 +164,8 @@ fn a_full_disk_is_told_before_the_store_ends() {
     }
     assert!(told.is_some_and(|told| told < count), "{told:?} of {count}");
     // Nothing is lost, and the store goes on where there is space again.
-    world.limit(usize::MAX);
-    let (mut store, kept) = Store::open(world, 7).unwrap();
+    machine.disk().capacity = None;
+    let (mut store, kept) = Store::open(folder(&machine), 7).unwrap();
     assert!(kept.notices.is_empty(), "{:?}", kept.notices);
     assert_eq!(self::count(&kept), count);
     store.begin(b"head").unwrap();

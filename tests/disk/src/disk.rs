@@ -7,32 +7,45 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use evc_net::host::{block_on, lock};
 use evc_store::cause::{SHORTAGE_CODES, UNREADABLE_CODES};
-use evc_store::fs::{FileSystem, SimulatedFile};
-use tokio::time::sleep;
+use evc_store::fs::{FileSystem, Geometry, Mode, SimulatedFile};
 
 use crate::content::Content;
-use crate::dice::Dice;
-use crate::threads::can_wait;
+use crate::environment::Environment;
+use crate::lock;
 
 /// A file, or `None` for a folder.
 type Inode = Option<Arc<Mutex<Content>>>;
+
+/// A direct write that is not synced yet: its file, and its part of that file.
+type DirectWrite = (Arc<Mutex<Content>>, Range<usize>);
 
 /// The disk of one machine.
 #[derive(Default)]
 pub struct Disk {
     names: BTreeMap<PathBuf, Inode>,
     synced_names: BTreeMap<PathBuf, Inode>,
+    /// The number of operations so far that change something.
+    pub steps: u64,
+    /// The step during which the machine goes off.
+    pub crash_at: Option<u64>,
+    /// The greatest total length of the files, if there is one.
+    pub capacity: Option<usize>,
+    /// Whether files can be opened for direct writes.
+    pub has_direct_writes: bool,
+    /// The direct writes that are under way, while they overlap.
+    overlapping: Option<Vec<DirectWrite>>,
     /// Earlier contents of files.
     copies: BTreeMap<PathBuf, Vec<u8>>,
     /// The longest time of a sync, in milliseconds.
     pub sync_millis: u64,
     /// The number of syncs so far.
     pub syncs: u64,
+    /// Whether the machine is off, so that all operations fail.
     pub is_off: bool,
     /// Whether no file can grow.
     pub is_full: bool,
@@ -52,8 +65,40 @@ impl Disk {
         kind.into()
     }
 
+    fn check_power(&self) -> io::Result<()> {
+        if self.is_off { Err(io::Error::other("the machine is off")) } else { Ok(()) }
+    }
+
+    /// Counts a step, and fails if the machine crashes in it.
+    fn step(&mut self) -> io::Result<()> {
+        self.steps += 1;
+        self.is_off |= self.crash_at == Some(self.steps);
+        self.check_power()
+    }
+
+    /// The number of bytes by which files can grow.
+    fn room(&self) -> usize {
+        let used = || self.names.values().flatten().map(|it| lock(it).bytes().len()).sum();
+        let capacity = if self.is_full { Some(0) } else { self.capacity };
+        capacity.map_or(usize::MAX, |capacity| capacity.saturating_sub(used()))
+    }
+
+    fn content(&self, path: &Path) -> Arc<Mutex<Content>> {
+        self.names.get(path).cloned().flatten().expect("the file exists")
+    }
+
+    /// Changes the bytes of a file, in the cache and on the disk.
+    pub fn edit(&mut self, path: &Path, change: impl Fn(&mut Vec<u8>)) {
+        lock(&self.content(path)).damage(change);
+    }
+
+    /// Makes the sector with one byte of a file unreadable.
+    pub fn spoil_at(&mut self, path: &Path, place: usize) {
+        lock(&self.content(path)).spoil(place..place + 1);
+    }
+
     /// Leaves what a power loss leaves.
-    pub fn lose_power(&mut self, dice: &Dice) {
+    pub fn lose_power(&mut self, dice: &dyn Environment) {
         let paths: BTreeSet<PathBuf> =
             self.names.keys().chain(self.synced_names.keys()).cloned().collect();
         let mut found = BTreeMap::new();
@@ -88,7 +133,7 @@ impl Disk {
     }
 
     /// Keeps copies of some files, to which they may go back later.
-    pub fn copy_files(&mut self, dice: &Dice) {
+    pub fn copy_files(&mut self, dice: &dyn Environment) {
         for (path, inode) in self.names.iter().filter(|_| dice.one_in(2)) {
             self.copies.extend(inode.iter().map(|it| (path.clone(), lock(it).bytes().to_vec())));
         }
@@ -112,8 +157,8 @@ impl Disk {
     }
 
     /// Makes one sector of a file unreadable, or all. Returns a word for the damage.
-    pub fn spoil(&mut self, path: &Path, dice: &Dice) -> &'static str {
-        let inode = self.names.get(path).cloned().flatten().expect("the file exists");
+    pub fn spoil(&mut self, path: &Path, dice: &dyn Environment) -> &'static str {
+        let inode = self.content(path);
         let mut content = lock(&inode);
         let length = content.bytes().len();
         let place = dice.below(length);
@@ -123,8 +168,8 @@ impl Disk {
 
     /// Flips a bit of one of these files, cuts it, removes it, or puts an older copy back. Returns
     /// a word for the damage.
-    pub fn damage(&mut self, path: &Path, dice: &Dice) -> &'static str {
-        let inode = self.names.get(path).cloned().flatten().expect("the file exists");
+    pub fn damage(&mut self, path: &Path, dice: &dyn Environment) -> &'static str {
+        let inode = self.content(path);
         let mut content = lock(&inode);
         if let Some(copy) = self.copies.get(path)
             && copy != content.bytes()
@@ -167,13 +212,27 @@ fn parent(path: &Path) -> Option<&Path> {
 #[derive(Clone)]
 pub struct Disks {
     all: Arc<BTreeMap<PathBuf, Mutex<Disk>>>,
-    dice: Dice,
+    environment: Arc<dyn Environment>,
+    sector_bytes: usize,
+    geometry: Geometry,
 }
 
 impl Disks {
-    pub fn new(machines: &[&str], dice: Dice) -> Self {
+    /// Creates empty disks with real sizes. They have no reserve, whose noise would take a fifth of
+    /// a run's time.
+    pub fn new(machines: &[&str], environment: impl Environment + 'static) -> Self {
+        let geometry = Geometry { reserve_bytes: 0, ..Geometry::REAL };
+        Self::with_sizes(machines, Arc::new(environment), 512, geometry)
+    }
+
+    pub(crate) fn with_sizes(
+        machines: &[&str],
+        environment: Arc<dyn Environment>,
+        sector_bytes: usize,
+        geometry: Geometry,
+    ) -> Self {
         let disks = machines.iter().map(|machine| (PathBuf::from(machine), Mutex::default()));
-        Self { all: Arc::new(disks.collect()), dice }
+        Self { all: Arc::new(disks.collect()), environment, sector_bytes, geometry }
     }
 
     /// The disk with a path, or of a machine.
@@ -184,15 +243,35 @@ impl Disks {
 
     /// The same, unless its machine is off.
     fn running(&self, path: &Path) -> io::Result<MutexGuard<'_, Disk>> {
-        Some(self.of(path))
-            .filter(|disk| !disk.is_off)
-            .ok_or_else(|| io::Error::other("the machine is off"))
+        let disk = self.of(path);
+        disk.check_power().map(|()| disk)
     }
 
     /// The same for an operation that needs a file descriptor.
     fn opening(&self, path: &Path) -> io::Result<MutexGuard<'_, Disk>> {
+        self.environment.preempt();
         let disk = self.running(path)?;
         if disk.lacks_files { Err(system_error(SHORTAGE_CODES)) } else { Ok(disk) }
+    }
+
+    /// The same for an operation that is a step.
+    fn changing(&self, path: &Path) -> io::Result<MutexGuard<'_, Disk>> {
+        self.environment.preempt();
+        let mut disk = self.of(path);
+        disk.step().map(|()| disk)
+    }
+
+    /// Lets the direct writes of some work overlap, and then syncs them in any order.
+    pub(crate) fn at_once<T>(&self, machine: &Path, work: impl FnOnce() -> T) -> io::Result<T> {
+        self.of(machine).overlapping = Some(Vec::new());
+        let result = work();
+        let mut writes = self.of(machine).overlapping.take().expect("these calls are not nested");
+        while !writes.is_empty() {
+            let (content, part) = writes.swap_remove(self.environment.below(writes.len()));
+            let _disk = self.changing(machine)?;
+            lock(&content).sync_part(part);
+        }
+        Ok(result)
     }
 
     /// Lets the time of a sync pass. A member that syncs on the thread of the runtime would stall
@@ -200,21 +279,33 @@ impl Disks {
     fn wait_for_sync(&self, path: &Path) -> io::Result<()> {
         let most = self.running(path)?.sync_millis;
         self.of(path).syncs += 1;
-        if can_wait() {
+        if self.environment.can_wait() {
             self.of(path).open_syncs += 1;
-            block_on(sleep(self.dice.millis(most / 2) + self.dice.millis(most - most / 2)));
+            let up_to = |millis: u64| self.environment.below(millis as usize + 1) as u64;
+            self.environment.sleep(up_to(most / 2) + up_to(most - most / 2));
             self.of(path).open_syncs -= 1;
         }
-        self.dice.record(path);
+        self.environment.record(path, 0..0);
         Ok(())
     }
 }
 
 impl FileSystem for Disks {
-    fn open(&self, path: &Path, creates: bool) -> io::Result<Box<dyn SimulatedFile>> {
+    fn geometry(&self) -> Geometry {
+        self.geometry
+    }
+
+    fn open(&self, path: &Path, mode: Mode) -> io::Result<Box<dyn SimulatedFile>> {
         let mut disk = self.opening(path)?;
-        if creates && parent(path).is_some_and(|parent| disk.names.contains_key(parent)) {
-            let inode = disk.names.entry(path.to_owned()).or_insert_with(|| Some(Arc::default()));
+        if mode == Mode::Direct && !disk.has_direct_writes {
+            return Err(ErrorKind::Unsupported.into());
+        }
+        if mode == Mode::Create
+            && parent(path).is_some_and(|parent| disk.names.contains_key(parent))
+        {
+            disk.step()?;
+            let empty = || Some(Arc::new(Mutex::new(Content::new(self.sector_bytes))));
+            let inode = disk.names.entry(path.to_owned()).or_insert_with(empty);
             inode.iter().for_each(|content| lock(content).set_len(0));
         }
         let content = disk.names.get(path).cloned().flatten().ok_or(ErrorKind::NotFound)?;
@@ -223,6 +314,7 @@ impl FileSystem for Disks {
             disks: self.clone(),
             path: path.to_owned(),
             content,
+            mode,
             offset: 0,
             failures,
         }))
@@ -240,7 +332,7 @@ impl FileSystem for Disks {
     }
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
-        let mut disk = self.running(from)?;
+        let mut disk = self.changing(from)?;
         let inode = disk.names.remove(from).ok_or(ErrorKind::NotFound)?;
         disk.names.insert(to.to_owned(), inode);
         Ok(())
@@ -258,7 +350,7 @@ impl FileSystem for Disks {
     }
 
     fn remove(&self, path: &Path) -> io::Result<()> {
-        let mut disk = self.running(path)?;
+        let mut disk = self.changing(path)?;
         disk.names.get(path).ok_or(ErrorKind::NotFound)?;
         disk.names.retain(|other, _| !other.starts_with(path));
         Ok(())
@@ -271,7 +363,7 @@ impl FileSystem for Disks {
         }
         drop(self.opening(folder)?);
         self.wait_for_sync(folder)?;
-        let Disk { names, synced_names, .. } = &mut *self.running(folder)?;
+        let Disk { names, synced_names, .. } = &mut *self.changing(folder)?;
         synced_names.retain(|path, _| parent(path) != Some(folder));
         let inside = names.iter().filter(|(path, _)| parent(path) == Some(folder));
         synced_names.extend(inside.map(|(path, inode)| (path.clone(), inode.clone())));
@@ -283,6 +375,7 @@ struct OpenFile {
     disks: Disks,
     path: PathBuf,
     content: Arc<Mutex<Content>>,
+    mode: Mode,
     offset: usize,
     /// The number of failed syncs that this handle need not report.
     failures: u64,
@@ -308,16 +401,33 @@ impl Read for OpenFile {
 }
 
 impl Write for OpenFile {
+    /// Writes as many bytes as there is room for. A crash leaves any beginning of them.
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let Disks { environment, geometry, .. } = &self.disks;
+        environment.preempt();
         let mut disk = self.disks.running(&self.path)?;
+        let room = disk.room();
         let mut content = lock(&self.content);
-        let end = self.offset + bytes.len();
-        if end > content.bytes().len() && disk.is_full {
+        let room = room.saturating_add(content.bytes().len()).saturating_sub(self.offset);
+        let bytes = bytes.get(..room).unwrap_or(bytes);
+        if room == 0 {
             return Err(disk.refuse(ErrorKind::StorageFull));
         }
+        if let Err(crash) = disk.step() {
+            content.write(self.offset, bytes.split_at(environment.below(bytes.len() + 1)).0);
+            return Err(crash);
+        }
         content.write(self.offset, bytes);
-        self.disks.dice.record((&self.path, self.offset, end));
-        self.offset = end;
+        let part = self.offset..self.offset + bytes.len();
+        environment.record(&self.path, part.clone());
+        self.offset = part.end;
+        if self.mode == Mode::Direct {
+            assert_eq!([part.start, part.end].map(|place| place % geometry.block_bytes), [0, 0]);
+            match &mut disk.overlapping {
+                Some(writes) => writes.push((Arc::clone(&self.content), part)),
+                None => disk.step().map(|()| content.sync_part(part))?,
+            }
+        }
         Ok(bytes.len())
     }
 
@@ -342,7 +452,7 @@ impl Seek for OpenFile {
 
 impl SimulatedFile for OpenFile {
     fn set_len(&mut self, length: u64) -> io::Result<()> {
-        let _disk = self.disks.running(&self.path)?;
+        let _disk = self.disks.changing(&self.path)?;
         lock(&self.content).set_len(length as usize);
         Ok(())
     }
@@ -351,7 +461,7 @@ impl SimulatedFile for OpenFile {
     fn sync(&mut self) -> io::Result<()> {
         let flush = lock(&self.content).begin_sync();
         self.disks.wait_for_sync(&self.path)?;
-        let mut disk = self.disks.running(&self.path)?;
+        let mut disk = self.disks.changing(&self.path)?;
         let mut content = lock(&self.content);
         content.end_sync(flush, disk.is_failing);
         content.failures += u64::from(disk.is_failing);

@@ -1,14 +1,21 @@
 //! What a folder of each version of the format contains, byte by byte.
 
+use std::io::Write;
 use std::path::Path;
 
+use evc_disk::{Machine, path};
+use evc_store::format::without_space;
+use evc_store::{Disk, Note, Notice, Store, StoreError, fs, read};
 use sha2::{Digest, Sha256};
 
-use super::append;
-use super::world::World;
-use crate::files::Files;
-use crate::format::without_space;
-use crate::{Disk, Note, Notice, Store, StoreError, read};
+use crate::{append, content, folder, is_path_of};
+
+/// Creates a synced file on the current machine.
+fn create(name: &str, bytes: &[u8]) {
+    let mut file = fs::File::create(&path(name)).unwrap();
+    file.write_all(bytes).unwrap();
+    file.sync().unwrap();
+}
 
 /// A frame of the first version, for the run 7.
 fn frame(number: u64, content: &[u8]) -> Vec<u8> {
@@ -21,8 +28,8 @@ fn frame(number: u64, content: &[u8]) -> Vec<u8> {
 }
 
 /// A log of the first version with space behind it.
-fn world() -> World {
-    let mut world = World::new(1);
+fn machine() -> Machine {
+    let machine = Machine::new(1);
     let mut log = b"evcdata\x01".to_vec();
     log.extend(7_u64.to_be_bytes());
     for (number, content) in [b"head", b"aaaa", b"bbbb"].into_iter().enumerate() {
@@ -30,20 +37,19 @@ fn world() -> World {
     }
     log.resize(log.len() + 30, 0);
     let name = "log-00000000000000000000";
-    world.create(name).unwrap();
-    world.write(name, 0, &log).unwrap();
-    world
+    create(name, &log);
+    machine
 }
 
 #[test]
 fn a_folder_of_the_first_version_goes_on() {
-    let world = world();
-    let (mut store, kept) = Store::open(world.clone(), 8).unwrap();
+    let machine = machine();
+    let (mut store, kept) = Store::open(folder(&machine), 8).unwrap();
     assert_eq!((kept.run, kept.notices.len()), (Some(7), 0));
     assert_eq!(kept.logs[0].batches, [b"aaaa", b"bbbb"]);
     store.begin(b"next").unwrap();
     append(&mut store, b"cccc").unwrap();
-    let kept = read(&world).unwrap();
+    let kept = read(&folder(&machine)).unwrap();
     let batches: Vec<_> = kept.logs.iter().map(|log| log.batches.concat()).collect();
     assert_eq!(batches, [b"aaaabbbb".to_vec(), b"cccc".to_vec()]);
 }
@@ -52,11 +58,11 @@ fn a_folder_of_the_first_version_goes_on() {
 fn damage_in_the_first_version_is_found() {
     let name = "log-00000000000000000000";
     let frame = 24;
-    let intact = read(&world()).unwrap();
+    let intact = read(&folder(&machine())).unwrap();
     for place in 0..16 + 3 * frame {
-        let world = world();
-        world.edit(name, |bytes| bytes[place] ^= 0x10);
-        match read(&world) {
+        let machine = machine();
+        machine.disk().edit(&path(name), |bytes| bytes[place] ^= 0x10);
+        match read(&folder(&machine)) {
             // Only the last frame can be one that a crash has interrupted.
             Ok(mut kept) => {
                 assert!(place >= 16 + 2 * frame, "{place}");
@@ -99,45 +105,44 @@ const LOG: [&str; 5] = [
 
 #[test]
 fn the_fifth_version_is_written_with_the_frames_of_the_second() {
-    let world = World::new(1);
-    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    let machine = Machine::new(1);
+    let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
     store.begin(b"head").unwrap();
     let placed = [b"a", b"b"].map(|batch| store.place(batch).unwrap().unwrap());
     for placed in &placed {
         store.batch_writer().write(placed).unwrap();
     }
     placed.iter().for_each(|placed| store.written(placed).unwrap());
-    let log = world.read("log-00000000000000000000").unwrap();
+    let log = content(&machine, "log-00000000000000000000");
     let expected = LOG.concat().replace("6576636461746102", "6576636461746105");
     assert_eq!(without_space(&log), bytes(&expected));
 }
 
 #[test]
 fn a_note_replaces_the_one_before() {
-    let world = World::new(1);
-    let (mut store, kept) = Store::open(world.clone(), 7).unwrap();
+    let machine = Machine::new(1);
+    let (mut store, kept) = Store::open(folder(&machine), 7).unwrap();
     assert!(kept.notes.is_empty());
     store.begin(b"head").unwrap();
     for content in [&b"agreed"[..], b"final"] {
         for note in Note::ALL {
             store.notes().write(note, content).unwrap();
-            assert_eq!(read(&world).unwrap().notes[&note], content);
+            assert_eq!(read(&folder(&machine)).unwrap().notes[&note], content);
         }
     }
-    world.edit("note", |bytes| *bytes.last_mut().unwrap() ^= 1);
-    assert!(matches!(read(&world), Err(StoreError::Damaged { .. })));
+    machine.disk().edit(&path("note"), |bytes| *bytes.last_mut().unwrap() ^= 1);
+    assert!(matches!(read(&folder(&machine)), Err(StoreError::Damaged { .. })));
 }
 
 #[test]
 fn the_second_version_is_read() {
-    let mut world = World::new(1);
+    let machine = Machine::new(1);
     let name = "log-00000000000000000000";
-    world.create(name).unwrap();
     // The last batch, 100 times the letter a, is compressed.
     let last =
         "7a0000000f00000000000000030000000000000003e941e66f8493525c000000641f6101004b506161616161";
-    world.write(name, 0, &bytes(&(LOG.concat() + last))).unwrap();
-    let kept = read(&world).unwrap();
+    create(name, &bytes(&(LOG.concat() + last)));
+    let kept = read(&folder(&machine)).unwrap();
     assert_eq!((kept.run, kept.notices.len()), (Some(7), 0));
     assert_eq!(kept.logs[0].head, b"head");
     assert_eq!(kept.logs[0].batches, [b"a".to_vec(), b"b".to_vec(), vec![b'a'; 100]]);
@@ -145,8 +150,8 @@ fn the_second_version_is_read() {
 
 #[test]
 fn an_older_folder_gets_a_watermark_and_needs_it_from_then_on() {
-    let mut world = world();
-    let (mut store, _) = Store::open(world.clone(), 7).unwrap();
+    let machine = machine();
+    let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
     store.begin(b"next").unwrap();
     append(&mut store, b"c").unwrap();
     let expected = [
@@ -154,7 +159,9 @@ fn an_older_folder_gets_a_watermark_and_needs_it_from_then_on() {
         "660000000800000000000000000000000000000004d5c3f372d14da1c80000000000000003",
         "6600000000000000000000000100000000000000057a1581027106bc99",
     ];
-    assert_eq!(world.read("watermark").unwrap(), bytes(&expected.concat()));
-    world.remove("watermark").unwrap();
-    assert!(matches!(read(&world), Err(StoreError::Missing { path }) if path == "watermark"));
+    assert_eq!(content(&machine, "watermark"), bytes(&expected.concat()));
+    fs::remove_file(&path("watermark")).unwrap();
+    assert!(
+        matches!(read(&folder(&machine)), Err(StoreError::Missing { path }) if is_path_of(&path, "watermark"))
+    );
 }
