@@ -10,6 +10,7 @@ use super::Archive;
 use crate::batch::{Batch, BatchId};
 use crate::catalog::{incoming_path, snapshot_path};
 use crate::error::Failure;
+use crate::files::is_damage;
 use crate::segment;
 use crate::snapshot::{self, Header};
 
@@ -182,5 +183,74 @@ fn a_fetched_snapshot_replaces_all_segments_also_after_a_crash() {
         }
         assert_eq!(fill(folder, 22).catalog().segments, [21]);
         assert_eq!(open(folder).unwrap().1, [21, 22]);
+    }
+}
+
+#[test]
+fn an_unreadable_sector_is_damage_and_never_a_torn_end() {
+    let running = AtomicBool::new(false);
+    for name in ["snapshot", "batches-00000000000000000004", "batches-00000000000000000007"] {
+        // The last place is in the trailer of the snapshot, and in the last record of the archive.
+        for place in [0, 20, 59] {
+            let machine = Machine::new(0);
+            let folder = machine.enter();
+            let mut archive = fill(folder, 8);
+            take_snapshot(&mut archive, 4).unwrap();
+            let file = folder.join(name);
+            let length = fs::length(&file).unwrap();
+            machine.disk().spoil_at(&file, place);
+            for found in [archive.catalog().check(&running), open(folder).map(drop)] {
+                let Err(Failure::File { path, source }) = found else { panic!("{name} {place}") };
+                assert!(path == file && is_damage(&source), "{name} {place}: {source}");
+            }
+            assert_eq!(fs::length(&file).unwrap(), length);
+        }
+    }
+}
+
+fn take_snapshot(archive: &mut Archive, position: u64) -> Result<(), Failure> {
+    let path = archive.begin_snapshot()?;
+    let header = Header::new(position, position);
+    let checkpoint = archive.chain().at(position);
+    snapshot::write(&path, header, checkpoint, Vec::new(), &AtomicBool::new(false))
+        .map_err(Failure::of_file(&path))?;
+    archive.install_snapshot(&path, header)
+}
+
+/// Opens an archive that has to reach the position `synced`, and adds batches and snapshots.
+fn live(folder: &Path, synced: &mut u64) -> Result<(), Failure> {
+    Archive::sync_files(folder)?;
+    let (mut archive, numbers) = open_synced(folder, *synced)?;
+    let last = archive.catalog().position;
+    assert!(numbers.into_iter().eq(archive.catalog().snapshot_position() + 1..=last));
+    for position in last + 1..=last + 10 {
+        archive.append(position, &batch(position))?;
+        if position.is_multiple_of(2) {
+            archive.sync()?;
+            *synced = position;
+        }
+        if position.is_multiple_of(5) {
+            take_snapshot(&mut archive, position)?;
+        }
+    }
+    Ok(())
+}
+
+#[test]
+fn a_crash_at_any_step_loses_no_synced_batch() {
+    let calm = Machine::new(0);
+    live(calm.enter(), &mut 0).unwrap();
+    let steps = calm.disk().steps;
+    for seed in 0..4 * steps {
+        let machine = Machine::new(seed);
+        let mut synced = 0;
+        for step in [seed % steps, machine.below(steps)] {
+            machine.crash_after(1 + step);
+            if let Err(failure) = live(machine.enter(), &mut synced) {
+                assert!(machine.disk().is_off, "seed {seed}: {failure}");
+            }
+            machine.restart();
+        }
+        live(machine.enter(), &mut synced).unwrap();
     }
 }

@@ -92,3 +92,18 @@ async fn a_stream_advances_although_each_call_is_cancelled_and_ends_at_a_removal
     first.remove("s2").await.unwrap();
     assert!(matches!(stream.next().await, Err(StreamError::Removed)));
 }
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn an_idle_stream_has_no_open_file() {
+    let cluster = Cluster::new(1);
+    let log = cluster.list("s1").await;
+    log.propose(7).await.unwrap();
+    let mut stream = log.commands(1);
+    assert_eq!(stream.next().await.unwrap(), (1, 7));
+    let segment = cluster.folder.path().join(format!("s1/batches-{:020}", 1));
+    let segment = segment.canonicalize().unwrap();
+    let descriptors = std::fs::read_dir("/proc/self/fd").unwrap();
+    let open = descriptors.filter_map(|entry| entry.unwrap().path().read_link().ok());
+    assert_eq!(open.filter(|path| *path == segment).count(), 1, "only the applier has it");
+}
