@@ -47,6 +47,8 @@ pub struct Disk {
     pub syncs: u64,
     /// Whether the machine is off, so that all operations fail.
     pub is_off: bool,
+    /// Whether no sync ends.
+    pub is_hung: bool,
     /// Whether no file can grow.
     pub is_full: bool,
     /// Whether syncs of files fail.
@@ -283,6 +285,9 @@ impl Disks {
             self.of(path).open_syncs += 1;
             let up_to = |millis: u64| self.environment.below(millis as usize + 1) as u64;
             self.environment.sleep(up_to(most / 2) + up_to(most - most / 2));
+            while self.running(path).is_ok_and(|disk| disk.is_hung) {
+                self.environment.sleep(up_to(200));
+            }
             self.of(path).open_syncs -= 1;
         }
         self.environment.record(path, 0..0);

@@ -29,6 +29,8 @@ struct Scheduler {
     /// The threads that take turns. Only the first one runs.
     threads: Mutex<Vec<ThreadId>>,
     changed: Condvar,
+    /// The mean number of operations in a turn. Some races need short turns, and others long ones.
+    turn_length: usize,
 }
 
 impl Scheduler {
@@ -45,7 +47,7 @@ impl Environment for Scheduler {
 
     fn preempt(&self) {
         let mut threads = lock(&self.threads);
-        if threads.len() > 1 && self.one_in(2) {
+        if threads.len() > 1 && self.one_in(self.turn_length) {
             threads.reverse();
             self.changed.notify_all();
             self.await_turn(threads);
@@ -72,9 +74,14 @@ pub struct Machine {
 impl Machine {
     /// Creates a machine with an empty folder, and enters it.
     pub fn new(seed: u64) -> Self {
+        let turn_length = if seed.is_multiple_of(2) { 2 } else { 8 };
         let rng = Mutex::new(Rng::new(seed));
-        let scheduler =
-            Arc::new(Scheduler { rng, threads: Mutex::default(), changed: Condvar::new() });
+        let scheduler = Arc::new(Scheduler {
+            rng,
+            threads: Mutex::default(),
+            changed: Condvar::new(),
+            turn_length,
+        });
         let disks = Disks::with_sizes(&[FOLDER], scheduler.clone(), SECTOR_BYTES, GEOMETRY);
         let machine = Self { disks, scheduler };
         fs::create_dir_all(machine.enter()).expect("a new disk works");

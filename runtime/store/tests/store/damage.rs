@@ -107,9 +107,8 @@ fn an_older_copy_of_the_last_log_is_found() {
     let older = content(&machine, name);
     append(&mut store, b"a").unwrap();
     machine.disk().edit(&path(name), |bytes| bytes.clone_from(&older));
-    assert!(
-        matches!(read(&folder(&machine)), Err(StoreError::Damaged { path, .. }) if is_path_of(&path, name))
-    );
+    let found = read(&folder(&machine));
+    assert!(matches!(found, Err(StoreError::Damaged { path, .. }) if is_path_of(&path, name)));
 }
 
 #[test]

@@ -161,7 +161,6 @@ fn an_older_folder_gets_a_watermark_and_needs_it_from_then_on() {
     ];
     assert_eq!(content(&machine, "watermark"), bytes(&expected.concat()));
     fs::remove_file(&path("watermark")).unwrap();
-    assert!(
-        matches!(read(&folder(&machine)), Err(StoreError::Missing { path }) if is_path_of(&path, "watermark"))
-    );
+    let found = read(&folder(&machine));
+    assert!(matches!(found, Err(StoreError::Missing { path }) if is_path_of(&path, "watermark")));
 }
