@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use evc_net::{ConfigError, DataError, DirectoryError, RunError};
-use evc_store::StoreError;
+use evc_store::{Cause, StoreError};
 
 use crate::files::{damaged, is_damage};
 
@@ -338,6 +338,11 @@ impl Failure {
         }
     }
 
+    /// Whether a file could not be opened only because too many are open.
+    pub(crate) fn is_shortage(&self) -> bool {
+        matches!(self, Self::File { source, .. } if Cause::of(source) == Cause::Shortage)
+    }
+
     pub(crate) fn of_machine(error: io::Error) -> Self {
         Self::Machine(Arc::new(error))
     }
@@ -362,6 +367,9 @@ impl From<RunError> for Failure {
             StoreError::Missing { path } => Self::of_unique_file(path)(damaged(
                 "it is missing, or a `log-*` beside it is missing or truncated",
             )),
+            StoreError::System { path, source, .. } if Cause::of(source) == Cause::Unreadable => {
+                Self::of_own_file(path)(damaged(source.to_string()))
+            }
             _ => Self::Node(Arc::new(error)),
         }
     }

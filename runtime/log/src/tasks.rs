@@ -16,7 +16,7 @@ use tracing::error;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
-use crate::blocking::{blocking, on_ample_stack};
+use crate::blocking::{blocking, on_ample_stack, outlast_shortage};
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
@@ -89,6 +89,7 @@ impl Parts {
             peers: peers.clone(),
             standing: watch::Sender::new(standing),
             tally: Tally::new(at, self.recovered_peers, last.position, self.dispute),
+            owes_dispute: false,
         };
         let server = Server {
             folder: self.folder,
@@ -217,7 +218,8 @@ impl Background {
             let stopper = cluster.stopper();
             checks.spawn(async move {
                 let cluster = Identity::cluster_id(&runs.await);
-                server.store_cluster_id(cluster).inspect_err(|_| stopper.stop())
+                let stored = outlast_shortage(|| server.store_cluster_id(cluster)).await;
+                stored.inspect_err(|_| stopper.stop())
             });
         }
         Self { services, checks }

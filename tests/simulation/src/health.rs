@@ -26,7 +26,7 @@ fn is_healthy(cluster: &Cluster, weather: Weather, server: &Server) -> bool {
         server.log().is_some_and(|log| !log.counters().readiness().has(Unready::Unconfirmed));
     let is_member = has_started && server.state().end.is_none() && !server.is_impaired();
     let disk = cluster.world.disks.of(server.name);
-    let is_broken = disk.is_full || disk.is_failing || disk.is_hung;
+    let is_broken = disk.is_full || disk.is_failing || disk.is_hung || disk.lacks_files;
     let is_slow = disk.sync_millis > weather.sync_millis || !lock(&server.effort).is_zero();
     is_member && !is_broken && !is_slow
 }

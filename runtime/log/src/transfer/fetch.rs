@@ -8,6 +8,7 @@ use std::time::Duration;
 use evc_net::bulk::Dialer;
 use evc_net::{Directory, host};
 use evc_runtime::Loc;
+use evc_store::Cause;
 use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 use tracing::{info, warn};
@@ -215,6 +216,8 @@ fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
         reader => reader?,
     };
     match reader.check() {
+        // A new file avoids the bad sector.
+        Err(error) if Cause::of(&error) == Cause::Unreadable => Ok(None),
         Err(error) if is_damage(&error) => Ok(Some(reader.cursor)),
         // The file is complete, but not installed. Resume at its last chunk, which is empty and has
         // 8 bytes.

@@ -13,10 +13,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use evc_runtime::{Loc, stack};
-use evc_store::{Files, Notice, Placed, States, Store, StoreError};
+use evc_store::{Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
 
+use crate::cluster::stop::Stopping;
 use crate::host::{self, Condvar};
 use crate::report::instruments::Histogram;
 
@@ -39,6 +40,7 @@ type WriteState = Box<dyn FnOnce(&[u8]) -> Result<(), StoreError> + Send>;
 
 struct Shared {
     at: Loc,
+    stopping: Stopping,
     waiting: Mutex<Waiting>,
     /// Notifies the threads of the log of work.
     work: Condvar,
@@ -72,8 +74,8 @@ struct Waiting {
 }
 
 /// The log, which only one thread changes at a time.
-struct Log<F> {
-    store: Store<F>,
+struct Log {
+    store: Store,
     /// The batches that might not survive a crash: for each, its number and that of its last entry.
     unsynced: VecDeque<(u64, u64)>,
     /// Whether a thread waits until no batch is being written.
@@ -83,11 +85,11 @@ struct Log<F> {
     has_failed: bool,
 }
 
-impl<F> Log<F> {
+impl Log {
     /// Changes the store. After an error or a panic, the next thread finds the log failed.
     fn change<T>(
         &mut self,
-        change: impl FnOnce(&mut Store<F>) -> Result<T, StoreError>,
+        change: impl FnOnce(&mut Store) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
         self.has_failed = true;
         let changed = change(&mut self.store)?;
@@ -97,25 +99,25 @@ impl<F> Log<F> {
 }
 
 /// The log, with the condition variable on which its threads wait for each other.
-struct SharedLog<F> {
-    log: Mutex<Log<F>>,
+struct SharedLog {
+    log: Mutex<Log>,
     /// Notifies a thread that no batch is being written, or that the log has ended.
     idle: Condvar,
 }
 
-impl<F> SharedLog<F> {
-    fn new(store: Store<F>) -> Self {
+impl SharedLog {
+    fn new(store: Store) -> Self {
         let log = Log { store, unsynced: VecDeque::new(), is_awaited: false, has_failed: false };
         Self { log: Mutex::new(log), idle: Condvar::default() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Log<F>> {
+    fn lock(&self) -> MutexGuard<'_, Log> {
         // After a panic, nothing more is written.
         host::lock(&self.log)
     }
 
     /// Waits until no batch is being written. Other threads may take jobs in the meantime.
-    fn wait_idle(&self, mut log: MutexGuard<'_, Log<F>>) {
+    fn wait_idle(&self, mut log: MutexGuard<'_, Log>) {
         log.is_awaited = true;
         drop(self.idle.wait(&self.log, log));
     }
@@ -134,9 +136,10 @@ pub(crate) enum Progress {
 }
 
 impl Shared {
-    fn new(at: Loc) -> Self {
+    fn new(at: Loc, stopping: Stopping) -> Self {
         Self {
             at,
+            stopping,
             waiting: Mutex::default(),
             work: Condvar::default(),
             begun: Condvar::default(),
@@ -170,7 +173,7 @@ impl Shared {
 
     /// Writes until the log has ended. The thread that holds the log's lock takes the next job, so
     /// the batches are in the order of the jobs.
-    fn write<F: Files>(&self, head: &[u8], shared_log: &SharedLog<F>) -> Result<(), StoreError> {
+    fn write(&self, head: &[u8], shared_log: &SharedLog) -> Result<(), StoreError> {
         let mut batch_writer = shared_log.lock().store.batch_writer();
         loop {
             let mut log = shared_log.lock();
@@ -213,11 +216,7 @@ impl Shared {
     }
 
     /// Records that a batch is written, and tells the node which entries are durable now.
-    fn written<F: Files>(
-        &self,
-        shared_log: &SharedLog<F>,
-        placed: &Placed,
-    ) -> Result<(), StoreError> {
+    fn written(&self, shared_log: &SharedLog, placed: &Placed) -> Result<(), StoreError> {
         let mut log = shared_log.lock();
         // The other thread may have failed while this one wrote.
         if log.has_failed {
@@ -245,12 +244,7 @@ impl Shared {
     }
 
     /// Begins another log, which the state of that number will precede.
-    fn begin<F: Files>(
-        &self,
-        head: &[u8],
-        store: &mut Store<F>,
-        expected: u64,
-    ) -> Result<(), StoreError> {
+    fn begin(&self, head: &[u8], store: &mut Store, expected: u64) -> Result<(), StoreError> {
         let at = self.at;
         let log = store.begin(head)?;
         let states = store.states();
@@ -271,7 +265,7 @@ impl Shared {
     }
 
     /// Ends all threads of the log, because one of them has failed.
-    fn fail<F>(&self, shared_log: &SharedLog<F>, error: StoreError) {
+    fn fail(&self, shared_log: &SharedLog, error: StoreError) {
         let mut waiting = self.lock();
         waiting.has_ended = true;
         waiting.failure.get_or_insert(error);
@@ -303,7 +297,8 @@ impl Shared {
         let written = catch_unwind(AssertUnwindSafe(|| {
             let state = stack::ample(state);
             let keep = self.keep();
-            keep.map(|keep| keep(&state).map(|()| state.len())).transpose()
+            let write = || keep.map(|keep| keep(&state).map(|()| state.len())).transpose();
+            self.stopping.waiting_for_files(self.at, write)
         }));
         let mut waiting = self.lock();
         waiting.state = Progress::Written;
@@ -362,12 +357,7 @@ impl Shared {
     }
 }
 
-fn keep<F: Files>(
-    at: Loc,
-    mut states: States<F>,
-    number: u64,
-    state: &[u8],
-) -> Result<(), StoreError> {
+fn keep(at: Loc, mut states: States, number: u64, state: &[u8]) -> Result<(), StoreError> {
     states.keep(number, state)?;
     states.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
     Ok(())
@@ -387,8 +377,13 @@ impl Writer {
     ///
     /// # Errors
     /// If the system provides no thread.
-    pub fn start<F: Files>(at: Loc, head: Vec<u8>, store: Store<F>) -> std::io::Result<Self> {
-        let shared = Arc::new(Shared::new(at));
+    pub fn start(
+        at: Loc,
+        head: Vec<u8>,
+        store: Store,
+        stopping: Stopping,
+    ) -> std::io::Result<Self> {
+        let shared = Arc::new(Shared::new(at, stopping));
         let shared_log = Arc::new((head, SharedLog::new(store)));
         // If a thread cannot be started, dropping this writer ends the earlier threads.
         let writer = Self(Arc::clone(&shared));
@@ -398,7 +393,8 @@ impl Writer {
             shared.lock().threads += 1;
             host::spawn(&format!("log of {at}"), move || {
                 let (head, log) = &*shared_log;
-                let written = catch_unwind(AssertUnwindSafe(|| worker.write(head, log)));
+                let write = || worker.stopping.waiting_for_files(at, || worker.write(head, log));
+                let written = catch_unwind(AssertUnwindSafe(write));
                 if let Err(error) = written.unwrap_or_else(|_| Err(panic_error(at))) {
                     worker.fail(log, error);
                 }
