@@ -63,8 +63,8 @@ const ONLY: &[(&str, &[&str])] = &[
     ("compiler/macros", &["evc-base", "evc-driver", "evc-codegen"]),
     // The unit tests of a phase do not wait for the later phases to compile.
     ("tests/corpus", &[]),
-    // Examples show the public crates.
-    ("examples", &["evc-runtime", "evc-net", "evc-log", "evc-build", "evc-macros"]),
+    // Examples show the public crates. `kv` has a library of its own.
+    ("examples", &["evc-runtime", "evc-net", "evc-log", "evc-build", "evc-macros", "kv-core"]),
 ];
 
 /// The greatest number of entries of the folder `compiler`.

@@ -10,6 +10,8 @@ use std::path::Path;
 use evc_net::config::file_name;
 use evc_net::{Cluster, Config, Predecessor, Signals};
 use evc_runtime::Loc;
+use kv_core::member::table::Table;
+use kv_core::store::Store;
 use tokio::task::JoinSet;
 use tracing::info;
 
@@ -20,9 +22,7 @@ use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
 use crate::options::{Request, Swap};
-use crate::raft::member::table::Table;
 use crate::script::Script;
-use crate::store::Store;
 use crate::trouble::{ServiceError, Trouble};
 
 /// Runs the nodes that the command line asks for, until the program is stopped; or acts as the
@@ -99,7 +99,7 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
 fn write_backup(store: &Store, path: &Path) -> Result<(), Trouble> {
     let mut table = Table::default();
     store.entries().for_each(|(key, value)| table.put(key, value, None));
-    let keys = table.len();
+    let keys = table.key_count();
     evc_log::write_backup(path, table).map_err(Trouble::Member)?;
     info!("`{}` has {keys} keys", path.display());
     Ok(())

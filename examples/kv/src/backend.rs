@@ -2,15 +2,15 @@
 
 use std::io;
 
+use kv_core::member::machine::Watch;
+use kv_core::member::{Member, command};
+use kv_core::order::{Answer, Failure, Order, Replies};
+use kv_core::resp::Version;
+use kv_core::store::Command;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
 use crate::limits::Limits;
-use crate::order::{Answer, Failure, Order, Replies};
-use crate::raft::member::machine::Watch;
-use crate::raft::member::{Member, command};
-use crate::resp::Version;
-use crate::store::Command;
 
 /// The way to the data.
 #[derive(Clone)]

@@ -11,19 +11,19 @@
 use std::time::Duration;
 
 use evc_net::bulk::Stream;
+use kv_core::budget::Share;
+use kv_core::member::machine::Watch;
+use kv_core::order::{Failure, Replies};
+use kv_core::resp::{self, ARRAY, REQUEST_BYTES_MAX, Reply, Version};
+use kv_core::store::wrong_number;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::backend::Backend;
-use crate::budget::Share;
 use crate::greeting;
 use crate::limits::Limits;
-use crate::order::{Failure, Replies};
-use crate::raft::member::machine::Watch;
-use crate::resp::{self, ARRAY, REQUEST_BYTES_MAX, Reply, Version};
-use crate::store::wrong_number;
 use crate::transaction::Transaction;
 
 /// How many bytes are read at a time.

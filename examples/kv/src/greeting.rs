@@ -1,8 +1,9 @@
 //! The commands that do not concern the data, which clients mostly send when they connect.
 
+use kv_core::resp::{Reply, Version};
+use kv_core::store::wrong_number;
+
 use crate::gate::Gate;
-use crate::resp::{Reply, Version};
-use crate::store::wrong_number;
 
 /// The reply to `INFO`.
 pub const INFO: &str = concat!("# Server\r\nkv_version:", env!("CARGO_PKG_VERSION"), "\r\n");

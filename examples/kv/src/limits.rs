@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use evc_net::Config;
 use evc_net::listener::CONNECTIONS_MAX;
+use kv_core::budget::Budget;
 use tokio::sync::Semaphore;
 use tracing::info;
 
-use crate::budget::Budget;
 use crate::gate::Gate;
 
 /// How many clients may be connected if there are enough files.

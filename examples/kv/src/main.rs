@@ -1,7 +1,7 @@
 //! A replicated key-value server that Redis clients talk to.
 //!
-//! [`connection`] speaks with clients, [`store`] performs their commands, and a back end gives the
-//! order in which all replicas do so. Each back end has a folder, and a reader needs only one:
+//! [`connection`] speaks with clients, [`kv_core`] performs their commands, and a back end gives
+//! the order in which all replicas do so. Each back end has a module, and a reader needs only one:
 //!
 //! - [`raft`] uses the crate `evc-log`, and adds commands such as those for expiry.
 //! - [`aneris`] is an ordered broadcast service, whose specification `build.rs` compiles.
@@ -15,7 +15,6 @@
 
 mod aneris;
 mod backend;
-mod budget;
 mod bytes;
 mod connection;
 mod gate;
@@ -23,12 +22,9 @@ mod greeting;
 mod limits;
 mod listener;
 mod options;
-mod order;
 mod pbft;
 mod raft;
-mod resp;
 mod script;
-mod store;
 mod transaction;
 mod trouble;
 

@@ -1,11 +1,12 @@
 //! The server on Raft: a user of [`evc_log`], whose members can be replaced.
 
-pub mod member;
-
 use std::path::Path;
 
 use evc_log::{Config, Log, Settings, Start};
 use evc_net::{Signal, Signals};
+use kv_core::member::Member;
+use kv_core::member::clock::Clock;
+use kv_core::member::machine::Machine;
 use tokio::task::JoinSet;
 use tracing::{info, warn};
 
@@ -14,9 +15,6 @@ use crate::gate::Gate;
 use crate::limits::Limits;
 use crate::listener::{self, listen};
 use crate::options::Request;
-use crate::raft::member::Member;
-use crate::raft::member::clock::Clock;
-use crate::raft::member::machine::Machine;
 use crate::trouble::Trouble;
 
 /// Runs the members that the command line asks for, until the program is stopped.

@@ -8,13 +8,13 @@ use std::sync::Arc;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Datum, Parameter, Value};
 
-use crate::{bytes, resp};
+use crate::bytes;
 
 /// The version of the set of commands; increase it with each change. A replica that did not know a
 /// command would get other data than the rest, so nodes refuse peers with another version.
 pub const COMMANDS_VERSION: u32 = 1;
 
-/// Requests in the form that [`resp::put_request`] writes.
+/// Requests in the form that [`kv_core::resp::put_request`] writes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Script(Arc<[u8]>);
 
@@ -33,16 +33,6 @@ impl Script {
     pub fn bytes(&self) -> &[u8] {
         &self.0
     }
-}
-
-/// The strings of each request in some bytes, and how many bytes the request has. It ends early at
-/// bytes that are no request, which no server of this cluster sends.
-pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = resp::Request<'_>> {
-    std::iter::from_fn(move || {
-        let (arguments, length) = resp::read(rest).ok()??;
-        rest = rest.get(length..)?;
-        Some((arguments, length))
-    })
 }
 
 /// Traces show a script as a string in which each character stands for one byte.

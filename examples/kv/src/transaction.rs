@@ -2,7 +2,7 @@
 //!
 //! A replica broadcasts what it is ordered at once as one message, so nothing comes in between.
 
-use crate::resp::{REQUEST_BYTES_MAX, Reply, put_request};
+use kv_core::resp::{REQUEST_BYTES_MAX, Reply, put_request};
 
 /// The commands of a transaction that has begun.
 #[derive(Debug, Default)]

@@ -13,10 +13,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
+use kv_core::order::{Answer, Failure, Order};
+use kv_core::resp::{REQUEST_BYTES_MAX, Version, put_request};
 use tokio::time::Instant;
 
-use crate::order::{Answer, Failure, Order};
-use crate::resp::{REQUEST_BYTES_MAX, Version, put_request};
 use crate::script::Script;
 
 /// How many bytes of a replica's broadcasts may be on their way. All that waits at all replicas is

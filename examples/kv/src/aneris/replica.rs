@@ -15,15 +15,15 @@ use evc_net::handshake::MessageId;
 use evc_net::{Companion, Counters, Unready};
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Loc, Sum};
+use kv_core::order::{Failure, ORDERS_MAX, Order, REPLIES_BYTES_MAX};
+use kv_core::store::Store;
 use tokio::sync::mpsc;
 use tokio::time::sleep_until;
 use tracing::{error, info, warn};
 
 use crate::aneris::broadcasts::{Broadcasts, Delivered, Waiter};
 use crate::aneris::service::spec::{Messages, Msg};
-use crate::order::{Failure, ORDERS_MAX, Order, REPLIES_BYTES_MAX};
 use crate::script::Script;
-use crate::store::Store;
 
 /// How many replicas there may be, so that all their broadcasts together fit a frame.
 pub const REPLICAS_MAX: usize = 7;

@@ -9,11 +9,11 @@ use evc_net::Companion;
 use evc_net::companion::Turn;
 use evc_net::handshake::MessageId;
 use evc_runtime::Loc;
+use kv_core::order::{Answer, Failure, ORDERS_MAX, Order};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::warn;
 
-use crate::order::{Answer, Failure, ORDERS_MAX, Order};
 use crate::pbft::orders::{Orders, Replies};
 use crate::pbft::service::{Messages, spec::Msg};
 

@@ -14,10 +14,10 @@ use std::sync::{Arc, OnceLock};
 
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Parameter, Value};
+use kv_core::store::Keys;
 use sha2::{Digest as _, Sha256};
 
 use crate::bytes;
-use crate::store::Keys;
 
 /// How many keys a part has at most that has no parts.
 const LEAF_MAX: usize = 8;

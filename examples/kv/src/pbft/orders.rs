@@ -8,13 +8,13 @@ use std::sync::Arc;
 
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Parameter, Value};
+use kv_core::order::Order;
+use kv_core::resp::{Version, requests};
+use kv_core::store::{Command, Store};
 
 use crate::bytes;
-use crate::order::Order;
 use crate::pbft::data::Data;
-use crate::resp::Version;
-use crate::script::{COMMANDS_VERSION, requests};
-use crate::store::{Command, Store};
+use crate::script::COMMANDS_VERSION;
 
 /// How many bytes of values the replies to [`Orders`] may have. They have to fit a frame.
 const REPLIES_BYTES_MAX: usize = 8 << 20;

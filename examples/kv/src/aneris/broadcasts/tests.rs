@@ -1,13 +1,13 @@
 use std::collections::VecDeque;
 
+use kv_core::budget::Budget;
+use kv_core::order::{Answer, Failure, Order, Replies};
+use kv_core::resp::{REQUEST_BYTES_MAX, Version};
+use kv_core::store::Command;
 use tokio::sync::oneshot;
 
 use super::{Broadcasts, Delivered, FLIGHTS_MAX};
-use crate::budget::Budget;
-use crate::order::{Answer, Failure, Order, Replies};
-use crate::resp::{REQUEST_BYTES_MAX, Version};
 use crate::script::Script;
-use crate::store::Command;
 
 const INCR: &[u8] = b"*2\r\n$4\r\nINCR\r\n$1\r\na\r\n";
 
@@ -59,7 +59,7 @@ fn a_restart_fills_the_numbers_that_may_be_on_their_way() {
 #[test]
 fn the_nonce_is_no_command() {
     let (_, script) = increment(&mut Broadcasts::new(0xdec, Delivered::default()));
-    let requests = crate::script::requests(script.bytes());
+    let requests = kv_core::resp::requests(script.bytes());
     let commands = requests.map(|(request, _)| Command::read(&request).map(|it| it.is_some()));
     assert_eq!(commands.collect::<Vec<_>>(), [Ok(false), Ok(true)]);
 }

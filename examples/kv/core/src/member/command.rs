@@ -196,7 +196,7 @@ impl<'a> Command<'a> {
                 let keys = keys.map(|key| Reply::String(Some(key))).collect();
                 Reply::Array(vec![Reply::Text(next.to_string()), Reply::Array(keys)])
             }
-            Self::Size => Reply::Integer(table.len() as i64),
+            Self::Size => Reply::Integer(table.key_count() as i64),
         }
     }
 }

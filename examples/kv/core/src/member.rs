@@ -12,8 +12,8 @@ mod pattern;
 pub mod table;
 #[cfg(test)]
 mod tests;
-mod time;
-mod timestamps;
+pub mod time;
+pub mod timestamps;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -9,8 +9,8 @@ use evc_runtime::rng::Rng;
 
 use super::Clock;
 use crate::budget::Budget;
-use crate::raft::member::machine::{Machine, Script};
-use crate::raft::member::time::{LEAD, Report};
+use crate::member::machine::{Machine, Script};
+use crate::member::time::{LEAD, Report};
 use crate::resp::put_request;
 
 /// A millisecond in the unit of real time, which is the microsecond.

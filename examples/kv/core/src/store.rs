@@ -10,8 +10,7 @@ use std::collections::BTreeMap;
 
 use evc_runtime::wire::{self, Reader, WireError};
 
-use crate::resp::{Reply, Version, integer};
-use crate::script;
+use crate::resp::{self, Reply, Version, integer};
 
 /// The names of the commands on the data.
 const NAMES: [&[u8]; 11] = [
@@ -168,7 +167,7 @@ impl<K: Keys> Store<K> {
 
     /// Performs the commands among some requests, for which no client waits.
     pub fn apply(&mut self, requests: &[u8]) {
-        for (request, _) in script::requests(requests) {
+        for (request, _) in resp::requests(requests) {
             if let Ok(Some(command)) = Command::read(&request) {
                 self.perform(command);
             }
@@ -185,7 +184,7 @@ impl<K: Keys> Store<K> {
         mut fits: impl FnMut(usize) -> bool,
     ) -> Vec<u8> {
         let mut out = Vec::new();
-        for (request, _) in script::requests(requests) {
+        for (request, _) in resp::requests(requests) {
             let Ok(Some(command)) = Command::read(&request) else { continue };
             write_if_it_fits(&self.perform(command), version, &mut fits, &mut out);
         }

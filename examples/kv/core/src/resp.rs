@@ -71,6 +71,16 @@ pub fn read(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     }
 }
 
+/// The strings of each request in some bytes, and how many bytes the request has. It ends early at
+/// bytes that are no request, which no server of this cluster sends.
+pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = Request<'_>> {
+    std::iter::from_fn(move || {
+        let (arguments, length) = read(rest).ok()??;
+        rest = rest.get(length..)?;
+        Some((arguments, length))
+    })
+}
+
 fn read_array(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     if bytes.first().is_some_and(|first| *first != ARRAY) {
         return Err(Malformed::ArgumentCount);

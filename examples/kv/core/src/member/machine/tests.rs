@@ -6,8 +6,8 @@ use evc_log::{StateMachine, WriteTo};
 
 use super::{Machine, OVER_QUOTA, Script, Watch};
 use crate::budget::Budget;
-use crate::raft::member::clock::Clock;
-use crate::raft::member::time::{LEAD, Report};
+use crate::member::clock::Clock;
+use crate::member::time::{LEAD, Report};
 use crate::resp::put_request;
 
 fn machine() -> Machine {

@@ -13,8 +13,8 @@ pub const REPLIES_BYTES_MAX: usize = 64 << 20;
 
 /// The request of one connection.
 pub struct Order {
-    /// Requests in the form of a [`Script`](crate::script::Script), with commands on the data. They
-    /// have as many bytes as one request may have, at most.
+    /// Requests in the form of [`put_request`](crate::resp::put_request), with commands on the
+    /// data. They have as many bytes as one request may have, at most.
     pub requests: Vec<u8>,
     /// The version of the protocol in which the replies are written.
     pub version: Version,

@@ -16,7 +16,16 @@ pub enum Inquiry {
     /// A member asks all for their clocks.
     Question,
     /// A member answers.
-    Answer { question: u64, member: String, wall: u64, is_agreed: bool },
+    Answer {
+        /// The question that it answers.
+        question: u64,
+        /// Its name.
+        member: String,
+        /// The reading of its wall clock.
+        wall: u64,
+        /// Whether it has agreed with the others on the time.
+        is_agreed: bool,
+    },
 }
 
 /// The timestamp of a script that begins a lifetime. An old member may advance the time to its wall

@@ -15,8 +15,7 @@ use super::time::{REPORTS_VERSION, Report};
 use super::timestamps::Inquiry;
 use crate::budget::Budget;
 use crate::order::{REPLIES_BYTES_MAX, Replies};
-use crate::resp::{Reply, Version};
-use crate::script;
+use crate::resp::{self, Reply, Version};
 use crate::store::write_if_it_fits;
 
 /// How many expired keys a script removes besides its work, and how many an empty one removes.
@@ -36,7 +35,7 @@ pub struct Script {
     pub is_resp3: bool,
     /// The keys that must not have changed.
     pub watches: Vec<Watch>,
-    /// Requests in the form of [`put_request`](crate::resp::put_request).
+    /// Requests in the form of [`put_request`](resp::put_request).
     #[serde(with = "serde_bytes")]
     pub requests: Vec<u8>,
     /// A message that only version 0.1.1 writes and reads.
@@ -63,14 +62,14 @@ impl Script {
         let reads =
             |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.only_reads());
         self.watches.is_empty()
-            && script::requests(&self.requests).all(|(request, _)| reads(&request))
+            && resp::requests(&self.requests).all(|(request, _)| reads(&request))
     }
 
     /// Whether it may give a key a lifetime.
     pub fn has_lifetime(&self) -> bool {
         let has =
             |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.has_lifetime());
-        script::requests(&self.requests).any(|(request, _)| has(&request))
+        resp::requests(&self.requests).any(|(request, _)| has(&request))
     }
 }
 
@@ -113,10 +112,10 @@ fn perform(table: &mut Table, script: &Script, budget: &Budget) -> io::Result<Op
     let adds = |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.adds());
     // All writes of a script are refused, or none, so a transaction has no partial effect.
     let is_refused = table.bytes >= script.quota
-        && script::requests(&script.requests).any(|(request, _)| adds(&request));
+        && resp::requests(&script.requests).any(|(request, _)| adds(&request));
     let mut share = budget.share();
     let mut out = Vec::new();
-    for (request, _) in script::requests(&script.requests) {
+    for (request, _) in resp::requests(&script.requests) {
         let Ok(Some(command)) = Command::read(&request) else {
             return Err(io::Error::other("a script has a command of a newer version of kv"));
         };

@@ -142,7 +142,7 @@ impl Table {
     }
 
     /// The number of keys, including expired ones that are not removed yet.
-    pub fn len(&self) -> usize {
+    pub fn key_count(&self) -> usize {
         self.entries.len()
     }
 
