@@ -68,7 +68,7 @@ impl Clients {
         let length = self.cluster.world.dice.pick(self.lengths);
         self.bytes.fetch_add(length as u64, Ordering::Relaxed);
         let id = self.commands.fetch_add(1, Ordering::Relaxed);
-        Command { id, version, padding: "x".repeat(length) }
+        Command { id, version, padding: "x".repeat(length), script: None }
     }
 
     /// Makes some attempts of one request at any members, also after a success, and without waiting

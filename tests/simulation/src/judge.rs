@@ -11,9 +11,12 @@ use std::time::Duration;
 
 use evc_log::{Replies, StateMachine};
 use evc_net::host::{block_on, lock};
+use kv_core::member::machine::Script;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tracing::error;
+
+use crate::kv::replica::{Replica, Tables};
 
 /// A command of the state machine.
 #[derive(Clone, Serialize, Deserialize)]
@@ -22,6 +25,8 @@ pub struct Command {
     /// The oldest version of the program that knows it.
     pub version: u32,
     pub padding: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<Script>,
 }
 
 /// How often each kind of event has happened, so that a reader sees what the runs cover.
@@ -50,6 +55,7 @@ struct Record {
     seen: u64,
     violation: Option<String>,
     coverage: Coverage,
+    tables: Tables,
 }
 
 /// The judge of a run. Clones share it.
@@ -66,7 +72,8 @@ impl Judge {
     }
 
     pub fn violation(&self) -> Option<String> {
-        lock(&self.0).violation.clone()
+        let record = lock(&self.0);
+        record.violation.clone().or_else(|| record.tables.difference())
     }
 
     pub fn count(&self, event: &'static str) {
@@ -125,11 +132,19 @@ pub struct List {
     /// The version of its program.
     version: u32,
     judge: Judge,
+    pub kv: Replica,
 }
 
 impl List {
     pub fn new(judge: &Judge, effort: &Arc<Mutex<Duration>>) -> Self {
-        Self { ids: Arc::default(), effort: Arc::clone(effort), version: 0, judge: judge.clone() }
+        let kv = Replica::new(&lock(&judge.0).tables);
+        Self {
+            ids: Arc::default(),
+            effort: Arc::clone(effort),
+            version: 0,
+            judge: judge.clone(),
+            kv,
+        }
     }
 
     /// The same list in a version of the program.
@@ -171,15 +186,21 @@ impl StateMachine for List {
         self.judge.require(index == last + 1, format_args!("command {index} follows {last}"));
         self.judge.applied(id, index);
         lock(&self.ids).push(id);
+        if let Some(script) = command.script {
+            self.kv.apply(id, index, script)?;
+        }
         Ok((id, index))
     }
 
     fn snapshot(&mut self) -> io::Result<Vec<u8>> {
         self.judge.count("snapshots written");
-        Ok(lock(&self.ids).iter().flat_map(|id| id.to_be_bytes()).collect())
+        let mut bytes = self.kv.snapshot()?;
+        bytes.extend(lock(&self.ids).iter().flat_map(|id| id.to_be_bytes()));
+        Ok(bytes)
     }
 
     fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()> {
+        self.kv.restore(from)?;
         let mut bytes = Vec::new();
         from.read_to_end(&mut bytes)?;
         let ids: Vec<u32> = bytes.as_chunks().0.iter().copied().map(u32::from_be_bytes).collect();

@@ -14,6 +14,7 @@ use crate::clients::Clients;
 use crate::divergence;
 use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
+use crate::kv::Workload;
 use crate::operator;
 use crate::servers::{Cluster, End, POLL, Server};
 use crate::threads::{begin_run, elapsed, stay_on_this_core};
@@ -88,6 +89,7 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     let cluster = Arc::new(Cluster { world, judge: judge.clone(), servers, settings });
     info!("== {weather:?}, {:?}", cluster.settings);
     weather.restore(&cluster);
+    let kv = (!is_calm && dice.one_in(4)).then(|| Workload::install(&cluster));
     let mut supervisors = JoinSet::new();
     for server in &cluster.servers {
         supervisors.spawn(Arc::clone(&cluster).supervise(Arc::clone(server)));
@@ -96,10 +98,13 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     let clients = Arc::new(Clients::new(Arc::clone(&cluster), lengths));
     await_progress(&cluster, &clients, "after its founding").await;
 
+    let mut load = JoinSet::new();
+    if let Some(kv) = &kv {
+        kv.start(&mut load).await;
+    }
     let mut background = JoinSet::new();
     background.spawn(operator::keep_members(Arc::clone(&cluster)));
     background.spawn(operator::keep_backups(Arc::clone(&cluster)));
-    let mut load = JoinSet::new();
     for _ in 0..if is_calm { 1 } else { dice.pick(&[1, 4]) } {
         load.spawn(Arc::clone(&clients).run());
     }
@@ -122,6 +127,9 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
         cluster.end(&server, End::Kill);
     }
     await_progress(&cluster, &clients, "after its faults").await;
+    if let Some(kv) = &kv {
+        kv.finish().await;
+    }
     if dice.one_in(2) && divergence::is_possible(&cluster, &clients).await {
         divergence::cause(&cluster).await;
         await_progress(&cluster, &clients, "after a divergence").await;

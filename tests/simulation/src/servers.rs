@@ -11,6 +11,7 @@ use tokio::time::sleep;
 use tracing::info;
 
 use crate::judge::{Judge, List};
+use crate::kv::service::Service;
 use crate::world::World;
 
 /// The port of each founder.
@@ -78,6 +79,7 @@ pub struct Server {
     pub name: &'static str,
     /// The time that its state machine takes for a command.
     pub effort: Arc<Mutex<Duration>>,
+    pub kv: Service,
     state: Mutex<State>,
     ends: Notify,
 }
@@ -100,7 +102,13 @@ impl Server {
             stays_down: false,
             is_down: true,
         };
-        Self { name, effort: Arc::default(), state: Mutex::new(state), ends: Notify::new() }
+        Self {
+            name,
+            effort: Arc::default(),
+            kv: Service::default(),
+            state: Mutex::new(state),
+            ends: Notify::new(),
+        }
     }
 
     pub fn state(&self) -> MutexGuard<'_, State> {
@@ -251,6 +259,7 @@ impl Cluster {
         let config = self.config(server);
         let had_rot = server.state().has_rot;
         let data = PathBuf::from(server.name);
+        let kv = server.kv.boot(&list);
         let log = Log::open_with(&config, server.name, data, start, list, &self.settings).await?;
         self.judge.require(!server.state().has_diverged, "a diverged member starts again");
         let applied = log.status().applied;
@@ -260,6 +269,7 @@ impl Cluster {
         let is_irreparable = server.state().is_irreparable;
         server.state().has_rot &= is_irreparable || !had_rot;
         server.state().log = Some(log.clone());
+        let _kv = kv.map(|kv| kv.serve(&log));
         if server.state().relapses {
             self.end(server, End::PowerLoss);
         }

@@ -7,6 +7,7 @@
 pub mod admin;
 pub mod clock;
 pub mod command;
+pub mod log;
 pub mod machine;
 mod pattern;
 pub mod table;
@@ -25,6 +26,7 @@ use tokio::time::{MissedTickBehavior, interval};
 use tracing::debug;
 
 use self::clock::Clock;
+use self::log::ScriptLog;
 use self::machine::{Machine, Script, Watch};
 use self::time::{REPORTS_VERSION, Report};
 use crate::order::{Failure, Replies};
@@ -36,8 +38,8 @@ const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A member with the settings of its server. Clones share it.
 #[derive(Clone)]
-pub struct Member {
-    log: Log<Machine>,
+pub struct Member<L = Log<Machine>> {
+    log: L,
     clock: Clock,
     quota_bytes: u64,
     /// The file for backups, locked while one is written.
@@ -57,9 +59,9 @@ impl From<CallError> for Failure {
     }
 }
 
-impl Member {
+impl<L: ScriptLog> Member<L> {
     /// The member that `log` runs, with the clock of its machine.
-    pub fn new(log: Log<Machine>, clock: Clock, quota_bytes: u64, backup: PathBuf) -> Self {
+    pub fn new(log: L, clock: Clock, quota_bytes: u64, backup: PathBuf) -> Self {
         let backup = Arc::new(Mutex::new(backup.into()));
         Self { log, clock, quota_bytes, backup }
     }

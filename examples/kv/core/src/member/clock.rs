@@ -8,7 +8,7 @@
 mod tests;
 
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use tokio::time::Instant;
 
@@ -20,6 +20,7 @@ use super::time::LEAD;
 pub struct Clock {
     state: Arc<Mutex<State>>,
     monotonic: Arc<dyn Fn() -> Duration + Send + Sync>,
+    wall: Arc<dyn Fn() -> Duration + Send + Sync>,
 }
 
 #[derive(Default)]
@@ -34,21 +35,30 @@ struct State {
 }
 
 /// A count in whole milliseconds, rounded down.
-pub fn milliseconds(count: Duration) -> u64 {
+fn milliseconds(count: Duration) -> u64 {
     u64::try_from(count.as_millis()).unwrap_or(u64::MAX)
 }
 
 impl Clock {
-    /// A clock that counts with a monotonic clock.
-    pub fn new(monotonic: impl Fn() -> Duration + Send + Sync + 'static) -> Self {
+    /// A clock that counts with a monotonic clock. Only timestamps need the wall clock.
+    pub fn new(
+        monotonic: impl Fn() -> Duration + Send + Sync + 'static,
+        wall: impl Fn() -> Duration + Send + Sync + 'static,
+    ) -> Self {
         let state = State { reading: monotonic(), ..State::default() };
-        Self { state: Arc::new(Mutex::new(state)), monotonic: Arc::new(monotonic) }
+        Self {
+            state: Arc::new(Mutex::new(state)),
+            monotonic: Arc::new(monotonic),
+            wall: Arc::new(wall),
+        }
     }
 
     /// A clock that counts with the monotonic clock of this machine.
+    #[expect(clippy::disallowed_methods, reason = "old members count from their wall clocks")]
     pub fn of_machine() -> Self {
         let start = Instant::now();
-        Self::new(move || start.elapsed())
+        let wall = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        Self::new(move || start.elapsed(), wall)
     }
 
     /// The state, counted up to this moment.
@@ -70,6 +80,11 @@ impl Clock {
     /// The count for a [timestamp](super::timestamps), which needs no limit.
     pub fn timestamp(&self) -> u64 {
         milliseconds(self.current().count)
+    }
+
+    /// The reading of the wall clock, in milliseconds since 1970.
+    pub fn wall(&self) -> u64 {
+        milliseconds((self.wall)())
     }
 
     /// Whether a key had a lifetime after the last script that the member has applied.

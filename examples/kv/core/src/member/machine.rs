@@ -25,7 +25,7 @@ const SWEPT_KEYS_ALONE: usize = 4096;
 const OVER_QUOTA: &str = "OOM the data have reached the quota; delete keys, or raise `--quota-mib`";
 
 /// Requests that are performed together. A script has everything that its effect depends on.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Script {
     /// A [timestamp](super::timestamps) in milliseconds, or 0.
     pub time: u64,
@@ -47,7 +47,7 @@ pub struct Script {
 }
 
 /// A key that must not have changed after the script with the index `since`.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Watch {
     /// The key.
     #[serde(with = "serde_bytes")]

@@ -35,7 +35,7 @@ const ENTRY_BYTES: u64 = 108;
 const LARGE_BYTES: usize = 1 << 10;
 
 /// The data of a member.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Table {
     entries: OrdMap<Stored, Entry>,
     /// The keys that expire, by their times.
@@ -50,7 +50,7 @@ pub struct Table {
     pub bytes: u64,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 struct Entry {
     value: Value,
     /// The index of the script that has changed it last.
@@ -60,7 +60,7 @@ struct Entry {
 
 /// A value that clones of the table share. The length of a large one is often a power of two. With
 /// the counts of an `Arc` in front, the allocator would round it up by a quarter.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 enum Value {
     Small(Arc<[u8]>),
     Large(Arc<Vec<u8>>),

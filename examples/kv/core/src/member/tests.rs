@@ -53,7 +53,10 @@ impl Site {
 
     async fn open(&self, machine: usize, start: Start) -> Member {
         let elapsed = Arc::clone(&self.elapsed);
-        let clock = Clock::new(move || Duration::from_millis(elapsed.load(Ordering::Relaxed)));
+        let clock = Clock::new(
+            move || Duration::from_millis(elapsed.load(Ordering::Relaxed)),
+            Duration::default,
+        );
         let mut settings = Settings::default();
         settings.call_timeout = LONG;
         let name = format!("s{}", machine + 1);

@@ -31,7 +31,7 @@ pub struct Report {
 }
 
 /// The lifetime of a key.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Lifetime {
     /// The time at which it ends.
     pub expiry: NonZero<u64>,
@@ -40,7 +40,7 @@ pub struct Lifetime {
 }
 
 /// The time, and the counts from which it follows.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub struct Time {
     /// The time in milliseconds. It never goes back.
     pub now: u64,

@@ -3,15 +3,13 @@
 //! These versions know no reports. So a member uses timestamps, too, until all members are
 //! upgraded. From its first report on, a table ignores them.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use serde::{Deserialize, Serialize};
 
-use super::clock::{Clock, milliseconds};
+use super::clock::Clock;
 
 /// A message between the clocks of version 0.1.1, which stored scripts still have. It has no effect
 /// on the table, and a member that asks does without an answer.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Inquiry {
     /// A member asks all for their clocks.
     Question,
@@ -30,8 +28,6 @@ pub enum Inquiry {
 
 /// The timestamp of a script that begins a lifetime. An old member may advance the time to its wall
 /// clock at any moment, so a lifetime must not begin before that.
-#[expect(clippy::disallowed_methods, reason = "old members count from their wall clocks")]
 pub fn for_lifetime(clock: &Clock) -> u64 {
-    let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    clock.timestamp().max(milliseconds(wall))
+    clock.timestamp().max(clock.wall())
 }

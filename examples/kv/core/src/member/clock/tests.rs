@@ -54,8 +54,10 @@ impl Cluster {
     fn server(&self, number: usize) -> Server {
         let real_time = Arc::clone(&self.real_time);
         let rate = self.rates[number];
-        let clock =
-            Clock::new(move || Duration::from_nanos(real_time.load(Ordering::Relaxed) * rate * 10));
+        let clock = Clock::new(
+            move || Duration::from_nanos(real_time.load(Ordering::Relaxed) * rate * 10),
+            Duration::default,
+        );
         Server { machine: Machine::new(Budget::new(1 << 20), clock.clone()), clock }
     }
 
