@@ -18,7 +18,7 @@ use std::sync::Arc;
 use evc_log::WriteTo;
 use imbl::{OrdMap, OrdSet, Vector};
 
-use super::time::{Lifetime, Time};
+use super::time::{Lifetime, Time, UNKNOWN_LENGTH};
 use crate::resp::REQUEST_BYTES_MAX;
 use crate::store::Keys;
 
@@ -247,9 +247,8 @@ impl Table {
             let [version, expiry, key_bytes, value_bytes] = numbers(input)?;
             let stored = Stored::new(&string(key_bytes, input)?);
             let value = string(value_bytes, input)?.as_slice().into();
-            // Without a lead, no more than the length is ever left, so format 1 needs no length.
             let has_length = format == FORMAT_2 && expiry != 0;
-            let [length] = if has_length { numbers(input)? } else { [u64::MAX] };
+            let [length] = if has_length { numbers(input)? } else { [UNKNOWN_LENGTH] };
             let lifetime = NonZero::new(expiry).map(|expiry| Lifetime { expiry, length });
             table.insert(stored, Entry { value, version, lifetime });
         }

@@ -19,6 +19,10 @@ pub const LEAD: u64 = 500;
 /// The version of commands that has reports.
 pub const REPORTS_VERSION: u32 = 1;
 
+/// The length of a lifetime from before the first report, which snapshots of that time do not
+/// store. Without a lead, no more than the length is ever left, so no reply depends on it.
+pub const UNKNOWN_LENGTH: u64 = u64::MAX;
+
 /// A message with the count of a member.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Report {
@@ -35,7 +39,7 @@ pub struct Report {
 pub struct Lifetime {
     /// The time at which it ends.
     pub expiry: NonZero<u64>,
-    /// The milliseconds that the client has asked for.
+    /// The milliseconds that the client has asked for, or [`UNKNOWN_LENGTH`].
     pub length: u64,
 }
 
@@ -78,6 +82,7 @@ impl Time {
     pub fn lifetime(&self, length: u64) -> Lifetime {
         let lead = if self.is_counted() { LEAD } else { 0 };
         let expiry = self.now.saturating_add(lead).saturating_add(length);
+        let length = if self.is_counted() { length } else { UNKNOWN_LENGTH };
         Lifetime { expiry: NonZero::new(expiry).expect("commands have no empty lifetime"), length }
     }
 
