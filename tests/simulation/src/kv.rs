@@ -25,7 +25,6 @@ use self::clocks::Clocks;
 use self::locks::{LENGTH_MAX, Locks};
 use self::service::Installation;
 use crate::servers::{Cluster, POLL};
-use crate::threads::elapsed;
 
 /// The identifier of the first script. Those of other commands are smaller.
 const FIRST_ID: u32 = 1 << 31;
@@ -71,7 +70,8 @@ impl Workload {
             let written = self.locks.connect().await.log.propose(script).await;
             judge.require(written.is_ok(), "a timestamp fails without faults");
         }
-        for _ in 0..3 {
+        // A single client leaves pauses without any lifetime, in which no member reports.
+        for _ in 0..world.dice.pick(&[1, 4]) {
             load.spawn(Arc::clone(&self.locks).run(world.dice.pick(&KEYS)));
         }
         load.spawn(disturb_clocks(Arc::clone(&self.cluster)));
@@ -81,7 +81,8 @@ impl Workload {
     /// wrong if all servers are healthy, because the others are a majority.
     pub async fn finish(&self) {
         let Cluster { servers, judge, .. } = &*self.cluster;
-        let is_whole = servers.iter().all(|server| !server.is_down() && !server.is_impaired());
+        let is_whole =
+            servers.iter().all(|server| !server.is_impaired() && !server.state().stays_down);
         let clocks = servers.iter().map(|server| server.kv.clocks());
         clocks.filter(|clocks| !(is_whole && clocks.is_faulty)).for_each(Clocks::mend);
         let finished = timeout(FINISH_TIME, self.await_ends()).await;
@@ -91,12 +92,23 @@ impl Workload {
     /// Takes one more lock, and reads all locks when they are due. No client writes in between.
     async fn await_ends(&self) {
         self.look_at_all().await;
-        while self.locks.acquire(LAST_KEY, LENGTH_MAX).await.is_none() {
-            sleep(POLL).await;
+        loop {
+            let term = self.term();
+            while self.locks.acquire(LAST_KEY, LENGTH_MAX).await.is_none() {
+                sleep(POLL).await;
+            }
+            sleep(LENGTH_MAX + LATENESS_MAX).await;
+            // Lifetimes wait during an election.
+            if self.term() == term {
+                break;
+            }
         }
-        self.locks.leases().set_due(elapsed() + LENGTH_MAX + LATENESS_MAX);
-        sleep(LENGTH_MAX + LATENESS_MAX + POLL / 100).await;
+        self.locks.leases().make_due();
         self.look_at_all().await;
+    }
+
+    fn term(&self) -> Option<u64> {
+        self.cluster.servers.iter().filter_map(|server| Some(server.log()?.status().term)).max()
     }
 
     async fn look_at_all(&self) {

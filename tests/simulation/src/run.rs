@@ -89,7 +89,7 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     let cluster = Arc::new(Cluster { world, judge: judge.clone(), servers, settings });
     info!("== {weather:?}, {:?}", cluster.settings);
     weather.restore(&cluster);
-    let kv = (!is_calm && dice.one_in(4)).then(|| Workload::install(&cluster));
+    let kv = (!is_calm && dice.one_in(6)).then(|| Workload::install(&cluster));
     let mut supervisors = JoinSet::new();
     for server in &cluster.servers {
         supervisors.spawn(Arc::clone(&cluster).supervise(Arc::clone(server)));

@@ -1,4 +1,4 @@
-//! The judge of lifetimes. It knows only what clients know: their calls, the replies, and real time.
+//! The judge of lifetimes. It knows only what clients know: calls, replies and real time.
 //!
 //! A *lease* is one attempt to take a lock. Its number is the value that it gives the key.
 
@@ -12,8 +12,8 @@ pub struct Lease {
     key: &'static str,
     /// The time until which its client may rely on the lock, if the client has got it.
     pub promised: Duration,
-    /// The time by which it has to have ended.
-    due: Option<Duration>,
+    /// Whether it has to have ended.
+    is_due: bool,
     /// The time of the first reply that has shown it.
     seen: Option<Duration>,
     /// The time of the first reply that has shown its end, or has refused it.
@@ -27,7 +27,7 @@ pub struct Leases(Vec<Lease>);
 impl Leases {
     /// Adds a lease, and returns its number.
     pub fn add(&mut self, key: &'static str, promised: Duration) -> usize {
-        self.0.push(Lease { key, promised, due: None, seen: None, gone: None });
+        self.0.push(Lease { key, promised, is_due: false, seen: None, gone: None });
         self.0.len() - 1
     }
 
@@ -35,9 +35,9 @@ impl Leases {
         self.0.get_mut(number).expect("each value of a key is the number of a lease")
     }
 
-    /// Demands that each lease that a client has seen ends by a time.
-    pub fn set_due(&mut self, due: Duration) {
-        self.0.iter_mut().for_each(|lease| lease.due = lease.seen.and(Some(due)));
+    /// Demands that each lease that a client has seen has ended by now.
+    pub fn make_due(&mut self) {
+        self.0.iter_mut().for_each(|lease| lease.is_due = lease.seen.is_some());
     }
 
     /// Judges a reply that has just shown the holder of a key, to a call from the time `sent`.
@@ -50,7 +50,7 @@ impl Leases {
             if holder == Some(number) {
                 let returned = format_args!("lease {number} is there after its end or its refusal");
                 judge.require(!precedes_call(lease.gone), returned);
-                judge.require(!precedes_call(lease.due), format_args!("lease {number} ends late"));
+                judge.require(!lease.is_due, format_args!("lease {number} ends late"));
                 lease.seen.get_or_insert(now);
             } else if lease.seen.is_some() && lease.gone.is_none() {
                 let shared =

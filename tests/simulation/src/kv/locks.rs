@@ -18,7 +18,7 @@ use crate::servers::{Cluster, POLL};
 use crate::threads::elapsed;
 
 /// The longest lifetime that a client asks for.
-pub const LENGTH_MAX: Duration = Duration::from_secs(2);
+pub const LENGTH_MAX: Duration = Duration::from_secs(1);
 
 /// The calls of all clients.
 pub struct Locks {
@@ -56,9 +56,9 @@ impl Locks {
     pub async fn run(self: Arc<Self>, key: &'static str) {
         let dice = &self.cluster.world.dice;
         loop {
-            sleep(POLL / 10 + dice.millis(dice.pick(&[20, 200, 1000]))).await;
+            sleep(POLL / 10 + dice.millis(dice.pick(&[20, 200, 3000]))).await;
             let length = dice.pick(&[Duration::from_millis(1), LENGTH_MAX / 4, LENGTH_MAX]);
-            if dice.one_in(2) {
+            if dice.one_in(3) {
                 self.look(&self.connect().await, key).await;
             } else if let Some(number) = self.acquire(key, length).await {
                 self.hold(key, number, length).await;
@@ -132,6 +132,9 @@ impl Locks {
             self.leases().get(number).promised = promised;
             judge.count("locks renewed");
         }
-        Some(())
+        // An early end shows best just before the promised one.
+        let left = self.leases().get(number).promised.saturating_sub(elapsed());
+        sleep(left.saturating_sub(world.dice.millis(200))).await;
+        self.look(&self.connect().await, key).await.map(drop)
     }
 }
