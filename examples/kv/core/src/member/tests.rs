@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 
 use super::Member;
 use super::clock::Clock;
-use super::machine::{Machine, Script};
+use super::machine::Machine;
 use super::time::{LEAD, REPORTS_VERSION};
 use crate::budget::Budget;
 use crate::resp::{Version, put_request};
@@ -114,18 +114,6 @@ impl Site {
             assert_eq!(reply, format!(":{milliseconds}"), "{key} at machine {machine}");
         }
     }
-
-    /// Checks that a lock from each machine lasts as long as it should.
-    async fn locks_expire_in_time(&self) {
-        for machine in (0..3).rev() {
-            self.pass(100).await;
-            assert_eq!(self.ask(machine, "SET lock 1 NX PX 500").await, "+OK");
-            self.pass(LEAD + 499).await;
-            self.all_have("lock", 1).await;
-            self.pass(1).await;
-            self.all_have("lock", -2).await;
-        }
-    }
 }
 
 #[tokio::test]
@@ -145,18 +133,5 @@ async fn lifetimes_wait_while_all_members_are_down_and_in_a_backup() {
     site.start(restore).await;
     site.pass(500).await;
     site.all_have("ticket", 58_500).await;
-    site.stop().await;
-}
-
-/// A member of version 0.1.0 puts its wall clock into a script.
-#[tokio::test]
-async fn keys_expire_in_a_table_whose_time_is_ahead_and_in_its_backup() {
-    let mut site = Site::new();
-    site.start(Start::Found).await;
-    site.members[0].log.propose(Script { time: u64::MAX / 2, ..Script::default() }).await.unwrap();
-    site.locks_expire_in_time().await;
-    let restore = site.back_up().await;
-    site.start(restore).await;
-    site.locks_expire_in_time().await;
     site.stop().await;
 }

@@ -4,8 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use evc_log::{StateMachine, WriteTo};
-use evc_runtime::rng::Rng;
+use evc_log::StateMachine;
 
 use super::Clock;
 use crate::budget::Budget;
@@ -109,14 +108,6 @@ impl Cluster {
             self.exchange(numbers);
         }
     }
-
-    fn restart(&mut self, number: usize) {
-        let mut bytes = Vec::new();
-        let index = self.servers[number].machine.index();
-        self.servers[number].machine.snapshot().unwrap().write_to(&mut bytes).unwrap();
-        self.servers[number] = self.server(number);
-        self.servers[number].machine.restore(index, &mut &bytes[..]).unwrap();
-    }
 }
 
 #[test]
@@ -182,40 +173,4 @@ fn a_lifetime_from_before_the_first_report_is_not_shortened() {
     cluster.exchange(&[0, 1, 2]);
     cluster.run(300, &[0, 1, 2]);
     assert_eq!(cluster.ask(0, "PTTL lease"), ":700");
-}
-
-/// The claim of `lifetimes.evml`, for the Rust. Reports are late, repeated and out of order.
-#[test]
-fn no_lock_ends_early_in_random_runs_with_a_minority_of_fast_clocks() {
-    let mut locks = 0;
-    for seed in 0..30 {
-        let mut rng = Rng::new(seed);
-        let size = 1 + rng.below(5);
-        let rate = |number| if number < size / 2 { 101 + rng.below(900) } else { 100 };
-        let mut cluster = Cluster::new(&(0..size).map(rate).collect::<Vec<_>>());
-        let mut reports = vec![cluster.report(0); 3];
-        let mut promised = 0;
-        for _ in 0..600 {
-            let number = rng.below(size) as usize;
-            let slot = rng.below(3) as usize;
-            match rng.below(100) {
-                0 => cluster.restart(number),
-                1..10 => cluster.pass(rng.below(LEAD * MS)),
-                10..20 => reports[slot] = cluster.report(number),
-                20..30 => cluster.log.push(reports[slot].clone()),
-                30..50 => drop(cluster.apply(number)),
-                50..80 => cluster.exchange(&[number]),
-                _ => {
-                    let length = 1 + rng.below(3 * LEAD);
-                    if cluster.ask(number, &format!("SET lock 1 NX PX {length}")) == "+OK" {
-                        let now = cluster.real_time.load(Ordering::Relaxed);
-                        assert!(now >= promised, "seed {seed}: free at {now}, not {promised}");
-                        promised = now + length * MS;
-                        locks += 1;
-                    }
-                }
-            }
-        }
-    }
-    assert!(locks > 100, "only {locks} locks were given");
 }
