@@ -140,7 +140,9 @@ pub fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
         Fault::SlowDisk => world.disks.of(victim.name).sync_millis = 600,
         Fault::FullDisk => world.disks.of(victim.name).is_full = true,
         Fault::FailingDisk => world.disks.of(victim.name).is_failing = true,
-        Fault::SlowStateMachine => *lock(&victim.effort) = world.dice.millis(world.dice.pick(&[2000, 600_000])),
+        Fault::SlowStateMachine => {
+            *lock(&victim.effort) = world.dice.millis(world.dice.pick(&[2000, 600_000]))
+        }
         Fault::Rot if is_whole && !victim.is_down() => cluster.rot(victim, Disk::damage),
         Fault::Unreadable if is_whole && !victim.is_down() => cluster.rot(victim, Disk::spoil),
         Fault::NoFiles => world.disks.of(victim.name).lacks_files = true,

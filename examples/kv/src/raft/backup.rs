@@ -3,9 +3,8 @@
 use std::path::Path;
 
 use evc_log::{Backup, Failure, check_backup};
-
-use super::member::table::Table;
-use super::member::time::REPORTS_VERSION;
+use kv_core::member::table::Table;
+use kv_core::member::time::REPORTS_VERSION;
 
 /// Decodes a backup, and describes its content.
 ///
@@ -19,7 +18,7 @@ pub fn check(path: &Path) -> Result<String, Failure> {
     Ok(format!(
         "`{}` is intact\nkeys:{}\nbytes:{}\napplied:{index}\ncommand_version:{command_version}\n",
         path.display(),
-        state.len(),
+        state.key_count(),
         state.bytes
     ))
 }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 use evc_log::WriteTo;
 use imbl::{OrdMap, OrdSet, Vector};
 
-use super::time::{Lifetime, Time};
+use super::time::{Lifetime, Time, UNKNOWN_LENGTH};
 use crate::resp::REQUEST_BYTES_MAX;
 use crate::store::Keys;
 
@@ -35,7 +35,7 @@ const ENTRY_BYTES: u64 = 108;
 const LARGE_BYTES: usize = 1 << 10;
 
 /// The data of a member.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Table {
     entries: OrdMap<Stored, Entry>,
     /// The keys that expire, by their times.
@@ -50,7 +50,7 @@ pub struct Table {
     pub bytes: u64,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 struct Entry {
     value: Value,
     /// The index of the script that has changed it last.
@@ -60,7 +60,7 @@ struct Entry {
 
 /// A value that clones of the table share. The length of a large one is often a power of two. With
 /// the counts of an `Arc` in front, the allocator would round it up by a quarter.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 enum Value {
     Small(Arc<[u8]>),
     Large(Arc<Vec<u8>>),
@@ -142,7 +142,7 @@ impl Table {
     }
 
     /// The number of keys, including expired ones that are not removed yet.
-    pub fn len(&self) -> usize {
+    pub fn key_count(&self) -> usize {
         self.entries.len()
     }
 
@@ -247,9 +247,8 @@ impl Table {
             let [version, expiry, key_bytes, value_bytes] = numbers(input)?;
             let stored = Stored::new(&string(key_bytes, input)?);
             let value = string(value_bytes, input)?.as_slice().into();
-            // Without a lead, no more than the length is ever left, so format 1 needs no length.
             let has_length = format == FORMAT_2 && expiry != 0;
-            let [length] = if has_length { numbers(input)? } else { [u64::MAX] };
+            let [length] = if has_length { numbers(input)? } else { [UNKNOWN_LENGTH] };
             let lifetime = NonZero::new(expiry).map(|expiry| Lifetime { expiry, length });
             table.insert(stored, Entry { value, version, lifetime });
         }

@@ -3,26 +3,31 @@
 //! These versions know no reports. So a member uses timestamps, too, until all members are
 //! upgraded. From its first report on, a table ignores them.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use serde::{Deserialize, Serialize};
 
-use super::clock::{Clock, milliseconds};
+use super::clock::Clock;
 
 /// A message between the clocks of version 0.1.1, which stored scripts still have. It has no effect
 /// on the table, and a member that asks does without an answer.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Inquiry {
     /// A member asks all for their clocks.
     Question,
     /// A member answers.
-    Answer { question: u64, member: String, wall: u64, is_agreed: bool },
+    Answer {
+        /// The question that it answers.
+        question: u64,
+        /// Its name.
+        member: String,
+        /// The reading of its wall clock.
+        wall: u64,
+        /// Whether it has agreed with the others on the time.
+        is_agreed: bool,
+    },
 }
 
 /// The timestamp of a script that begins a lifetime. An old member may advance the time to its wall
 /// clock at any moment, so a lifetime must not begin before that.
-#[expect(clippy::disallowed_methods, reason = "old members count from their wall clocks")]
 pub fn for_lifetime(clock: &Clock) -> u64 {
-    let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    clock.timestamp().max(milliseconds(wall))
+    clock.timestamp().max(clock.wall())
 }
