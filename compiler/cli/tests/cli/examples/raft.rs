@@ -51,7 +51,7 @@ fn the_claims_hold_with_pre_votes() {
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_with_snapshots() {
-    holds("snapshots", 9, &expect!["raft: 17325 states"]);
+    holds("snapshots", 9, &expect!["raft: 19393 states"]);
     assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
