@@ -368,7 +368,7 @@ impl From<RunError> for Failure {
                 "it is missing, or a `log-*` beside it is missing or truncated",
             )),
             StoreError::System { path, source, .. } if Cause::of(source) == Cause::Unreadable => {
-                Self::of_own_file(path)(damaged(source.to_string()))
+                Self::of_unique_file(path)(damaged(source.to_string()))
             }
             _ => Self::Node(Arc::new(error)),
         }

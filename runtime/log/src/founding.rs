@@ -11,6 +11,7 @@ use std::sync::Arc;
 use evc_store::fs;
 use tracing::error;
 
+use crate::blocking::outlast_shortage;
 use crate::error::Failure;
 use crate::files;
 use crate::transfer::serve::Server;
@@ -53,8 +54,9 @@ pub(crate) async fn guard(server: Arc<Server>) -> Result<(), Failure> {
     }
     let path = verdict_path(&folder);
     // This blocks the task, so that a stop cannot release the folder in between.
-    if let Err(error) = files::replace(&path, &peer) {
-        error!("cannot write `{}`, so the member could start again: {error}", path.display());
+    let store = || files::replace(&path, &peer).map_err(Failure::of_file(&path));
+    if let Err(failure) = outlast_shortage(store).await {
+        error!("the member could start again, because it cannot store its verdict: {failure}");
     }
     Err(Failure::SecondCluster { folder, peer })
 }

@@ -70,7 +70,9 @@
 //!    commands, and `backup` writes a snapshot for the user.
 //! 6. Two tasks look for silent faults: `scrub` reads the files, and `audit` compares the hash
 //!    `chain` of the batches with those of the peers. Its result is the member's `standing`.
+//!    A third one, `abdication`, ends the term of a leader that can open no file.
 
+mod abdication;
 mod applier;
 mod archive;
 mod audit;

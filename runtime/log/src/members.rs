@@ -20,8 +20,8 @@ use crate::status::{Member, Status};
 /// How often a member repeats a change.
 const REPEAT_AFTER: Duration = Duration::from_millis(50);
 
-/// How long a leader that stops waits for its successor.
-const HANDOVER_TIME_MAX: Duration = Duration::from_millis(500);
+/// How long a leader that stops or abdicates waits for its successor.
+pub(crate) const HANDOVER_TIME_MAX: Duration = Duration::from_millis(500);
 
 fn no_member(status: &Status, name: &str) -> ChangeError {
     let members = status.members.iter().map(|member| member.name.clone()).collect();
@@ -146,7 +146,11 @@ impl Handle {
         }
     }
 
-    async fn hand_over(&self, successor: &Member, deadline: Instant) -> Result<(), ChangeError> {
+    pub async fn hand_over(
+        &self,
+        successor: &Member,
+        deadline: Instant,
+    ) -> Result<(), ChangeError> {
         let leads = |status: &Status| status.leader.as_ref() == Some(&successor.name);
         self.change(Change::Transfer(Loc::new(&successor.name)), deadline, leads).await
     }

@@ -13,6 +13,7 @@ use tokio::sync::{SetOnce, mpsc, watch};
 use tokio::task::JoinSet;
 use tracing::error;
 
+use crate::abdication;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
@@ -159,7 +160,12 @@ impl Parts {
             };
             let (node, applier) = tokio::join!(node, applier);
             transfers.join().await;
-            let ended = applier.and(node).inspect_err(|error| error!("{at}: stops: {error}"));
+            let ended = match applier {
+                // The applier gives up its wait for a file only because the node has ended.
+                Err(failure) if failure.is_shortage() => node.and(Err(failure)),
+                applier => applier.and(node),
+            };
+            let ended = ended.inspect_err(|error| error!("{at}: stops: {error}"));
             if matches!(ended, Err(Failure::Contradicted))
                 && let Err(failure) = blocking(move || store_contradiction(&folder)).await
             {
@@ -198,6 +204,7 @@ impl Background {
             member: Arc::downgrade(member),
         };
         services.spawn(negotiation.run());
+        services.spawn(abdication::run(Arc::downgrade(member), settings.election_timeout));
         let counters = Arc::clone(&member.counters);
         services.spawn(probe::run(Arc::downgrade(member), counters, settings.stall_timeout()));
 

@@ -2,12 +2,14 @@
 //! whatever the other servers do. All limits are numbers of election timeouts.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::time::Duration;
 
 use crate::health::{Group, Health};
 use crate::load::Load;
 use crate::servers::Cluster;
 use crate::threads::elapsed;
+use crate::world::machine_of;
 
 /// The limit after a fault, and between two answers.
 const FAILOVER: u32 = 10;
@@ -29,6 +31,9 @@ pub struct Availability {
     majorities: BTreeMap<Group, Duration>,
     /// When each server has last lacked a working link to a leader.
     cut_off: BTreeMap<&'static str, Duration>,
+    /// When each server has last followed a leader whose heartbeats queue up. The server cannot tell
+    /// whether that leader still works.
+    misled: BTreeMap<&'static str, Duration>,
     /// The greatest number of elections in a row since all obligations were met.
     elections: usize,
 }
@@ -41,7 +46,7 @@ impl Availability {
         let timeout = cluster.settings.election_timeout;
         let allowance = timeout * ELECTIONS.iter().take(self.elections).sum::<u32>();
         let mut is_settled = true;
-        let mut demand = |who: &str, served: Duration, since: Duration| {
+        let mut demand = |who: &dyn Display, served: Duration, since: Duration| {
             let fault = self.changed.max(served);
             let deadline = (fault + FAILOVER * timeout).max(since + RECOVERY * timeout) + allowance;
             let outage = format_args!("{who} answers no call from {fault:?} to {deadline:?}");
@@ -49,12 +54,14 @@ impl Availability {
             is_settled &= served > self.changed + 2 * timeout && elapsed() < served + 2 * timeout;
         };
         for (majority, since) in &self.majorities {
-            let served = majority.iter().map(|server| load.served(server)).max();
-            demand(&format!("{majority:?}"), served.expect("a majority has a server"), *since);
+            let misled = majority.iter().filter_map(|server| self.misled.get(server)).max();
+            let served = |server| misled.copied().into_iter().fold(load.served(server), Ord::max);
+            let any = majority.iter().copied().map(served).max().expect("a majority has a server");
+            demand(&format_args!("{majority:?}"), any, *since);
             // A server that does not reach the leader cannot depose it while others do.
             for server in majority {
-                let cut_off = self.cut_off.get(server).copied().unwrap_or(Duration::ZERO);
-                demand(server, load.served(server).max(cut_off), *since);
+                let cut_off = self.cut_off.get(server).copied();
+                demand(server, cut_off.into_iter().fold(served(server), Ord::max), *since);
             }
         }
         if is_settled {
@@ -80,6 +87,10 @@ impl Availability {
             if status.is_leader() {
                 let cut_off = health.servers.iter().filter(|it| !health.connects(it, server.name));
                 self.cut_off.extend(cut_off.map(|other| (*other, now)));
+            } else if let Some(leader) = &status.leader
+                && cluster.world.network.links().link(machine_of(leader), server.name).is_busy()
+            {
+                self.misled.insert(server.name, now);
             }
         }
     }

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use evc_log::Status;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -14,11 +15,14 @@ use crate::clients::Clients;
 use crate::faults::{Fault, Weather, strike, victim};
 use crate::health::Health;
 use crate::load::Load;
-use crate::servers::{Cluster, Mishap, POLL};
+use crate::servers::{Cluster, End, Mishap, POLL, Server};
 use crate::threads::elapsed;
 use crate::truth::{Truth, follow_leaders};
 
-/// The election timeouts in which a distant server with a new disk has to become a voter.
+/// The time in which the operator has to add a server with a new disk.
+const ADDITION_TIME: Duration = Duration::from_secs(60);
+
+/// The election timeouts in which a distant learner has to become a voter.
 const PROMOTION: u32 = 40;
 
 /// Causes episodes with faults of some kinds, for at least some time.
@@ -40,12 +44,14 @@ pub async fn cause(
     }
     while elapsed() < end {
         sleep(dice.millis(2000)).await;
-        match dice.below(8) {
-            0 => add_distant_learner(cluster, clients, weather).await,
-            1 | 2 => make_straggler(cluster).await,
-            _ => {}
+        let mut faults = dice.pick(&[1, 1, 2, 4]);
+        if dice.one_in(8) {
+            add_distant_learner(cluster, clients, weather).await;
+        } else if dice.one_in(4) {
+            depend_on_straggler(cluster).await;
+            faults -= 1;
         }
-        for _ in 0..dice.pick(&[1, 1, 2, 4]) {
+        for _ in 0..faults {
             strike(cluster, dice.pick(kinds), &victim(cluster));
             sleep(dice.millis(dice.pick(&[20, 1000]))).await;
         }
@@ -77,13 +83,13 @@ async fn judge(
 }
 
 /// Lets a server miss some terms and their commands, and then catch up over a narrow link from the
-/// leader. The next fault may make the cluster depend on that server.
-async fn make_straggler(cluster: &Cluster) {
+/// leader. Then that leader fails.
+async fn depend_on_straggler(cluster: &Cluster) {
     let dice = &cluster.world.dice;
     let straggler = dice.pick(&cluster.servers);
     info!("== {} straggles", straggler.name);
     cluster.set_isolated(&straggler, true);
-    for other in cluster.servers.iter().cycle().take(dice.below(9)) {
+    for other in cluster.servers.iter().cycle().take(dice.below(12)) {
         if let Some(log) = other.log().filter(|_| other.name != straggler.name) {
             // A transfer may fail.
             drop(log.transfer(other.name).await);
@@ -93,9 +99,13 @@ async fn make_straggler(cluster: &Cluster) {
     cluster.world.network.links().reset(straggler.name);
     cluster.set_isolated(&straggler, false);
     if let Some(leader) = cluster.leader() {
-        cluster.world.network.links().link(leader.name, straggler.name).rate = Some(10_000);
+        cluster.world.network.links().link(leader.name, straggler.name).rate =
+            Some(dice.pick(&[3000, 10_000]));
+        sleep(dice.millis(4000)).await;
+        let failures =
+            [Fault::End(End::Kill), Fault::HungDisk, Fault::Isolation, Fault::SlowStateMachine];
+        strike(cluster, dice.pick(&failures), &leader);
     }
-    sleep(dice.millis(3000)).await;
 }
 
 /// Replaces the disk of a server whose answers are late, while the writes never pause. Requires
@@ -108,22 +118,36 @@ async fn add_distant_learner(cluster: &Cluster, clients: &Clients, weather: Weat
         return;
     }
     let learner = world.dice.pick(servers);
+    let replaced = learner.log().expect("all servers are healthy").status().name;
     strike(cluster, Fault::Mishap(Mishap::LostDisk), &learner);
     for other in servers {
         world.network.links().link(learner.name, other.name).delay = 3 * POLL / 2;
     }
-    while !learner.state().awaits_operator {
-        sleep(POLL).await;
-    }
     let writes = async {
-        while learner.state().awaits_operator {
+        loop {
             if let Some(log) = cluster.leader().and_then(|leader| leader.log()) {
                 clients.write(&log, 0).await;
             }
             sleep(POLL / 4).await;
         }
     };
-    let votes = timeout(PROMOTION * settings.election_timeout, writes).await.is_ok();
+    let is_new = |status: &Status| status.name != replaced;
+    let hears_leader = |status: &Status| is_new(status) && status.leader.is_some();
+    let votes = |status: &Status| status.member(&status.name).is_some_and(|own| own.votes);
+    let promotion = async {
+        timeout(ADDITION_TIME, await_status(&learner, hears_leader)).await?;
+        timeout(PROMOTION * settings.election_timeout, await_status(&learner, votes)).await
+    };
+    let votes = tokio::select! {
+        () = writes => unreachable!("the writes do not end"),
+        promoted = promotion => promoted.is_ok(),
+    };
     judge.require(votes, format_args!("the learner at {} gets no vote", learner.name));
     judge.count("distant learners promoted");
+}
+
+async fn await_status(server: &Server, holds: impl Fn(&Status) -> bool) {
+    while !server.log().is_some_and(|log| holds(&log.status())) {
+        sleep(POLL).await;
+    }
 }

@@ -39,9 +39,14 @@ pub struct Link {
 }
 
 impl Link {
+    /// Whether packets wait for it.
+    pub fn is_busy(&self) -> bool {
+        self.free > Some(Instant::now())
+    }
+
     /// Whether it has a longer delay or a limited rate, or still sends packets from such a time.
     pub fn is_slower_than(&self, delay: Duration) -> bool {
-        self.delay > delay || self.rate.is_some() || self.free > Some(Instant::now())
+        self.delay > delay || self.rate.is_some() || self.is_busy()
     }
 }
 
@@ -72,6 +77,8 @@ impl Links {
     pub fn reset(&mut self, machine: &str) {
         let gone = self.connections.extract_if(.., |it| it.ends.iter().any(|end| end == machine));
         gone.for_each(|connection| connection.task.abort());
+        let own = self.links.iter_mut().filter(|((from, to), _)| from == machine || to == machine);
+        own.for_each(|(_, link)| link.free = None);
     }
 
     /// Lets a machine neither make nor accept connections, or lets it do so again.

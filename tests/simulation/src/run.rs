@@ -73,12 +73,15 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     let dice = world.dice.clone();
     // A calm run has no faults, but slow disks or narrow links. It counts bytes and syncs.
     let is_calm = dice.one_in(8);
+    let has_episodes = !is_calm && dice.one_in(3);
     let mut settings = Settings::default();
     settings.call_timeout = Duration::from_secs(3);
     if !is_calm {
         settings.scrub_interval = Duration::from_secs(dice.pick(&[2, 3600]));
         settings.requests_max = dice.pick(&[2, 1000]);
-        settings.memory_bytes = dice.pick(&[1000, 30_000, 4 << 20]);
+        // A member catches up under steady load only if the leader keeps the commands of one fetch.
+        let least = if has_episodes { 30_000 } else { 1000 };
+        settings.memory_bytes = dice.pick(&[least, 30_000, 4 << 20]);
         settings.snapshot_bytes = dice.pick(&[500, 30_000, 64 << 20]);
     }
     let weather = Weather {
@@ -113,7 +116,7 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     let kinds: Vec<Fault> = FAULTS.into_iter().filter(|_| !is_calm && dice.one_in(2)).collect();
     if kinds.is_empty() {
         sleep(fault_time).await;
-    } else if dice.one_in(3) {
+    } else if has_episodes {
         episodes::cause(&cluster, &clients, &kinds, weather, fault_time).await;
     } else {
         load.spawn(faults::cause(Arc::clone(&cluster), kinds, weather));

@@ -58,6 +58,8 @@ pub(crate) struct Admission {
 struct Answers {
     /// For each peer that has answered the last handshake, whether it has accepted the node.
     accepts: BTreeMap<Loc, bool>,
+    /// The retired peers. Their links go on dialling for a moment, and those answers do not count.
+    retired: BTreeSet<Loc>,
     /// The peers that have reported that the node has lost its state.
     witnesses: BTreeSet<Loc>,
     /// The reason for the node's exclusion, as soon as there are enough witnesses.
@@ -151,7 +153,7 @@ impl Admission {
         let lost_state = refusal.and_then(|error| error.lost_state());
         let reason = {
             let mut answers = self.answers();
-            if result.is_ok() || refusal.is_some() {
+            if (result.is_ok() || refusal.is_some()) && !answers.retired.contains(&peer) {
                 answers.accepts.insert(peer, result.is_ok());
             } else {
                 answers.accepts.remove(&peer);
@@ -176,6 +178,7 @@ impl Admission {
     /// Forgets the answer of a peer that is retired.
     pub fn forget(&self, peer: Loc) {
         let mut answers = self.answers();
+        answers.retired.insert(peer);
         answers.accepts.remove(&peer);
         self.update_readiness(&answers);
     }
