@@ -12,11 +12,11 @@ use crate::threads::elapsed;
 use crate::world::machine_of;
 
 /// The limit after a fault, and between two answers.
-const FAILOVER: u32 = 10;
+const FAILOVER: u32 = 8;
 
 /// The limit after a majority has come together. Its links have to connect, and its members may
 /// have backed off.
-const RECOVERY: u32 = 20;
+const RECOVERY: u32 = 16;
 
 /// The further time for each election in a row. Votes may split, so no fixed limit would hold.
 const ELECTIONS: [u32; 6] = [2, 6, 18, 18, 18, 18];

@@ -29,7 +29,7 @@ pub fn last_answer(calls: &[Range<Duration>]) -> Duration {
 /// The record of the load.
 pub struct Load {
     calls: BTreeMap<&'static str, Mutex<Calls>>,
-    /// The terms in which the leader has answered a write.
+    /// The terms in which a member has answered a write.
     fruitful_terms: Mutex<BTreeSet<u64>>,
 }
 

@@ -165,6 +165,8 @@ impl Network {
         let micros = link.rate.map_or(0, |rate| packet.len() as u64 * 1_000_000 / rate);
         let begin = link.free.map_or(Instant::now(), |free| free.max(Instant::now()));
         let sent = *link.free.insert(begin + Duration::from_micros(micros));
+        // A new connection does not wait behind the bytes of others, which a reset may discard.
+        let sent = if packet.is_empty() { Instant::now() } else { sent };
         Ok(sent + link.delay + self.dice.millis(1))
     }
 

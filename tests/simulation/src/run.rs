@@ -79,10 +79,10 @@ async fn live(world: World, judge: Judge, fault_time: Duration) {
     if !is_calm {
         settings.scrub_interval = Duration::from_secs(dice.pick(&[2, 3600]));
         settings.requests_max = dice.pick(&[2, 1000]);
-        // A member catches up under steady load only if the leader keeps the commands of one fetch.
-        let least = if has_episodes { 30_000 } else { 1000 };
-        settings.memory_bytes = dice.pick(&[least, 30_000, 4 << 20]);
-        settings.snapshot_bytes = dice.pick(&[500, 30_000, 64 << 20]);
+        // With the least sizes, a member that lags would never catch up with steady load.
+        let least = |bytes| if has_episodes { 30_000 } else { bytes };
+        settings.memory_bytes = dice.pick(&[least(1000), 30_000, 4 << 20]);
+        settings.snapshot_bytes = dice.pick(&[least(500) as u64, 30_000, 64 << 20]);
     }
     let weather = Weather {
         sync_millis: dice.pick(if is_calm { &[2, 40, 400] } else { &[0, 2, 40] }),

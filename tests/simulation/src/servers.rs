@@ -307,7 +307,7 @@ impl Cluster {
         self.judge.require(!server.state().has_diverged, "a diverged member starts again");
         let applied = log.status().applied;
         let loss = format!("{} opens with {applied} of its {kept} commands", server.name);
-        self.judge.require(applied >= kept, loss);
+        self.judge.require(applied >= kept || server.state().has_rot, loss);
         // A start repairs what a later one needs.
         let is_irreparable = server.state().is_irreparable;
         server.state().has_rot &= is_irreparable || !had_rot;

@@ -32,7 +32,7 @@ pub struct Truth {
     running: BTreeMap<&'static str, Duration>,
     /// When the readiness of each server has last agreed with its reads.
     agreed: BTreeMap<&'static str, Duration>,
-    /// The term and the leader that each server names, and since when no slow link explains that.
+    /// The term whose leader each server names, and since when no slow link explains that.
     claims: BTreeMap<&'static str, (u64, Duration)>,
 }
 
