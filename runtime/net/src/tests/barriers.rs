@@ -29,7 +29,15 @@ fn open(folder: &Folder, schema: &Messages) -> Journal<Msg> {
     let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema, process, predecessor: None };
-    journal::open(&folder.0, restorer, &Directory::of(&config), false).unwrap().journal
+    journal::open(
+        &folder.0,
+        restorer,
+        &Directory::of(&config),
+        false,
+        crate::Stopper::new().stopping(),
+    )
+    .unwrap()
+    .journal
 }
 
 /// Logs an event that sends a message, and returns whether that message waits for the disk. The

@@ -137,8 +137,15 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema: &schema, process, predecessor: None };
-    let mut journal =
-        journal::open(&folder.0, restorer, &Directory::of(&config), false).unwrap().journal;
+    let mut journal = journal::open(
+        &folder.0,
+        restorer,
+        &Directory::of(&config),
+        false,
+        crate::Stopper::new().stopping(),
+    )
+    .unwrap()
+    .journal;
     let long = msg("long", 100_000);
     let note = |journal: &mut Journal<_>| {
         journal.record(&schema, &Entry::Initial(&long));

@@ -55,7 +55,14 @@ async fn a_killed_node_restarts_once_before_its_state_gets_another_layout() {
     let open = |shape| {
         let process = Lives { shape, restarts: 0 };
         let restorer = Restorer { at: Loc::new("a"), config, schema, process, predecessor: None };
-        journal::open(&folder.0, restorer, &Directory::of(config), false).unwrap()
+        journal::open(
+            &folder.0,
+            restorer,
+            &Directory::of(config),
+            false,
+            crate::Stopper::new().stopping(),
+        )
+        .unwrap()
     };
     let Reopened { mut journal, snapshot, .. } = open("first : Int");
     let state = snapshot.save(schema);
