@@ -9,8 +9,7 @@ fn raft(script: &'static str) -> Run {
 
 const JOIN: [&str; 3] = ["s1", "change", r#"Join (s4, "")"#];
 const NO_OBJECTION: (&str, &str) = ("if append_contradicts m s", "if false");
-const NO_SUSPICION: (&str, &str) =
-    ("on suspect slf _ s = {s with role := Leaderless {| |}}", "on suspect slf _ s = s");
+const NO_SUSPICION: (&str, &str) = ("{s with role := Leaderless {| |}; suspected := s.term}", "s");
 
 /// A leader sends `committed` for an entry of an earlier term.
 fn telling_early(script: &'static str) -> Run {
@@ -295,5 +294,18 @@ fn a_leader_reports_nothing_about_a_peer_that_has_not_answered() {
     let inspect = session.in_flight("inspect").pop().expect("the configuration sends it");
     let step = session.ask(&format!("deliver {inspect}"));
     assert!(step.contains("matched := {s2 -> 1};"), "{step}");
+    session.end();
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_follower_gives_up_a_slow_leader_early_only_once() {
+    let config = "examples/raft-server/cluster.toml";
+    let mut session =
+        Session::start(&["examples/raft-server/raft-server.evml", "--config", config]);
+    let script = "take s1 *time_out\nsettle : raft\ntake s2 *suspect\ntake s1 *tick\nsettle : raft";
+    assert_eq!(session.play(script), [""; 0]);
+    assert_eq!(session.play("take s3 *suspect"), [""; 0]);
+    assert_eq!(session.play("take s2 *suspect").len(), 1);
     session.end();
 }
