@@ -17,19 +17,30 @@ use crate::handle::Handle;
 use crate::identity;
 use crate::members::HANDOVER_TIME_MAX;
 
-/// Looks for a free file after each interval while the member leads, and hands over if it finds
-/// none twice in a row.
+/// How many looks in a row must find no free file, at first and at most.
+const FAILURES_MIN: u32 = 2;
+const FAILURES_MAX: u32 = 256;
+
+/// Looks for a free file after each interval, and hands over if the member leads and finds none.
+/// All members may lack files, so each further abdication in one shortage waits twice as long.
 pub(crate) async fn run(member: Weak<Handle>, interval: Duration) {
-    let mut lacked_files = false;
+    let mut failures = 0;
+    let mut limit = FAILURES_MIN;
     loop {
         sleep(interval).await;
         let Some(member) = member.upgrade() else { return };
         let is_leader = member.status.borrow().is_leader();
-        let lacks_files = is_leader && is_shortage(identity::path(&member.server.folder)).await;
-        if lacks_files && lacked_files {
-            abdicate(&member).await;
+        let is_watched = is_leader || limit > FAILURES_MIN;
+        if !is_watched || !is_shortage(identity::path(&member.server.folder)).await {
+            failures = 0;
+            limit = FAILURES_MIN;
+        } else if is_leader {
+            failures += 1;
         }
-        lacked_files = lacks_files;
+        if failures >= limit && abdicate(&member).await {
+            failures = 0;
+            limit = FAILURES_MAX.min(2 * limit);
+        }
     }
 }
 
@@ -39,8 +50,8 @@ async fn is_shortage(file: PathBuf) -> bool {
 }
 
 /// Tries the voters in a circle from this member on, so that two members without files do not hand
-/// the leadership back and forth.
-async fn abdicate(member: &Handle) {
+/// the leadership back and forth. Returns whether one of them leads.
+async fn abdicate(member: &Handle) -> bool {
     let status = member.status();
     let mut voters = status.members;
     voters.retain(|other| other.votes && other.name != status.name);
@@ -49,6 +60,8 @@ async fn abdicate(member: &Handle) {
         let deadline = Instant::now() + HANDOVER_TIME_MAX;
         if member.status().is_leader() && member.hand_over(&voter, deadline).await.is_ok() {
             warn!("{}: lets {} lead, because it has too many open files", status.name, voter.name);
+            return true;
         }
     }
+    false
 }

@@ -327,14 +327,16 @@ impl Failure {
         }
     }
 
-    /// Like [`Self::of_own_file`], for a file of which no peer has a copy. Its damage is permanent.
+    /// Like [`Self::of_own_file`], for a file of which no peer has a copy. Wrong bytes in it are
+    /// permanent, but an error of the disk may pass.
     pub(crate) fn of_unique_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         move |error| {
             let irreparable = |error| {
                 let reason = Irreparable(format!("{error}. {REPLACE}"));
                 io::Error::new(io::ErrorKind::InvalidData, reason)
             };
-            Self::of_file(path)(if is_damage(&error) { irreparable(error) } else { error })
+            let is_corrupt = Cause::of(&error) == Cause::Corrupt;
+            Self::of_file(path)(if is_corrupt { irreparable(error) } else { error })
         }
     }
 
@@ -368,7 +370,7 @@ impl From<RunError> for Failure {
                 "it is missing, or a `log-*` beside it is missing or truncated",
             )),
             StoreError::System { path, source, .. } if Cause::of(source) == Cause::Unreadable => {
-                Self::of_unique_file(path)(damaged(source.to_string()))
+                Self::of_file(path)(damaged(format!("{source}. If the error stays: {REPLACE}")))
             }
             _ => Self::Node(Arc::new(error)),
         }

@@ -18,32 +18,25 @@ pub(crate) struct Fetcher {
     jobs: Jobs,
     /// How long a peer may be silent before the fetcher first tries another one.
     patience: Duration,
-    /// The running transfer, if any.
-    transfer: JoinSet<Option<Fetched>>,
-    /// The latest request since that transfer began.
+    /// The running transfer, if any. It returns its request, and the position that it has reached.
+    transfer: JoinSet<Option<(FetchRequest, u64)>>,
+    /// The latest request.
     latest: Option<FetchRequest>,
-    /// The source of the last successful transfer, with the term of its request.
-    favourite: Option<(i64, Loc)>,
-}
-
-/// The result of a transfer.
-struct Fetched {
-    request: FetchRequest,
-    source: Loc,
-    /// The position that the archive has reached.
-    reached: u64,
 }
 
 impl Fetcher {
     pub fn new(at: Loc, peers: Peers, jobs: Jobs, patience: Duration) -> Self {
-        Self { at, peers, jobs, patience, transfer: JoinSet::new(), latest: None, favourite: None }
+        Self { at, peers, jobs, patience, transfer: JoinSet::new(), latest: None }
     }
 
-    /// Starts a transfer, unless one runs for the same leader. One for an earlier leader is
-    /// cancelled, because that leader may have lost its office for being slow.
+    /// Starts a transfer, unless one runs. A new term cancels a transfer from any other source than
+    /// its leader: the cluster may now need this member, and that source may be slow.
     pub fn request(&mut self, request: FetchRequest) {
-        let earlier = self.latest.replace(request.clone());
-        if earlier.is_some_and(|earlier| earlier.leader == request.leader) {
+        let earlier = self.latest.replace(request.clone()).filter(|it| it.term != request.term);
+        let source = earlier.map(|earlier| self.peers.source.borrow().unwrap_or(earlier.leader));
+        if source.is_some_and(|source| source != request.leader) {
+            self.peers.source.send_replace(None);
+        } else if !self.transfer.is_empty() {
             return;
         }
         let Self { at, patience, .. } = *self;
@@ -52,19 +45,17 @@ impl Fetcher {
         self.transfer = JoinSet::new();
         self.transfer.spawn(async move {
             let wanted = natural(request.snapshot.count);
-            let (source, reached) = catch_up(at, &sources, &jobs, wanted, patience).await?;
-            Some(Fetched { request, source, reached })
+            let (_, reached) = catch_up(at, &sources, &jobs, wanted, patience).await?;
+            Some((request, reached))
         });
     }
 
-    /// The peers in the order in which to ask them. Any archive will do, because it has only
-    /// committed batches. The leader's is the longest, but if each transfer first waited for a
-    /// leader whose state machine hangs, the member would never catch up with steady writes.
+    /// The leader, and then the other members. Any archive will do, because it has only committed
+    /// batches.
     fn sources(&self, request: &FetchRequest) -> Vec<Client> {
         let members = request.snapshot.members.addresses.iter().map(|(member, _)| *member);
         let mut sources = vec![request.leader];
         sources.extend(members.filter(|member| ![self.at, request.leader].contains(member)));
-        sources.sort_by_key(|source| self.favourite != Some((request.term, *source)));
         sources.into_iter().filter_map(|source| self.peers.client(source)).collect()
     }
 
@@ -72,9 +63,8 @@ impl Fetcher {
     /// has reached. `None` if there is no transfer, or it fails.
     pub async fn next(&mut self) -> Option<FetchRequest> {
         let ended = self.transfer.join_next().await?;
-        let latest = self.latest.take();
-        let Fetched { request, source, reached } = ended.expect("a transfer does not panic")?;
-        self.favourite = Some((request.term, source));
+        let latest = self.latest.clone();
+        let (request, reached) = ended.expect("a transfer does not panic")?;
         latest.into_iter().chain([request]).find(|it| natural(it.snapshot.count) <= reached)
     }
 }

@@ -13,7 +13,7 @@
 //! | `node` | the data folder of its node |
 
 use std::io::{self, ErrorKind, Write};
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, absolute};
 
 use evc_net::Config;
 use evc_net::config::file_name;
@@ -135,7 +135,7 @@ fn check_restored_from(identity: &Identity, folder: &Path, backup: &Path) -> Res
     let was_founded_with = |header| identity.founding == founding_hash(&identity.founders, header);
     let is_same_path = identity.is_founder()
         && !was_founded_with(None)
-        && identity.backup.iter().all(|path| *path == backup.display().to_string());
+        && identity.backup.iter().all(|path| absolute(path).ok() == absolute(backup).ok());
     let is_restored_from_it = match snapshot::Reader::open(backup).map(|it| it.cursor.header) {
         Ok(header) if is_same_path => header.position >= identity.inherited,
         Ok(header) => was_founded_with(Some(header)),

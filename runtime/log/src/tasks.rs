@@ -1,7 +1,7 @@
 //! The tasks of a running member. If one of them fails, all end.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
@@ -17,7 +17,7 @@ use crate::abdication;
 use crate::applier::{Applier, Job, Jobs};
 use crate::audit::Audit;
 use crate::backup::Destinations;
-use crate::blocking::{blocking, on_ample_stack, outlast_shortage};
+use crate::blocking::{on_ample_stack, outlast_shortage};
 use crate::calls::Limits;
 use crate::driver::Driver;
 use crate::erased::AnyReply;
@@ -147,6 +147,7 @@ impl Parts {
             let node = async {
                 let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
+                remember(at, &folder, &driven).await;
                 let background = background.stop().await;
                 drop(shutdown);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
@@ -156,6 +157,7 @@ impl Parts {
             let applier = async {
                 let ended = applier.await.unwrap_or(Err(Failure::Panicked));
                 stopper.stop();
+                remember(at, &folder, &ended).await;
                 ended
             };
             let (node, applier) = tokio::join!(node, applier);
@@ -166,14 +168,18 @@ impl Parts {
                 applier => applier.and(node),
             };
             let ended = ended.inspect_err(|error| error!("{at}: stops: {error}"));
-            if matches!(ended, Err(Failure::Contradicted))
-                && let Err(failure) = blocking(move || store_contradiction(&folder)).await
-            {
-                error!("{at}: cannot store that it is contradicted: {failure}");
-            }
             end.set(ended).expect("a member ends once");
         });
         Ok(member)
+    }
+}
+
+/// Stores a contradiction as soon as one part has ended with it, because another part may hang.
+async fn remember(at: Loc, folder: &Path, ended: &Result<(), Failure>) {
+    if matches!(ended, Err(Failure::Contradicted))
+        && let Err(failure) = outlast_shortage(|| store_contradiction(folder)).await
+    {
+        error!("{at}: cannot store that it is contradicted: {failure}");
     }
 }
 

@@ -31,10 +31,12 @@ pub struct Availability {
     majorities: BTreeMap<Group, Duration>,
     /// When each server has last lacked a working link to a leader.
     cut_off: BTreeMap<&'static str, Duration>,
-    /// When each server has last followed a leader whose heartbeats queue up. The server cannot tell
-    /// whether that leader still works.
+    /// When each server has last followed a leader whose heartbeats queue up. The server cannot
+    /// tell whether that leader still works.
     misled: BTreeMap<&'static str, Duration>,
-    /// The greatest number of elections in a row since all obligations were met.
+    /// The latest term whose leader a member has named.
+    led: u64,
+    /// The greatest number of terms in a row without a leader since all obligations were met.
     elections: usize,
 }
 
@@ -42,9 +44,9 @@ impl Availability {
     /// Judges the present moment. Returns whether all servers that have to answer have done so
     /// since the last fault.
     pub fn judge(&mut self, cluster: &Cluster, health: &Health, load: &Load) -> bool {
-        self.observe(cluster, health, load);
+        self.observe(cluster, health);
         let timeout = cluster.settings.election_timeout;
-        let allowance = timeout * ELECTIONS.iter().take(self.elections).sum::<u32>();
+        let allowance = timeout * ELECTIONS.iter().take(self.elections.max(1)).sum::<u32>();
         let mut is_settled = true;
         let mut demand = |who: &dyn Display, served: Duration, since: Duration| {
             let fault = self.changed.max(served);
@@ -70,7 +72,7 @@ impl Availability {
         is_settled
     }
 
-    fn observe(&mut self, cluster: &Cluster, health: &Health, load: &Load) {
+    fn observe(&mut self, cluster: &Cluster, health: &Health) {
         let now = elapsed();
         if *health != self.health {
             self.health = health.clone();
@@ -83,7 +85,10 @@ impl Availability {
         }
         for server in &cluster.servers {
             let Some(status) = server.log().map(|log| log.status()) else { continue };
-            self.elections = self.elections.max(load.barren_terms(status.term) as usize);
+            if status.leader.is_some() {
+                self.led = self.led.max(status.term);
+            }
+            self.elections = self.elections.max(status.term.saturating_sub(self.led) as usize);
             if status.is_leader() {
                 let cut_off = health.servers.iter().filter(|it| !health.connects(it, server.name));
                 self.cut_off.extend(cut_off.map(|other| (*other, now)));

@@ -9,8 +9,8 @@ use evc_net::bulk::Dialer;
 use evc_net::{Directory, host};
 use evc_runtime::Loc;
 use evc_store::Cause;
-use tokio::sync::Mutex;
-use tokio::time::{sleep, timeout};
+use tokio::sync::{Mutex, watch};
+use tokio::time::{Instant, sleep, timeout};
 use tracing::{info, warn};
 
 use super::{Connection, FetchResponse, Request, SILENCE_MAX, Shutdown, Whereabouts};
@@ -22,7 +22,7 @@ use crate::files::{self, SYNC_BYTES, damaged, is_damage};
 use crate::segment::read_record;
 use crate::snapshot::{self, Cursor, Header};
 
-/// The pause after all peers have failed.
+/// The pause before a peer that has failed is asked again.
 const RETRY_AFTER: Duration = Duration::from_millis(250);
 
 /// An archive that takes fetched data. All methods may block.
@@ -61,11 +61,20 @@ pub(crate) struct Peers {
     pub shutdown: Shutdown,
     /// The lock of the thread that receives data. A cancelled one may still write for a moment.
     receiver: Arc<Mutex<()>>,
+    /// The last peer that has answered a fetch. It is asked first, because only its snapshot can be
+    /// resumed, and a wait for a silent one at each fetch would keep the member behind.
+    pub source: watch::Sender<Option<Loc>>,
 }
 
 impl Peers {
     pub fn new(directory: Directory, dialer: Dialer, shutdown: Shutdown) -> Self {
-        Self { directory, dialer, shutdown, receiver: Arc::default() }
+        Self {
+            directory,
+            dialer,
+            shutdown,
+            receiver: Arc::default(),
+            source: watch::Sender::default(),
+        }
     }
 
     /// The client for a peer, if its address is known.
@@ -129,9 +138,13 @@ impl Client {
     }
 
     /// Extends the archive of the member `at` up to the position `wanted`, or as far as the peer's
-    /// archive reaches. Returns the position that is on disk.
+    /// archive reaches. Returns the position that is on disk. If a connection breaks, the next one
+    /// resumes the transfer.
     async fn fetch(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
-        let mut reached = None;
+        let mut before = None;
+        let mut outcome = Ok(());
+        // The time until which errors do not count, because the peer has delivered data.
+        let mut grace = None;
         loop {
             let receiver = Arc::clone(&self.peers.receiver).lock_owned().await;
             let archive = sink.clone();
@@ -142,15 +155,27 @@ impl Client {
             };
             let (Catalog { folder, position, .. }, resume) =
                 host::blocking(read_progress).await.expect("it does not panic")?;
-            if position >= wanted || reached.replace(position) == Some(position) {
-                return Ok(position);
+            match (before.replace((position, resume)), outcome) {
+                _ if position >= wanted => return Ok(position),
+                (None, _) => {}
+                (Some(before), _) if before != (position, resume) => {
+                    // Another peer has another snapshot, so these chunks would be lost.
+                    let has_chunks = resume.is_some_and(|it| it != Cursor::first(it.header));
+                    let patience = if has_chunks { SILENCE_MAX } else { self.patience };
+                    grace = Some(Instant::now() + patience);
+                }
+                (_, Err(_)) if Some(Instant::now()) < grace => sleep(RETRY_AFTER).await,
+                (_, outcome) => return outcome.map(|()| position),
             }
+            let source = self.peers.source.clone();
             let sink = sink.clone();
             let peer = self.peer;
             let fetch = move |connection: &mut Connection| {
                 let _receiver = receiver;
                 connection.send(&Request::Fetch { after: position, resume })?;
-                match connection.receive()? {
+                let response = connection.receive()?;
+                source.send_replace(Some(peer));
+                match response {
                     FetchResponse::Batches { last } => {
                         receive_batches(connection, &sink, position, last)
                     }
@@ -169,7 +194,7 @@ impl Client {
                     }
                 }
             };
-            self.with_connection(fetch).await?;
+            outcome = self.with_connection(fetch).await;
         }
     }
 }
@@ -186,9 +211,11 @@ pub(crate) async fn catch_up(
     wanted: u64,
     mut patience: Duration,
 ) -> Option<(Loc, u64)> {
+    let mut sources = sources.to_vec();
     loop {
         let mut has_timed_out = false;
-        for source in sources {
+        sources.sort_by_key(|it| *it.peers.source.borrow() != Some(it.peer));
+        for source in &sources {
             let source = Client { patience, ..source.clone() };
             match source.fetch(at, sink, wanted).await {
                 Ok(reached) if reached >= wanted => return Some((source.peer, reached)),
