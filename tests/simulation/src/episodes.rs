@@ -82,8 +82,8 @@ async fn judge(
     is_settled.send_replace(true);
 }
 
-/// Lets a server miss some terms and their commands, and then catch up over a narrow link from the
-/// leader. Then that leader fails.
+/// Lets a server miss some terms and their commands. It comes back but still lags, because its link
+/// from the leader is narrow, or that to the leader is cut. Then that leader fails.
 async fn depend_on_straggler(cluster: &Cluster) {
     let dice = &cluster.world.dice;
     let straggler = dice.pick(&cluster.servers);
@@ -96,11 +96,16 @@ async fn depend_on_straggler(cluster: &Cluster) {
             sleep(3 * POLL).await;
         }
     }
-    cluster.world.network.links().reset(straggler.name);
     cluster.set_isolated(&straggler, false);
     if let Some(leader) = cluster.leader() {
-        cluster.world.network.links().link(leader.name, straggler.name).rate =
-            Some(dice.pick(&[3000, 10_000]));
+        let network = &cluster.world.network;
+        match dice.pick(&[None, Some(3000), Some(10_000)]) {
+            None => network.links().link(straggler.name, leader.name).is_cut = true,
+            rate => {
+                network.links().reset(straggler.name);
+                network.links().link(leader.name, straggler.name).rate = rate;
+            }
+        }
         sleep(dice.millis(4000)).await;
         let failures =
             [Fault::End(End::Kill), Fault::HungDisk, Fault::Isolation, Fault::SlowStateMachine];
