@@ -338,9 +338,9 @@ const FOUR_FIFTHS: Example = Example {
 fn the_theory_allows_the_steps_of_raft() {
     expect![[r#"
         200 steps, 0 with lies
-        143 messages and signatures
-        42 of 237 paths
-        never received: restarted inspect install fetch relay_probe relay_probed
+        160 messages and signatures
+        45 of 243 paths
+        never received: restarted inspect take_over install fetch relay_probe relay_probed tick suspect resume
     "#]]
     .assert_eq(&compare(&RAFT, 1, 200));
 }
