@@ -383,8 +383,8 @@ fn the_theory_allows_the_steps_of_four_fifths() {
 fn the_theory_allows_10_000_steps_of_raft() {
     expect![[r#"
         10000 steps, 0 with lies
-        7984 messages and signatures
-        80 of 237 paths
+        8140 messages and signatures
+        89 of 243 paths
         never received: restarted inspect relay_probe relay_probed
     "#]]
     .assert_eq(&compare(&RAFT, 20, 500));

@@ -76,7 +76,7 @@ fn the_claims_hold_while_the_leader_hands_over() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_timers() {
-    holds("timers", 8, &expect!["raft: 651081 states"]);
+    holds("timers", 8, &expect!["raft: 1870869 states"]);
 }
 
 #[test]
