@@ -146,11 +146,11 @@ fn all_names_of_the_library_with_their_types() {
 /// The beginning of the manual's page on the library.
 const PAGE: &str = "# Library
 
-A text can use each of these names, unless it declares that name itself. Only the files of EventML, which end in `.esh` or `.eml`, need
+A specification can use each of these names, unless it declares that name itself. Only the files of EventML, which end in `.esh` or `.eml`, need
 `import` for a function and `import type` for a type. `evc doc NAME` prints an entry.
 [Manual](../README.md)
 
-Lists, bags, sets and maps each have a `size`, `fold`, `map`, `keep`, `any` and `all`, with their kind in front, as in `set-keep`. The
+Lists, bags, sets and maps each have a `size`, `fold`, `map`, `keep`, `any` and `all`, with a prefix for the type, as in `set-keep`. The
 collection is the last argument. A function that is applied to a binding of a map gets the key and the value.
 ";
 
