@@ -7,7 +7,7 @@ use std::sync::Arc;
 use evc_net::{ConfigError, DataError, DirectoryError, RunError};
 use evc_store::{Cause, StoreError};
 
-use crate::files::{damaged, is_damage};
+use crate::files::damaged;
 
 /// The remedy for a member whose folder is damaged.
 const REPLACE: &str = "Remove the member from its cluster, and let it join with an empty folder; \
@@ -280,6 +280,11 @@ pub enum Failure {
 #[error("{0}")]
 pub(crate) struct Irreparable(pub String);
 
+/// The error of a file with wrong bytes, of which a peer may have a copy.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct Corrupt(String);
+
 impl Failure {
     /// Whether the member's data make each restart of the same program fail, until an operator
     /// acts. Give such a failure an exit status after which your service manager does not restart.
@@ -322,8 +327,12 @@ impl Failure {
     /// damaged.
     pub(crate) fn of_own_file(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         move |error| {
-            let with_remedy = |error| damaged(format!("{error}. {REPLACE}"));
-            Self::of_file(path)(if is_damage(&error) { with_remedy(error) } else { error })
+            let with_remedy = format!("{error}. {REPLACE}");
+            Self::of_file(path)(match Cause::of(&error) {
+                Cause::Corrupt => io::Error::new(io::ErrorKind::InvalidData, Corrupt(with_remedy)),
+                Cause::Unreadable => damaged(with_remedy),
+                _ => error,
+            })
         }
     }
 
@@ -337,6 +346,20 @@ impl Failure {
             };
             let is_corrupt = Cause::of(&error) == Cause::Corrupt;
             Self::of_file(path)(if is_corrupt { irreparable(error) } else { error })
+        }
+    }
+
+    /// The same failure of a member that has no peer to repair its files, so that wrong bytes in
+    /// any of them are permanent.
+    pub(crate) fn without_peers(self) -> Self {
+        match self {
+            Self::File { path, source }
+                if source.get_ref().is_some_and(|it| it.is::<Corrupt>()) =>
+            {
+                let reason = Irreparable(source.to_string());
+                Self::of_file(path)(io::Error::new(io::ErrorKind::InvalidData, reason))
+            }
+            other => other,
         }
     }
 

@@ -146,7 +146,11 @@ fn recover<'a>(
             Err(failure) => {
                 // The caller may try again at once, for example with another state machine.
                 cluster.discard().await;
-                return Err(failure);
+                return Err(if recovered_peers.is_empty() {
+                    failure.without_peers()
+                } else {
+                    failure
+                });
             }
         };
         let parts = Parts {

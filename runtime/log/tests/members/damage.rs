@@ -49,10 +49,7 @@ async fn refuses(cluster: &Cluster, files: &Files, case: &str) -> bool {
             let is_named =
                 matches!(&failure, Failure::File { path, .. } if path.starts_with(&folder));
             let has_remedy = failure.to_string().contains("let it join with an empty folder");
-            assert!(is_named && has_remedy, "{case}: {failure}");
-            // Each case has the names of its files. A peer could repair only the archive.
-            let is_archive = case.contains("snapshot") || case.contains("batches");
-            assert_eq!(failure.is_permanent(), !is_archive, "{case}: {failure}");
+            assert!(is_named && has_remedy && failure.is_permanent(), "{case}: {failure}");
             true
         }
     }
