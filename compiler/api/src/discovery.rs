@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use evc_base::{FileId, similar};
+use evc_config::fields::{File, has_key};
 use evc_driver::Files;
 
 use crate::error::{Error, Result};
@@ -153,11 +155,20 @@ fn with_table(files: &dyn Files, folder: &Path, name: &str) -> Result<Vec<PathBu
     for path in with_ending(files, folder, "toml")? {
         let text = files.text(&path)?;
         // An invalid TOML file is reported only if it is the requested configuration.
-        if evc_config::fields::has_key(&text, name) {
+        if has_key(&text, name) || misspells(&text, name) {
             found.push(path);
         }
     }
     Ok(found)
+}
+
+/// Whether a text is a configuration with a table whose name resembles `name`. It has to be read,
+/// so that its author gets an error, and not a success without it.
+fn misspells(text: &str, name: &str) -> bool {
+    let Ok(file) = File::parse(FileId(0), text, "") else { return false };
+    let table = file.table();
+    let keys = table.fields.iter().map(|field| field.key);
+    table.get("locations").is_some() && similar(name, keys).is_some()
 }
 
 /// Whether a configuration belongs to a specification, or to none of the others.

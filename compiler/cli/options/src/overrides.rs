@@ -26,6 +26,19 @@ impl Overrides {
             }
         })
     }
+
+    /// Whether no value is replaced.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.with.is_empty()
+    }
+
+    /// The same without the values of some parameters.
+    pub(crate) fn without(&self, is_left_out: impl Fn(&str) -> bool) -> Self {
+        let stays = |given: &&String| {
+            given.split_once('=').is_none_or(|(name, _)| !is_left_out(name.trim()))
+        };
+        Self { with: self.with.iter().filter(stays).cloned().collect() }
+    }
 }
 
 /// Lets `--with` require `--config`, in a command that otherwise may read no configuration.

@@ -1,6 +1,7 @@
 //! The options of `evc verify`.
 
 mod dispatch;
+mod requests;
 mod results;
 
 use std::num::NonZeroUsize;

@@ -66,6 +66,7 @@ evc_tests::test_each! {
     delayed_answers,
     expectations,
     false_parts,
+    folders,
     global_invariants,
     goals,
     goals_shortest,

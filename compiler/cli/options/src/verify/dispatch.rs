@@ -3,12 +3,13 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 
-use evc_api::discovery::{self, Pair};
+use evc_api::discovery::Pair;
 use evc_api::parts::{MixedTally, Origin};
 use evc_api::verify::{self, Case, Selection, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Files, Host, Result, Trace};
 
 use super::Arguments;
+use super::requests::{Request, requests};
 use super::results::Results;
 use crate::frontend::{Frontend, Rest, SearchOptions, refuse_without_program};
 use crate::loading::{configure, inputs, load};
@@ -30,18 +31,17 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     refuse_without_program(frontend, &options)?;
     arguments.check_order()?;
     let mut command = Command { arguments, frontend, writes_runs: true };
-    let pairs =
-        discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
-    let configurations = pairs.iter().map(|pair| &pair.configuration);
-    let selection = arguments.selection();
-    let has_scenarios = selection.has_expectations
+    let requests = requests(arguments, frontend)?;
+    let configurations = requests.iter().map(|request| &request.pair.configuration);
+    let has_scenarios = arguments.selection().has_expectations
         && arguments.config.is_none()
         && frontend.files().is_folder(&arguments.path);
     let mut results = Results::default();
-    for (at, Pair { specification, configuration }) in pairs.iter().enumerate() {
+    for (at, Request { pair, overrides, selection }) in requests.iter().enumerate() {
+        let Pair { specification, configuration } = pair;
         let name = configuration.file_name().unwrap_or(configuration.as_os_str()).display();
         command.announce(&name, &results)?;
-        let specification = arguments.overrides.apply(load(specification, frontend)?)?;
+        let specification = overrides.apply(load(specification, frontend)?)?;
         if let Some(program) = frontend.program() {
             let mut inputs = inputs(specification.analysis(), configurations.clone());
             inputs.extend(arguments.from.iter().map(PathBuf::from));
@@ -53,7 +53,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let unsearched = configurations.clone().skip(at + 1);
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst() != Answer::No;
-        let answer = command.verify(deployment, &selection, &unsearched, &results)?;
+        let answer = command.verify(deployment, selection, &unsearched, &results)?;
         results.add(name.to_string(), answer);
         command.writes_runs = false;
         for selection in selection.scenarios(deployment).iter().filter(|_| has_scenarios) {
