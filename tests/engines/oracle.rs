@@ -17,9 +17,7 @@ use std::path::Path;
 use evc_interp::Machine;
 use evc_net::Config;
 use evc_runtime::{Process as _, Value};
-use evc_search::{
-    Invariant, Links, Model, Network, Options, Outputs, State, System, Verdict, explore,
-};
+use evc_search::{Invariant, Links, Model, Network, Options, State, System, Verdict, explore};
 use evc_tests::{Spec, root};
 use stateright::Checker;
 
@@ -64,7 +62,6 @@ fn ours(
         initial: config.messages(&schema).expect("the messages are of the specification"),
         boot: None,
         network,
-        outputs: Outputs::Forgotten,
     };
     let system = System::new(model).expect("the model makes sense");
     let options = Options { threads: 2, ..Options::SAFE };

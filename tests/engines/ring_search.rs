@@ -4,41 +4,67 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use evc_interp::Machine;
-use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
+use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Schema, Value};
 use evc_search::{
-    Counterexample, Coverage, Faults, Invariant, Model, Network, Options, Outputs, Report, State,
-    System, Verdict, Violation, explore,
+    Counterexample, Coverage, Faults, Invariant, Model, Network, Options, Report, State, System,
+    Verdict, Violation, explore,
 };
 use evc_tests::{Spec, ring};
 use expect_test::expect;
 
 use crate::leader_ring::{self, Messages, Params};
 
+/// A process with the messages that it has sent to the client.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Declaring<P: Process> {
+    process: P,
+    declared: BTreeSet<P::Msg>,
+}
+
+impl<P: Process> Process for Declaring<P> {
+    type Msg = P::Msg;
+
+    fn step(&mut self, msg: P::Msg, fx: &mut Effects<P::Msg>) -> Result<(), Fault> {
+        self.process.step(msg, fx)?;
+        let outputs = fx.sends().iter().filter(|send| send.to == Loc::new("client"));
+        self.declared.extend(outputs.map(|send| send.msg.clone()));
+        Ok(())
+    }
+
+    fn halted(&self) -> bool {
+        self.process.halted()
+    }
+
+    fn state(&self) -> Vec<(String, Value)> {
+        self.process.state()
+    }
+}
+
 /// The smallest ring in a network that repeats one message and delivers in any order.
 fn system<P: Process, S: Schema<Msg = P::Msg>>(
     schema: &S,
     at: impl Fn(Loc) -> Result<Option<P>, Fault>,
-) -> System<P> {
+) -> System<Declaring<P>> {
     let config = ring::smallest();
-    let install = |loc| (loc, at(loc).expect("every process can be installed"));
+    let declaring = |process| Declaring { process, declared: BTreeSet::new() };
+    let install = |loc| (loc, at(loc).expect("every process can be installed").map(declaring));
     let model = Model {
         nodes: config.internal().map(install).collect(),
         initial: config.messages(schema).expect("the messages are of the specification"),
         boot: None,
         network: Network { duplicate: 1, ..Network::RELIABLE },
-        outputs: Outputs::Kept,
     };
     System::new(model).expect("the model makes sense")
 }
 
-fn interpreted() -> (System<Machine>, evc_interp::Messages) {
+fn interpreted() -> (System<Declaring<Machine>>, evc_interp::Messages) {
     let spec = Spec::leader_ring();
     let program = spec.program(&ring::smallest());
     let schema = program.schema();
     (system(&schema, |loc| program.at(loc)), schema)
 }
 
-fn generated() -> (System<leader_ring::Node>, Messages) {
+fn generated() -> (System<Declaring<leader_ring::Node>>, Messages) {
     let values = Spec::leader_ring().values(&ring::smallest());
     let params = Fixed::new(Params::from_values(&values).expect("the configuration is right"));
     let schema = Messages::new();
@@ -46,8 +72,11 @@ fn generated() -> (System<leader_ring::Node>, Messages) {
 }
 
 /// The bodies of the results that were declared.
-fn results<P: Process>(schema: &impl Schema<Msg = P::Msg>, state: &State<P>) -> BTreeSet<Value> {
-    state.outputs().iter().map(|output| schema.body(&output.msg)).collect()
+fn results<P: Process>(
+    schema: &impl Schema<Msg = P::Msg>,
+    state: &State<Declaring<P>>,
+) -> BTreeSet<Value> {
+    state.processes().flat_map(|(_, it)| &it.declared).map(|msg| schema.body(msg)).collect()
 }
 
 /// The result that may be declared: `n2` has the greatest identifier.
@@ -55,7 +84,9 @@ fn right() -> Value {
     Value::tuple([Value::Int(1), Value::Loc(Loc::new("n2"))])
 }
 
-fn invariants<P: Process, S: Schema<Msg = P::Msg> + Clone>(schema: &S) -> Vec<Invariant<P>> {
+fn invariants<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+    schema: &S,
+) -> Vec<Invariant<Declaring<P>>> {
     let one = schema.clone();
     let greatest = schema.clone();
     vec![
@@ -67,8 +98,8 @@ fn invariants<P: Process, S: Schema<Msg = P::Msg> + Clone>(schema: &S) -> Vec<In
 }
 
 fn check<P: Process<Msg: Sync> + Sync>(
-    system: &System<P>,
-    invariants: &[Invariant<P>],
+    system: &System<Declaring<P>>,
+    invariants: &[Invariant<Declaring<P>>],
 ) -> Report<P::Msg> {
     let options = Options { faults: Faults::Violations, ..Options::SAFE };
     explore(system, invariants, &options, &mut |_| ControlFlow::Continue(()))
@@ -116,7 +147,7 @@ fn a_leader_can_be_elected() {
 
 /// How many choices lead to an election at the least.
 fn shortest_election<P: Process<Msg: Sync> + Sync, S: Schema<Msg = P::Msg>>(
-    system: &System<P>,
+    system: &System<Declaring<P>>,
     schema: S,
 ) -> usize {
     let never = Invariant::new("never a leader", move |state| results(&schema, state).is_empty());

@@ -17,9 +17,7 @@ use evc_driver::Disk;
 use evc_interp::Program;
 use evc_net::Config;
 use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
-use evc_search::{
-    Limit, Model, Network, Options, Outputs, Reduction, Report, System, Verdict, watch,
-};
+use evc_search::{Limit, Model, Network, Options, Reduction, Report, System, Verdict, watch};
 use stateright::Checker;
 
 use agreement::Agreement;
@@ -248,7 +246,6 @@ impl Example {
             initial: self.config.messages(schema).expect("well typed"),
             boot: None,
             network,
-            outputs: Outputs::Forgotten,
         };
         let system = System::new(model).expect("the model makes sense");
         let mut agreement = Agreement::new(self.config.external().collect());

@@ -46,8 +46,6 @@ ids! {
     /// Identifies a distinct message of a `TransitionCache`.
     /// Boot messages come first, in the order of their nodes, then initial messages, then lies.
     pub(crate) MessageId;
-    /// Identifies a distinct message to a location that is not a node.
-    pub(crate) OutputId;
     /// Identifies the outcome of a process step.
     pub(crate) OutcomeId;
     /// Identifies the effects of an action besides the change of its process.

@@ -228,17 +228,7 @@ pub struct Client<M> {
     pub times: Option<u32>,
 }
 
-/// The treatment of messages to locations that are not nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outputs {
-    /// They are ignored.
-    Forgotten,
-    /// Their set is part of the state, without senders and counts. Properties of outputs, rather
-    /// than of processes, need this set, which costs additional states.
-    Kept,
-}
-
-/// A system to be checked.
+/// A system to be checked. Messages to locations that are not nodes are no part of its states.
 #[derive(Clone)]
 pub struct Model<P: Process> {
     /// The nodes. A node without a process, because the specification puts none there, behaves like
@@ -251,8 +241,6 @@ pub struct Model<P: Process> {
     pub boot: Option<P::Msg>,
     /// The failures of messages and nodes.
     pub network: Network,
-    /// The treatment of messages to locations that are not nodes.
-    pub outputs: Outputs,
 }
 
 /// Why a model is invalid.

@@ -1,4 +1,4 @@
-//! States of a system: its processes, the messages in flight, and the outputs.
+//! States of a system: its processes and the messages in flight.
 //!
 //! A choice changes one process and a few messages, and states share the rest: copying a state
 //! copies references, not processes.
@@ -14,15 +14,6 @@ use crate::lies::Fact;
 use crate::model::Network;
 use crate::offers::offers;
 use crate::timing::Timing;
-
-/// A message that was sent to a location that is not a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Output<M> {
-    /// The location it was sent to.
-    pub to: Loc,
-    /// The message.
-    pub msg: M,
-}
 
 /// The messages in flight with their counts: first those without a link, sorted, then those of each
 /// FIFO link in the order in which they were sent.
@@ -195,7 +186,6 @@ impl<P> Clone for Node<P> {
 pub struct State<P: Process> {
     pub(crate) nodes: IdVec<NodeId, Node<P>>,
     pub(crate) in_flight: InFlight<P::Msg>,
-    pub(crate) outputs: Arc<BTreeSet<Output<P::Msg>>>,
     /// The facts that liars know.
     pub(crate) facts: Arc<BTreeSet<Fact>>,
     pub(crate) timing: Arc<Timing<P::Msg>>,
@@ -242,11 +232,6 @@ impl<P: Process> State<P> {
                 (0..count).for_each(|_| self.in_flight.add(flight.clone()))
             }
         }
-    }
-
-    /// The messages sent to locations that are not nodes; empty if the model does not keep them.
-    pub fn outputs(&self) -> &BTreeSet<Output<P::Msg>> {
-        &self.outputs
     }
 
     /// The number of messages that the network has lost.

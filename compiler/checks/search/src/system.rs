@@ -9,8 +9,8 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
-use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs};
-use crate::state::{InFlight, Node, Output, State};
+use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network};
+use crate::state::{InFlight, Node, State};
 use crate::timing::{Deadlines, Tick, Timing, Trigger};
 
 #[cfg(test)]
@@ -124,7 +124,6 @@ pub struct System<P: Process> {
     is_reboot: Option<fn(&P) -> bool>,
     pub(crate) network: Network,
     failures: Arc<Failures>,
-    pub(crate) outputs: Outputs,
     pub(crate) lies: Arc<Lies<P::Msg>>,
     pub(crate) deadlines: Option<Deadlines<P::Msg>>,
     pub(crate) mentions: fn(&P::Msg) -> Vec<Mention>,
@@ -137,7 +136,7 @@ impl<P: Process> System<P> {
     /// If two nodes have the same location, an initial message goes to a location that is not a
     /// node, or timed delays are combined with crashes or with any number of duplicates.
     pub fn new(model: Model<P>) -> Result<Self, ModelError> {
-        let Model { nodes, initial, boot, network, outputs } = model;
+        let Model { nodes, initial, boot, network } = model;
         let mut locs = BTreeSet::new();
         if let Some((loc, _)) = nodes.iter().find(|(loc, _)| !locs.insert(*loc)) {
             return Err(ModelError::DuplicateNode(*loc));
@@ -156,7 +155,6 @@ impl<P: Process> System<P> {
         let state = State {
             nodes: nodes.into_iter().map(node).collect(),
             in_flight: InFlight::new(),
-            outputs: Arc::default(),
             facts: Arc::default(),
             timing: Timing::new().into(),
             lost: 0,
@@ -170,7 +168,6 @@ impl<P: Process> System<P> {
             is_reboot: None,
             network,
             failures: Arc::default(),
-            outputs,
             lies: Lies::none().into(),
             deadlines: None,
             mentions: |_| Vec::new(),
@@ -607,18 +604,12 @@ impl<P: Process> System<P> {
         if self.lies.replace(to, &msg) {
             return;
         }
-        match state.nodes.iter().find(|node| node.loc == to) {
-            Some(node) if node.listens() || self.network.forgets() => {
-                let local = to == from && self.network.is_harmful();
-                let turn = self.network.turn(from, delay_ms);
-                let lossy = self.may_cut(from, to);
-                state.in_flight.send(Flight { to, msg, local, turn, lossy, colours }, self.network);
-            }
-            Some(_) => {}
-            None if self.outputs == Outputs::Kept => {
-                Arc::make_mut(&mut state.outputs).insert(Output { to, msg });
-            }
-            None => {}
+        let node = state.nodes.iter().find(|node| node.loc == to);
+        if node.is_some_and(|node| node.listens() || self.network.forgets()) {
+            let local = to == from && self.network.is_harmful();
+            let turn = self.network.turn(from, delay_ms);
+            let lossy = self.may_cut(from, to);
+            state.in_flight.send(Flight { to, msg, local, turn, lossy, colours }, self.network);
         }
     }
 }

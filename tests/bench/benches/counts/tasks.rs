@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use evc_driver::Disk;
 use evc_runtime::Schema;
-use evc_search::{Limit, Model, Network, Options, Outputs, Verdict, explore};
+use evc_search::{Limit, Model, Network, Options, Verdict, explore};
 
 use crate::batching::Batching;
 use crate::cluster::{self, Cluster};
@@ -109,7 +109,6 @@ fn search(times: i64) {
         initial: config.messages(&paxos.schema()).expect("well typed"),
         boot: Some(paxos.schema().boot()),
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     };
     let system = evc_search::System::new(model).expect("the model makes sense");
     let options = Options { depth_max: Some(22), ..Options::SAFE };

@@ -70,7 +70,7 @@ impl<P: Process> Ample<P> {
         order: Vec<Visibility>,
     ) -> Option<Self> {
         let count = reachability.cache.messages().len();
-        let Network { links, delays, .. } = reachability.cache.environment().0;
+        let Network { links, delays, .. } = reachability.cache.system().network;
         if count > MESSAGES_MAX || delays == Delays::Timed || reachability.cache.has_lies() {
             return None;
         }
@@ -262,9 +262,7 @@ impl<P: Process> Ample<P> {
             let labels = outcome.effect.labels.iter().copied();
             labels.filter(|label| self.visibility(*label) != Visibility::Unseen).collect()
         };
-        sorted(one) == sorted(other)
-            && one.effect.outputs == other.effect.outputs
-            && seen(one) == seen(other)
+        sorted(one) == sorted(other) && seen(one) == seen(other)
     }
 
     fn is_ordered(&self, outcome: &Outcome) -> bool {

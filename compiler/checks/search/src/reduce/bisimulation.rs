@@ -22,7 +22,7 @@ use std::rc::Rc;
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
-use crate::ids::{IdVec, LabelId, MessageId, NodeId, OutputId, ProcessId};
+use crate::ids::{IdVec, LabelId, MessageId, NodeId, ProcessId};
 use crate::lies::Fact;
 use crate::model::Links;
 use crate::observer::Visibility;
@@ -134,9 +134,9 @@ struct Step {
     next: usize,
 }
 
-/// The visible behaviour of a step: whether it faults, its messages, its outputs, the facts that
+/// The visible behaviour of a step: whether it faults, its messages, the facts that
 /// liars learn, and its visible labels.
-type Behaviour = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<LabelId>);
+type Behaviour = (bool, Vec<MessageId>, Vec<Fact>, Vec<LabelId>);
 
 impl Table {
     fn new<P: Process, O: Ord>(
@@ -148,7 +148,7 @@ impl Table {
     ) -> Self {
         let processes = &reachability.processes[node].all;
         let messages = &reachability.messages[node].all;
-        let links = reachability.cache.environment().0.links;
+        let links = reachability.cache.system().network.links;
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
         let paced: Vec<_> = processes.iter().map(|it| reachability.cache.paced(*it)).collect();
         for (at, process) in processes.iter().enumerate() {
@@ -224,8 +224,8 @@ impl Table {
     }
 }
 
-fn is_silent((faults, flights, outputs, facts, labels): &Behaviour) -> bool {
-    let is_unseen = flights.is_empty() && outputs.is_empty() && facts.is_empty();
+fn is_silent((faults, flights, facts, labels): &Behaviour) -> bool {
+    let is_unseen = flights.is_empty() && facts.is_empty();
     !faults && is_unseen && labels.is_empty()
 }
 
@@ -240,7 +240,6 @@ fn behaviour_of(
     }
     let labels = outcome.effect.labels.iter().copied();
     let labels = labels.filter(|label| visibility[*label] != Visibility::Unseen).collect();
-    let outputs = outcome.effect.outputs.clone();
     let facts = outcome.effect.facts.clone();
-    (outcome.effect.fault.is_some(), flights, outputs, facts, labels)
+    (outcome.effect.fault.is_some(), flights, facts, labels)
 }

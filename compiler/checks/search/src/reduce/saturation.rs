@@ -1,7 +1,7 @@
 //! Saturation: a state with more messages in flight stands for one with fewer.
 //!
 //! If timers repeat messages, most states differ only in which of these are in flight. A state
-//! *covers* another if both have the same processes, budgets, outputs, timing and stage, and it has
+//! *covers* another if both have the same processes, budgets, timing and stage, and it has
 //! all messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
 //! everywhere!", 2001). A step is *invisible* if it does not fault, is no bad transition, and
 //! changes neither the marks of its state nor the stage. There are two rules for invisible steps:

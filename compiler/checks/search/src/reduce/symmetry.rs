@@ -12,7 +12,6 @@ use evc_runtime::{Loc, Process};
 
 use crate::bijection::LabelImages;
 use crate::ids::{Id as _, IdVec, MessageId, NodeId};
-use crate::model::Outputs;
 use crate::observer::Observer;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::symmetry::automorphism::Rejection;
@@ -71,7 +70,7 @@ pub enum Obstacle<M> {
     Monitor(Loc, Loc, LabelImages),
     /// The network turns sent messages into others.
     Network,
-    /// Their permutations were not tested, because of a limit, liars or kept outputs.
+    /// Their permutations were not tested, because of a limit or liars.
     Untested,
 }
 
@@ -91,7 +90,7 @@ pub struct Symmetry<P: Process> {
 impl<P: Process> Symmetry<P> {
     /// Finds the symmetry of a system; the observer of the search sees the steps taken meanwhile.
     /// With a quotient, stored values that no longer matter do not distinguish processes. There is
-    /// no symmetry with liars or kept outputs, or if `goes_on`, which is called regularly with the
+    /// no symmetry with liars, or if `goes_on`, which is called regularly with the
     /// memory in use, stops the test.
     pub fn new(
         system: &System<P>,
@@ -109,7 +108,7 @@ impl<P: Process> Symmetry<P> {
             obstacles: BTreeMap::new(),
             is_limited: true,
         };
-        if system.outputs != Outputs::Forgotten || system.has_lies() {
+        if system.has_lies() {
             return symmetry;
         }
         let mut orbits = Orbits::default();

@@ -7,7 +7,7 @@ use evc_runtime::{Fault, Loc, Process, Send};
 
 use crate::automaton::Automaton;
 use crate::ids::{Id as _, LabelId, NodeId};
-use crate::model::{Model, Network, Outputs};
+use crate::model::{Model, Network};
 use crate::observer::{Monitor, Observer};
 use crate::report::{Limit, Progress};
 use crate::search::breadth_first::{End, Options, Search};
@@ -40,7 +40,6 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
         initial: Vec::new(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     };
     let system = System::new(model).expect("a node without messages is a system");
     let mut observer = Discarding(Monitor::default());

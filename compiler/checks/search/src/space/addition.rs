@@ -1,8 +1,7 @@
 //! Changes of a component that steps of other nodes cause.
 
-use crate::ids::{Id as _, MessageId, NodeId, OutputId, SpanId, TickId, TimingId};
+use crate::ids::{Id as _, MessageId, NodeId, SpanId, TickId, TimingId};
 use crate::lies::Fact;
-use crate::space::packed::BUDGETS;
 
 /// A change from outside. It is one number, because searches look up its result for every state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,7 +14,7 @@ const TIME: u32 = 0b01 << 30;
 const CRASH: u32 = 0b10 << 30;
 const REQUEST: u32 = 0b11 << 30;
 
-/// In changes of the environment, the bit that distinguishes facts from outputs.
+/// In changes of the environment, the bit that marks a fact.
 const FACT: u32 = 1 << 31;
 
 /// The kind of a tick among the changes of the environment, and of the timing in its component.
@@ -59,11 +58,6 @@ impl Addition {
         Self(budget)
     }
 
-    /// The environment receives an output.
-    pub(crate) fn output(output: OutputId) -> Self {
-        Self(BUDGETS as u32 + output.number())
-    }
-
     /// Liars learn a fact.
     pub(crate) fn fact(fact: Fact) -> Self {
         Self(FACT | fact)
@@ -89,7 +83,7 @@ impl Addition {
         (number & KIND == TIMING).then(|| TimingId::new(number & !KIND))
     }
 
-    /// The fact of a number in the environment's component; `None` for an output.
+    /// The fact of a number in the environment's component, if it is one.
     pub(crate) fn as_fact(number: u32) -> Option<Fact> {
         (number & FACT != 0).then_some(number & !FACT)
     }
@@ -106,7 +100,7 @@ impl Addition {
     }
 
     /// Its number. For a change of the environment, this is the index of the budget, or the number
-    /// that represents the output or the fact in the environment's component.
+    /// that represents the fact in the environment's component.
     pub(crate) fn number(self) -> u32 {
         self.0
     }

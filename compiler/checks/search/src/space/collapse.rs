@@ -1,5 +1,5 @@
 //! Collapse compression: a state is a row of component numbers, one for each node and one for the
-//! environment's budgets and outputs.
+//! environment's budgets, timing and facts.
 //!
 //! A step of a process changes the component of its node and adds the messages that it sends to the
 //! components of others. Both results are cached, so computing a successor takes a few table
@@ -19,7 +19,7 @@ use crate::ids::{
     NodeState, OutcomeId, ProcessId, component_at, messages,
 };
 use crate::lies::Fact;
-use crate::model::{Delays, Links, Network, Outputs};
+use crate::model::{Delays, Links, Network};
 use crate::space::addition::Addition;
 use crate::space::channel::pause;
 use crate::space::clock::Clock;
@@ -137,14 +137,11 @@ impl CollapsedStates {
         cache: &TransitionCache<'_, P>,
         initial: &PackedState,
     ) -> (Self, Vec<u32>) {
-        let (network, outputs) = cache.environment();
+        let network = cache.system().network;
         let nodes = cache.nodes();
-        // Without budgets, kept outputs, facts for liars and deadlines, states need no component
-        // for the environment.
-        let remembers = network.is_harmful()
-            || outputs == Outputs::Kept
-            || cache.remembers_lies()
-            || cache.has_deadlines();
+        // Without budgets, facts for liars and deadlines, states need no component for the
+        // environment.
+        let remembers = network.is_harmful() || cache.remembers_lies() || cache.has_deadlines();
         let mut table = Self {
             columns: (0..=nodes).map(|_| ComponentTable::new()).collect(),
             nodes,
@@ -204,7 +201,6 @@ impl CollapsedStates {
     pub(crate) fn unfold(&self, row: &[u32], state: &mut PackedState) {
         state.spent = [0; BUDGETS];
         state.nodes.clear();
-        state.outputs.clear();
         state.facts.clear();
         state.flights.clear();
         for (column, collapsed) in self.columns.entries().take(self.width) {

@@ -1,7 +1,7 @@
-//! The component of the environment: its used budgets, followed by the outputs, the timing and
-//! the facts that liars know, sorted.
+//! The component of the environment: its used budgets, followed by the timing and the facts that
+//! liars know, sorted.
 
-use crate::ids::{Id as _, OutputId, TimingId};
+use crate::ids::TimingId;
 use crate::lies::Fact;
 use crate::model::Network;
 use crate::space::addition::Addition;
@@ -9,10 +9,9 @@ use crate::space::packed::{BUDGETS, PackedState};
 
 /// The component in a state.
 pub(crate) fn of(state: &PackedState) -> Vec<u32> {
-    let outputs = state.outputs.iter().map(|output| Addition::output(*output).number());
     let facts = state.facts.iter().map(|fact| Addition::fact(*fact).number());
     let timing = state.timing.map(Addition::of_timing);
-    state.spent.iter().copied().chain(outputs).chain(timing).chain(facts).collect()
+    state.spent.iter().copied().chain(timing).chain(facts).collect()
 }
 
 /// The component after a tick that may not happen. No state has it.
@@ -32,18 +31,12 @@ pub(crate) fn with_timing(component: &[u32], timing: Option<TimingId>) -> Vec<u3
 
 /// Adds the contents of a component to a state.
 pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
-    let (spent, outputs) = component.split_at(BUDGETS);
-    state.spent.copy_from_slice(spent);
+    state.spent.copy_from_slice(&component[..BUDGETS]);
     state.timing = timing(component);
-    for number in outputs.iter().filter(|number| Addition::as_timing(**number).is_none()) {
-        match Addition::as_fact(*number) {
-            Some(fact) => state.facts.push(fact),
-            None => state.outputs.push(OutputId::new(number - BUDGETS as u32)),
-        }
-    }
+    state.facts.extend(facts(component));
 }
 
-/// The component after a budget is used, an output is received, or liars learn a fact.
+/// The component after a budget is used, or liars learn a fact.
 pub(crate) fn after(mut component: Vec<u32>, what: Addition) -> Vec<u32> {
     let what = what.number();
     match component[..BUDGETS].get_mut(what as usize) {

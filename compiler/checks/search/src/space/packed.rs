@@ -1,6 +1,6 @@
-//! States whose processes, messages and outputs are interned numbers.
+//! States whose processes and messages are interned numbers.
 
-use crate::ids::{IdVec, MessageId, NodeId, NodeState, OutputId, TimingId};
+use crate::ids::{IdVec, MessageId, NodeId, NodeState, TimingId};
 use crate::lies::Fact;
 
 /// The number of budgets of the environment.
@@ -13,8 +13,6 @@ pub(crate) struct PackedState {
     pub(crate) spent: [u32; BUDGETS],
     /// The nodes.
     pub(crate) nodes: IdVec<NodeId, NodeState>,
-    /// The outputs, sorted.
-    pub(crate) outputs: Vec<OutputId>,
     /// The facts that liars know, sorted.
     pub(crate) facts: Vec<Fact>,
     /// The timing, unless it is the initial one.

@@ -9,11 +9,11 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
-    EffectId, Id, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, OutputId, ProcessId,
-    TickId, TimingId, messages,
+    EffectId, Id, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, ProcessId, TickId,
+    TimingId, messages,
 };
 use crate::lies::Fact;
-use crate::model::{Delays, Links, Outputs};
+use crate::model::{Delays, Links};
 use crate::observer::Observer;
 use crate::offers::offers;
 use crate::space::digest::{Digest, digest};
@@ -24,7 +24,7 @@ use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
 use crate::space::pattern::Pattern;
 use crate::space::step_table::StepTable;
-use crate::state::{InFlight, Node, Output, State};
+use crate::state::{InFlight, Node, State};
 use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
 use ahead::{Computed, Found, Stepped, Workers, step};
@@ -49,8 +49,6 @@ pub(crate) struct Outcome {
 pub(crate) struct Effect {
     /// The messages sent to nodes; equal ones are repeated.
     pub(crate) flights: Vec<MessageId>,
-    /// The messages sent to other locations.
-    pub(crate) outputs: Vec<OutputId>,
     /// The facts that liars learn, sorted.
     pub(crate) facts: Vec<Fact>,
     /// The labels of the step.
@@ -123,7 +121,7 @@ pub(crate) trait Equivalence<P: Process> {
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool;
 }
 
-/// All processes, messages, outputs and steps that a search has found, interned.
+/// All processes, messages and steps that a search has found, interned.
 pub(crate) struct TransitionCache<'a, P: Process> {
     system: System<P>,
     locs: IdVec<NodeId, Loc>,
@@ -136,7 +134,6 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     routes: IdVec<MessageId, Route>,
     /// For each pending message, the nodes that it has as values.
     patterns: IdVec<MessageId, Pattern>,
-    outputs: Interner<OutputId, Output<P::Msg>>,
     timings: Interner<TimingId, Timing<P::Msg>>,
     ticks: Interner<TickId, Tick<P::Msg>>,
     steps: StepTable,
@@ -151,7 +148,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     offers: IdVec<ProcessId, Option<Arc<Offers>>>,
     /// The effects of events, by the message or action and the messages that are sent.
     effects: Interner<EffectId, Sent<P::Msg>>,
-    /// For each of these, its messages in flight, outputs, facts and labels.
+    /// For each of these, its messages in flight, facts and labels.
     done: IdVec<EffectId, Arc<Effect>>,
     /// Whether the steps of actions are cached, because reductions or ticks follow them.
     keeps_actions: bool,
@@ -182,7 +179,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             pending: Interner::new(),
             routes: IdVec::new(),
             patterns: IdVec::new(),
-            outputs: Interner::new(),
             timings: Interner::new(),
             ticks: Interner::new(),
             steps: StepTable::new(),
@@ -331,7 +327,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The estimated memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let things = self.processes.bytes() + self.pending.bytes() + self.outputs.bytes();
+        let things = self.processes.bytes() + self.pending.bytes();
         let outcome = size_of::<Outcome>() + size_of::<(ProcessId, MessageId)>();
         let outcomes = (self.outcomes.len() * outcome) as u64 + self.steps.bytes();
         outcomes
@@ -573,8 +569,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
         let (number, _) = self.effects.number_by(digest, (pending, sends.clone()));
         let effect = self.done_by(pending, sends, observer);
-        let Effect { flights, outputs, facts, labels, .. } = &effect;
-        let room = flights.len() + outputs.len() + facts.len() + labels.len();
+        let Effect { flights, facts, labels, .. } = &effect;
+        let room = flights.len() + facts.len() + labels.len();
         self.effects_bytes += (size_of::<Effect>() + room * size_of::<u32>()) as u64;
         self.done.push(effect.into());
         number
@@ -596,19 +592,12 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             if self.system.lies.replace(to, &msg) {
                 continue;
             }
-            match self.node(to) {
-                Some(receiver) => {
-                    let local = receiver == node && self.system.network.is_harmful();
-                    let turn = self.system.network.turn(loc, delay_ms);
-                    let lossy = self.system.may_cut(loc, to);
-                    let flight = Flight { lossy, ..Flight::new(to, msg, local, turn) };
-                    effect.flights.push(self.intern_input(Pending::Flight(receiver, flight)));
-                }
-                _ if self.system.outputs == Outputs::Kept => {
-                    effect.outputs.push(self.outputs.number(Output { to, msg }).0);
-                }
-                _ => {}
-            }
+            let Some(receiver) = self.node(to) else { continue };
+            let local = receiver == node && self.system.network.is_harmful();
+            let turn = self.system.network.turn(loc, delay_ms);
+            let lossy = self.system.may_cut(loc, to);
+            let flight = Flight { lossy, ..Flight::new(to, msg, local, turn) };
+            effect.flights.push(self.intern_input(Pending::Flight(receiver, flight)));
         }
         effect
     }
@@ -670,12 +659,10 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             let flight = self.flight(*flight);
             (0..*count).for_each(|_| in_flight.add(flight.clone()));
         }
-        let said = packed.outputs.iter().map(|output| Output::clone(self.outputs.get(*output)));
         let [lost, duplicated, crashed, lied] = packed.spent;
         State {
             nodes: self.locs.iter().zip(packed.nodes.iter()).map(node).collect(),
             in_flight,
-            outputs: Arc::new(said.collect()),
             facts: Arc::new(packed.facts.iter().copied().collect()),
             timing: Arc::clone(self.timing(packed.timing)),
             lost,

@@ -102,15 +102,12 @@ fn a_fault_consumes_the_message_and_nothing_else() {
 }
 
 #[test]
-fn outputs_are_kept_if_asked_for() {
-    for outputs in [Outputs::Kept, Outputs::Forgotten] {
-        let model = Model { outputs, ..ring(&[7], false, Network::RELIABLE) };
-        let system = System::new(model).unwrap();
-        let state = system.take(system.initial(), &Choice::Boot(loc("n0"))).unwrap().state;
-        let elect = Flight::new(loc("n0"), Say::Elect(7), false, DeliveryConstraint::Free);
-        let taken = system.take(&state, &Choice::Deliver(elect)).unwrap();
-        let said = Output { to: loc("client"), msg: Say::Leader(7) };
-        assert_eq!(taken.sends[0].msg, said.msg);
-        assert_eq!(taken.state.outputs().contains(&said), outputs == Outputs::Kept);
-    }
+fn outputs_are_sent_but_not_in_flight() {
+    let system = System::new(ring(&[7], false, Network::RELIABLE)).unwrap();
+    let state = system.take(system.initial(), &Choice::Boot(loc("n0"))).unwrap().state;
+    let elect = Flight::new(loc("n0"), Say::Elect(7), false, DeliveryConstraint::Free);
+    let taken = system.take(&state, &Choice::Deliver(elect)).unwrap();
+    assert_eq!(taken.sends[0].to, loc("client"));
+    assert_eq!(taken.sends[0].msg, Say::Leader(7));
+    assert_eq!(taken.state.in_flight().count(), 0);
 }

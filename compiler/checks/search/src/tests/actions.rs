@@ -8,7 +8,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 use crate::ids::LabelId;
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
-use crate::model::{Delays, Links, Model, Network, Outputs};
+use crate::model::{Delays, Links, Model, Network};
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::property::{Faults, Invariant};
 use crate::report::{Counterexample, Progress, Report, Verdict, Violation};
@@ -78,7 +78,6 @@ fn tickers(count: usize, most: i64, network: Network) -> Model<Ticker> {
         initial: Vec::new(),
         boot: None,
         network,
-        outputs: Outputs::Forgotten,
     }
 }
 
@@ -117,7 +116,6 @@ fn registers(count: usize, most: u64) -> Model<Registers> {
         initial: Vec::new(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     }
 }
 

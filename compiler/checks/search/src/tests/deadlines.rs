@@ -10,7 +10,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Site, Value};
 
-use crate::model::{Model, Network, Outputs};
+use crate::model::{Model, Network};
 use crate::property::{Faults, Invariant};
 use crate::search::breadth_first::{Options, explore};
 use crate::state::State;
@@ -81,7 +81,7 @@ fn system(seed: u64, has_rule: bool) -> System<Table> {
         ..Network::RELIABLE
     };
     let initial = vec![(a, POKE), (b, POKE)];
-    let model = Model { nodes, initial, boot: None, network, outputs: Outputs::Forgotten };
+    let model = Model { nodes, initial, boot: None, network };
     let deadlines = Deadlines { is_deadline: Arc::new(|action| *action < 2), takeover: None };
     System::new(model).unwrap().with_deadlines(deadlines)
 }

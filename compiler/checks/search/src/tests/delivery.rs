@@ -7,7 +7,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Value};
 
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::liveness::zeno::has_zeno_run;
-use crate::model::{Delays, Links, Model, ModelError, Network, Outputs};
+use crate::model::{Delays, Links, Model, ModelError, Network};
 use crate::observer::{Monitor, NullObserver};
 use crate::property::Invariant;
 use crate::report::{Report, Verdict};
@@ -163,7 +163,6 @@ fn time_stands_still_where_messages_go_on_for_ever() {
                 initial: messages.iter().map(|delay_ms| (a, *delay_ms)).collect(),
                 boot: None,
                 network: TIMED,
-                outputs: Outputs::Forgotten,
             });
             let system = system.expect("it makes sense");
             let mut null_observer = NullObserver(Monitor::default());

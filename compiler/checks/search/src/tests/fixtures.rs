@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Site, Value};
 
-use crate::model::{Delays, Links, Model, Network, Outputs};
+use crate::model::{Delays, Links, Model, Network};
 use crate::system::System;
 
 /// Never stops a search, whatever memory it uses.
@@ -69,7 +69,6 @@ pub(crate) fn ring(numbers: &[i64], vain: bool, network: Network) -> Model<Elect
         initial: Vec::new(),
         boot: Some(Say::Boot),
         network,
-        outputs: Outputs::Kept,
     }
 }
 
@@ -134,7 +133,6 @@ pub(crate) fn pair(left: Option<u32>, tokens: &[(u8, i64)], network: Network) ->
             .collect(),
         boot: None,
         network,
-        outputs: Outputs::Forgotten,
     }
 }
 
@@ -181,7 +179,6 @@ pub(crate) fn tellers(most: &[i64], delays_ms: &[u64], network: Network) -> Mode
         initial: Vec::new(),
         boot: Some(0),
         network,
-        outputs: Outputs::Forgotten,
     }
 }
 
@@ -205,7 +202,6 @@ struct Whole<P: Process> {
     booting: BTreeSet<Loc>,
     /// Sorted, except for messages on FIFO links.
     in_flight: Vec<Sent<P::Msg>>,
-    said: BTreeSet<(Loc, P::Msg)>,
     lost: u32,
     duplicated: u32,
 }
@@ -227,8 +223,6 @@ impl<P: Process> Whole<P> {
                     let link = (links == Links::Fifo && delay_ms == 0).then_some(loc);
                     let left_ms = if delays == Delays::Timed { delay_ms } else { 0 };
                     next.in_flight.push(Sent { to, link, msg, kept, left_ms });
-                } else if model.outputs == Outputs::Kept {
-                    next.said.insert((to, msg));
                 }
             }
         }
@@ -317,8 +311,7 @@ pub(crate) fn count<P: Process>(model: &Model<P>) -> u64 {
     };
     let in_flight = model.initial.iter().map(sent).collect();
     let booting = if model.boot.is_some() { locs().collect() } else { BTreeSet::new() };
-    let initial =
-        Whole { processes, booting, in_flight, said: BTreeSet::new(), lost: 0, duplicated: 0 };
+    let initial = Whole { processes, booting, in_flight, lost: 0, duplicated: 0 };
     let initial = initial.representative(model.network);
     let mut seen = BTreeSet::from([initial.clone()]);
     let mut open = vec![initial];

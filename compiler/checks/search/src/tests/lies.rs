@@ -11,7 +11,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Value};
 use crate::lies::{Fact, Lie, Lies};
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
-use crate::model::{Delays, Model, ModelError, Network, Outputs};
+use crate::model::{Delays, Model, ModelError, Network};
 use crate::observer::{Monitor, MonitorState, NullObserver};
 use crate::property::Invariant;
 use crate::reduce::bisimulation::Bisimulation;
@@ -65,8 +65,7 @@ fn system(network: Network, numbers: &[(i64, &[Fact])]) -> System<Hearer> {
     let nodes = vec![(a, hearer(b)), (b, hearer(a))];
     let initial = vec![(a, 1)];
     let boot = None;
-    let outputs = Outputs::Forgotten;
-    let system = System::new(Model { nodes, initial, boot, network, outputs }).unwrap();
+    let system = System::new(Model { nodes, initial, boot, network }).unwrap();
     let lies = numbers.iter().flat_map(|(msg, needs)| {
         [a, b].map(|to| (Lie { by, to, msg: *msg }, needs.iter().copied().collect()))
     });
@@ -214,7 +213,6 @@ fn processes_from_which_liars_learn_are_not_alike() {
         initial: Vec::new(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     };
     let lie = |to, msg, needs: &[Fact]| (Lie { by, to, msg }, needs.iter().copied().collect());
     let lies = vec![lie(a, 0, &[]), lie(a, 5, &[5]), lie(b, 5, &[5])];
@@ -249,7 +247,6 @@ fn liars_do_not_wait_for_time_to_pass() {
         initial: Vec::new(),
         boot: None,
         network: Network { delays, ..Network::RELIABLE },
-        outputs: Outputs::Forgotten,
     };
     let lies =
         |to| Lies::new(vec![(Lie { by, to, msg: 1 }, BTreeSet::new())], Arc::new(|_| vec![]));

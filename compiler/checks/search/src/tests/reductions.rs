@@ -15,7 +15,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 use crate::automaton::Automaton;
 use crate::ids::LabelId;
 use crate::lies::{Lie, Lies};
-use crate::model::{Delays, Links, Model, Network, Outputs};
+use crate::model::{Delays, Links, Model, Network};
 use crate::observer::Visibility;
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::reduce::ample::Ample;
@@ -181,7 +181,6 @@ fn system(seed: u64, rng: &mut Rng) -> System<Random> {
         initial,
         boot: (rng.below(2) == 0).then_some(Say::Word(0, 1)),
         network: Network { drop, ..network },
-        outputs: Outputs::Forgotten,
     })
     .expect("the nodes are different, and messages go to them")
 }

@@ -6,9 +6,7 @@ use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
-use evc_search::{
-    Client, Deadlines, Delays, Failures, Faults, Lies, Model, Network, Outputs, System,
-};
+use evc_search::{Client, Deadlines, Delays, Failures, Faults, Lies, Model, Network, System};
 
 use crate::confirm::step_log::StepLog;
 use crate::error::{Outcome, input};
@@ -126,7 +124,6 @@ impl Setup<'_> {
             initial: Vec::new(),
             boot: boots.then(|| schema.boot()),
             network,
-            outputs: Outputs::Forgotten,
         };
         let system = System::new(model).map_err(input)?.with_mentions(mentions::of);
         let system = if restart.is_some() {

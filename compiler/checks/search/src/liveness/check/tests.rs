@@ -5,7 +5,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 use super::*;
 use crate::ids::LabelId;
 use crate::liveness::response::tests::response;
-use crate::model::{Links, Model, Network, Outputs};
+use crate::model::{Links, Model, Network};
 use crate::observer::Monitor;
 
 /// The messages of players.
@@ -82,7 +82,6 @@ fn game(plays: bool, ends: bool, network: Network) -> System<Player> {
         initial: vec![(a, Ball::Serve)],
         boot: None,
         network,
-        outputs: Outputs::Forgotten,
     };
     System::new(model).unwrap()
 }
@@ -194,7 +193,6 @@ fn among_many_states_a_short_cycle_is_found_soon() {
         initial: (0..7).map(|ball| (players[0], ball)).collect(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     };
     let system = System::new(model).unwrap();
     let mut on = |_: &Progress| ControlFlow::Continue(());

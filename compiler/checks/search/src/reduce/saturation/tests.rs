@@ -6,7 +6,7 @@ use evc_runtime::{Effects, Fault, Loc, Send, Value};
 
 use super::*;
 use crate::automaton::Automaton;
-use crate::model::{Client, Failures, Model, Outputs};
+use crate::model::{Client, Failures, Model};
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::reduce::symmetry::Symmetry;
 use crate::report::{Limit, Progress, Report, Verdict};
@@ -105,7 +105,6 @@ fn model(seed: u64, network: Network) -> Model<Repeater> {
         initial: (0..=seed % 2).map(|node| (loc(node), Say::Word(0))).collect(),
         boot: seed.is_multiple_of(5).then_some(Say::Word(1)),
         network,
-        outputs: Outputs::Forgotten,
     }
 }
 

@@ -15,7 +15,7 @@ fn null_observer() -> NullObserver {
 }
 
 fn system<P: Process>(model: Model<P>) -> System<P> {
-    System::new(Model { outputs: Outputs::Forgotten, ..model }).unwrap()
+    System::new(model).unwrap()
 }
 
 /// The report of a search with or without symmetry reduction.
@@ -65,7 +65,6 @@ fn passers(left: [u32; 2], hops: i64) -> Model<Passer> {
         initial: [(a, 0), (a, 1), (b, 2), (b, 3)].map(token).to_vec(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     }
 }
 

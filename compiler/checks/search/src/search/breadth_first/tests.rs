@@ -6,14 +6,14 @@ use evc_runtime::Loc;
 use super::*;
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{Id as _, NodeId};
-use crate::model::{Model, Network, Outputs};
+use crate::model::{Model, Network};
 use crate::property::Faults;
 use crate::report::{Counterexample, Verdict};
 use crate::search::spill::{Disk, File};
-use crate::state::{Output, State};
+use crate::state::State;
 use crate::system::Choice;
 use crate::tests::fixtures::{
-    Elector, Passer, Say, Teller, Token, client, count, freely, overflow, pair, ring, tellers,
+    Elector, Passer, Say, Teller, Token, count, freely, overflow, pair, ring, tellers,
 };
 
 mod deadlines;
@@ -95,8 +95,7 @@ fn elections_have_as_many_states_as_they_had() {
 fn a_correct_election_is_verified() {
     let model = ring(&[1, 2, 3], false, network(1, 1));
     let agreed = Invariant::new("one leader is announced", |state: &State<Elector>| {
-        let three = Output { to: client(), msg: Say::Leader(3) };
-        state.outputs().iter().all(|output| *output == three)
+        state.processes().all(|(_, elector)| !elector.leads || elector.number == 3)
     });
     let report = run(&model, &[one_leader(), agreed], &Options::SAFE);
     assert_eq!(report.verdict, Verdict::Verified);
@@ -160,7 +159,7 @@ fn losses_are_needed_for_silence() {
         Invariant::new("announced at last", |state: &State<Elector>| {
             let silent = state.in_flight().next().is_none()
                 && state.processes().all(|(loc, _)| !state.boots(loc));
-            !silent || !state.outputs().is_empty()
+            !silent || state.processes().any(|(_, elector)| elector.leads)
         })
     };
     let model = ring(&[1, 2], false, network(0, 2));
@@ -356,7 +355,6 @@ fn processes_that_are_not_functions_are_found_out() {
         initial: vec![(loc, ())],
         boot: None,
         network: Network::RELIABLE,
-        outputs: crate::model::Outputs::Forgotten,
     };
     let still = Invariant::new("still", |state: &State<Fickle>| {
         state.processes().all(|(_, process)| process.0 == 0)
@@ -368,10 +366,7 @@ fn processes_that_are_not_functions_are_found_out() {
 
 #[test]
 fn states_left_out_are_images_of_those_visited() {
-    let equal = |nodes, network| Model {
-        outputs: Outputs::Forgotten,
-        ..ring(&vec![1; nodes], false, network)
-    };
+    let equal = |nodes, network| ring(&vec![1; nodes], false, network);
     let crashing = Network { crash: 2, copies: 1, ..Network::RELIABLE };
     for model in [equal(2, network(1, 1)), equal(3, network(1, 1)), equal(3, crashing)] {
         let system = System::new(model.clone()).unwrap();

@@ -75,5 +75,6 @@ fn what_a_node_sends_to_itself_is_forgotten_if_it_crashes() {
     let Model { nodes, .. } = &model;
     let [(loc, Some(Elector { next, .. }))] = &nodes[..] else { panic!("there is one") };
     assert_eq!((loc, next), (&Loc::new("n0"), &Loc::new("n0")));
-    assert!(agree(&model) > 6);
+    // The node has to boot, waits for its message, or leads: before the crash, and after it.
+    assert_eq!(agree(&model), 6);
 }

@@ -380,9 +380,8 @@ impl CollapsedStates {
         for flight in flights().filter(|flight| !is_own(flight)) {
             additions.push((cache.destination(flight).column(), Addition::message(flight)));
         }
-        let outputs = effect.outputs.iter().copied().map(Addition::output);
         let facts = effect.facts.iter().copied().map(Addition::fact);
-        additions.extend(outputs.chain(facts).map(|learned| (self.environment(), learned)));
+        additions.extend(facts.map(|learned| (self.environment(), learned)));
         additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
         let labels = self.labels.len() as u32;
         self.labels.extend_from_slice(&effect.labels);

@@ -1,9 +1,9 @@
 use super::*;
-use crate::ids::OutputId;
+use crate::ids::MessageId;
 
 #[test]
 fn equal_things_have_one_number() {
-    let [first, second] = [0, 1].map(OutputId::new);
+    let [first, second] = [0, 1].map(MessageId::new);
     let mut names = Interner::new();
     assert_eq!(names.number("b"), (first, true));
     assert_eq!(names.number("a"), (second, true));

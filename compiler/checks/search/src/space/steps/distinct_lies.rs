@@ -8,16 +8,16 @@ use evc_runtime::{Process, Send};
 
 use super::ahead::Job;
 use super::{Outcome, TransitionCache};
-use crate::ids::{LabelId, MessageId, NodeId, OutputId, ProcessId};
+use crate::ids::{LabelId, MessageId, NodeId, ProcessId};
 use crate::lies::{Fact, Lie};
 use crate::model::Network;
 use crate::observer::Observer;
 use crate::space::interned::Pending;
 use crate::space::lies::Numbered;
 
-/// All effects of a step: the process after it, the messages and outputs that it sends, the facts
+/// All effects of a step: the process after it, the messages that it sends, the facts
 /// that liars learn, its labels and its fault.
-type Effects = (ProcessId, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<LabelId>, Option<String>);
+type Effects = (ProcessId, Vec<MessageId>, Vec<Fact>, Vec<LabelId>, Option<String>);
 
 impl<P: Process> TransitionCache<'_, P> {
     /// Numbers the lies of the system.
@@ -87,7 +87,7 @@ impl<P: Process> TransitionCache<'_, P> {
         for (lie, index) in lies {
             let Some(step) = self.step_outcome(process, lie, observer) else { continue };
             let effects = effects(self.outcome(step));
-            if effects == (process, Vec::new(), Vec::new(), Vec::new(), Vec::new(), None) {
+            if effects == (process, Vec::new(), Vec::new(), Vec::new(), None) {
                 continue;
             }
             let alike = kept.entry(effects).or_default();
@@ -118,6 +118,5 @@ impl<P: Process> TransitionCache<'_, P> {
 fn effects(Outcome { process, effect }: &Outcome) -> Effects {
     let fault = effect.fault.as_ref().map(ToString::to_string);
     let flights = effect.flights.clone();
-    let outputs = effect.outputs.clone();
-    (*process, flights, outputs, effect.facts.clone(), effect.labels.clone(), fault)
+    (*process, flights, effect.facts.clone(), effect.labels.clone(), fault)
 }

@@ -7,7 +7,6 @@ use evc_runtime::{Loc, Process};
 use super::{Route, TransitionCache};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{MessageId, NodeId};
-use crate::model::{Network, Outputs};
 use crate::space::interned::Pending;
 use crate::space::kind::Kind;
 use crate::system::System;
@@ -31,11 +30,6 @@ impl<P: Process> TransitionCache<'_, P> {
     /// The kind of the choice that loses a message.
     pub(crate) fn loss(&self, pending: MessageId) -> Kind {
         self.route(pending).loss()
-    }
-
-    /// The network, and whether outputs are kept.
-    pub(crate) fn environment(&self) -> (Network, Outputs) {
-        (self.system.network, self.system.outputs)
     }
 
     /// Whether the network cannot lose or duplicate a message, because its node sent it to itself.

@@ -13,7 +13,7 @@ use evc_runtime::sim::{
 };
 use evc_runtime::trace::Happening;
 use evc_runtime::{Header, Loc, Schema, Value};
-use evc_search::{Choice, Deadlines, Model, Network, Outputs, System};
+use evc_search::{Choice, Deadlines, Model, Network, System};
 
 use super::case::{Case, Compared};
 use super::input::Input;
@@ -77,7 +77,7 @@ pub fn simulations(case: &Case) -> Compared<Vec<String>> {
             let network = Network { crash: 2, recovery, drift, ..Network::RELIABLE };
             let nodes = nodes.clone();
             let initial = initial.clone();
-            let model = Model { nodes, initial, boot: None, network, outputs: Outputs::Forgotten };
+            let model = Model { nodes, initial, boot: None, network };
             let schema = program.schema();
             let is_deadline = Arc::new(move |action: &Message| schema.is_deadline(action));
             let deadlines = Deadlines { is_deadline, takeover: None };

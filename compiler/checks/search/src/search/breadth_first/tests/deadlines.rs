@@ -10,7 +10,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
 use crate::ids::LabelId;
-use crate::model::{Model, Network, Outputs};
+use crate::model::{Model, Network};
 use crate::observer::{Monitor, Observer, Visibility};
 use crate::property::{Faults, Invariant};
 use crate::reduce::bisimulation::Bisimulation;
@@ -119,7 +119,7 @@ fn system(seed: u64) -> System<Twin> {
     let network = Network { crash, copies: 1, drift: Some(10), ..Network::RELIABLE };
     let initial = vec![(a, POKE), (b, POKE), (a, NOISE), (b, NOISE)];
     let boot = (rng.below(4) == 0).then_some(POKE);
-    let model = Model { nodes, initial, boot, network, outputs: Outputs::Forgotten };
+    let model = Model { nodes, initial, boot, network };
     let deadlines = Deadlines { is_deadline: Arc::new(|it| *it == DEADLINE), takeover: None };
     System::new(model).unwrap().with_deadlines(deadlines)
 }

@@ -38,7 +38,6 @@ fn a_violation_saves_the_steps_of_the_later_states_of_its_batch() {
         initial: (0..8).map(|msg| (loc, msg)).collect(),
         boot: None,
         network: Network::RELIABLE,
-        outputs: Outputs::Forgotten,
     };
     let [one, many] = [1, 32].map(|threads| {
         let report =
