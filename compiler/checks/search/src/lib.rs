@@ -126,7 +126,7 @@ pub use liveness::response::Keeping;
 pub use liveness::runs::{StateGraph, ViolatingRun};
 pub use liveness::zeno::has_zeno_run;
 pub use model::{Client, Delays, Failures, Links, Model, ModelError, Network, Stops};
-pub use observer::{BadTransition, Monitor, MonitorState, Observer, StateJudge, Visibility};
+pub use observer::{BadTransition, Blind, Monitor, MonitorState, Observer, StateJudge, Visibility};
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;

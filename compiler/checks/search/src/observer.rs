@@ -72,15 +72,29 @@ pub trait StateJudge<P: Process> {
 }
 
 /// An observer that gives no labels.
-pub(crate) struct NullObserver(pub(crate) Monitor);
+pub struct Blind<F> {
+    see: F,
+    rules: Monitor,
+}
 
-impl<P: Process> Observer<P> for NullObserver {
-    fn see(&mut self, _: Loc, _: &P::Msg, _: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
+impl<F> Blind<F> {
+    /// The observer that passes each step to a function, which may remove messages.
+    pub fn new<M>(see: F) -> Self
+    where
+        F: FnMut(Loc, &M, &mut Vec<Send<M>>),
+    {
+        Self { see, rules: Monitor::default() }
+    }
+}
+
+impl<P: Process, F: FnMut(Loc, &P::Msg, &mut Vec<Send<P::Msg>>)> Observer<P> for Blind<F> {
+    fn see(&mut self, loc: Loc, msg: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
+        (self.see)(loc, msg, sends);
         Vec::new()
     }
 
     fn rules(&self) -> &Monitor {
-        &self.0
+        &self.rules
     }
 }
 

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::observer::Observer;
+use crate::observer::Blind;
 use crate::report::{Limit, Progress};
 use crate::search::breadth_first::Options;
 use crate::space::collapse::Successors;
@@ -28,17 +28,17 @@ struct Steps {
 }
 
 /// Whether some run takes infinitely many steps without time advancing (a Zeno run) while a message
-/// waits for time to pass. The observer sees all steps. `progress` is called regularly and after
-/// the last state, and can stop the search.
+/// waits for time to pass. `progress` is called regularly and after the last state, and
+/// can stop the search.
 ///
 /// # Errors
 /// If a limit ends the search before the answer is known.
 pub fn has_zeno_run<P: Process>(
     system: &System<P>,
-    observer: &mut dyn Observer<P>,
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<bool, Limit> {
+    let observer = &mut Blind::new(|_, _, _| {});
     let (mut expander, first) = StateExpander::new(system);
     let mut rows = StateTable::new(first.len());
     let mut steps = Steps::default();

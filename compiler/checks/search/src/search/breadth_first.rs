@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use evc_runtime::Process;
 
 use crate::ids::{EventId, MessageId, NodeId};
-use crate::observer::{Monitor, NullObserver, Observer};
+use crate::observer::{Blind, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
@@ -110,7 +110,7 @@ pub fn explore<P: Process<Msg: Sync> + Sync>(
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<Report<P::Msg>, Unrepeatable> {
-    let mut null_observer = NullObserver(Monitor::default());
+    let mut null_observer = Blind::new(|_, _, _| {});
     let mut search = Search::new(system, None, invariants, options, &mut null_observer, progress);
     let end = search.run();
     search.report(end)

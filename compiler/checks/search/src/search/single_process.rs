@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-use evc_runtime::{Fault, Loc, Process, Send};
+use evc_runtime::{Fault, Loc, Process};
 
 use crate::automaton::Automaton;
-use crate::ids::{Id as _, LabelId, NodeId};
+use crate::ids::{Id as _, NodeId};
 use crate::model::{Model, Network};
-use crate::observer::{Monitor, Observer};
+use crate::observer::Blind;
 use crate::report::{Limit, Progress};
 use crate::search::breadth_first::{End, Options, Search};
 use crate::system::System;
@@ -42,7 +42,7 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
         network: Network::RELIABLE,
     };
     let system = System::new(model).expect("a node without messages is a system");
-    let mut observer = Discarding(Monitor::default());
+    let mut observer = Blind::new(|_, _, sends| sends.clear());
     let mut search = Search::new(&system, None, &[], options, &mut observer, progress);
     match search.run() {
         ControlFlow::Break(End::Limit(limit)) => {
@@ -69,18 +69,4 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
         actions.insert(known.message(pending), pending.number());
     }
     Ok((automaton, actions))
-}
-
-/// An observer that sees nothing and discards all sent messages.
-struct Discarding(Monitor);
-
-impl<P: Process> Observer<P> for Discarding {
-    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
-        sends.clear();
-        Vec::new()
-    }
-
-    fn rules(&self) -> &Monitor {
-        &self.0
-    }
 }

@@ -8,7 +8,6 @@ use evc_runtime::{Effects, Fault, Loc, Process, Value};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::liveness::zeno::has_zeno_run;
 use crate::model::{Delays, Links, Model, ModelError, Network};
-use crate::observer::{Monitor, NullObserver};
 use crate::property::Invariant;
 use crate::report::{Report, Verdict};
 use crate::search::breadth_first::{Options, explore};
@@ -155,21 +154,17 @@ fn a_clock_that_never_stops_has_finitely_many_states() {
 
 #[test]
 fn time_stands_still_where_messages_go_on_for_ever() {
-    let stands =
-        |messages: &[u64]| {
-            let [a, b] = ["a", "b"].map(Loc::new);
-            let system = System::new(Model {
-                nodes: vec![(a, Some(Echo(b))), (b, Some(Echo(a)))],
-                initial: messages.iter().map(|delay_ms| (a, *delay_ms)).collect(),
-                boot: None,
-                network: TIMED,
-            });
-            let system = system.expect("it makes sense");
-            let mut null_observer = NullObserver(Monitor::default());
-            has_zeno_run(&system, &mut null_observer, &Options::SAFE, &mut |_| {
-                ControlFlow::Continue(())
-            })
-        };
+    let stands = |messages: &[u64]| {
+        let [a, b] = ["a", "b"].map(Loc::new);
+        let system = System::new(Model {
+            nodes: vec![(a, Some(Echo(b))), (b, Some(Echo(a)))],
+            initial: messages.iter().map(|delay_ms| (a, *delay_ms)).collect(),
+            boot: None,
+            network: TIMED,
+        });
+        let system = system.expect("it makes sense");
+        has_zeno_run(&system, &Options::SAFE, &mut |_| ControlFlow::Continue(()))
+    };
     assert_eq!(stands(&[10, 20]), Ok(false));
     // Nothing waits for time to pass.
     assert_eq!(stands(&[0, 0]), Ok(false));

@@ -12,7 +12,7 @@ use crate::lies::{Fact, Lie, Lies};
 use crate::liveness::check::LivenessCheck;
 use crate::liveness::response::Keeping;
 use crate::model::{Delays, Model, ModelError, Network};
-use crate::observer::{Monitor, MonitorState, NullObserver};
+use crate::observer::{Blind, Monitor, MonitorState};
 use crate::property::Invariant;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
@@ -98,7 +98,7 @@ fn searched(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
     });
     let report = explore(system, &[collect], &Options::SAFE, &mut on).unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
-    let mut null_observer = NullObserver(Monitor::default());
+    let mut null_observer = Blind::new(|_, _, _| {});
     let deep = explore_with(
         system,
         &mut null_observer,
@@ -218,7 +218,7 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let lies = vec![lie(a, 0, &[]), lie(a, 5, &[5]), lie(b, 5, &[5])];
     let learns = Arc::new(|number: &i64| vec![*number as Fact]);
     let system = System::new(model).unwrap().with_lies(Lies::new(lies, learns)).unwrap();
-    let mut null_observer = NullObserver(Monitor::default());
+    let mut null_observer = Blind::new(|_, _, _| {});
     let mut goes_on = |_| ControlFlow::Continue(());
     let reachability =
         LocalReachability::new(&system, &mut null_observer, 100, &mut goes_on).unwrap();
@@ -228,7 +228,7 @@ fn processes_from_which_liars_learn_are_not_alike() {
 #[test]
 fn nothing_is_expected_of_liars() {
     let system = system(Network { expects: true, ..Network::RELIABLE }, &[(7, &[])]);
-    let mut null_observer = NullObserver(Monitor::default());
+    let mut null_observer = Blind::new(|_, _, _| {});
     let mut liveness = LivenessCheck::new(&system, &mut null_observer, &Options::SAFE, &mut on);
     // The monitor waits for an observation that only a lie can cause.
     let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);

@@ -4,14 +4,14 @@
 //! later attempt fails, the search goes on. If one succeeds, the search begins again with the
 //! reductions that the analysis gives.
 
-use evc_search::{Options, Progress, Reduction, Verdict};
+use evc_search::{Blind, Options, Progress, Reduction, Verdict};
 
 use crate::analysis::exploration::{BYTES_MAX, Effort};
 use crate::budget::{ANALYSIS_OF_REFINEMENT, BRANCHES_FOR_STATE, GROWTH, LAST_ANALYSIS};
 use crate::plan::round::{Question, Round};
 use crate::scope::bounds::Bounds;
 use crate::scope::supervisor::Meter;
-use crate::system::task::{Observable, ObservationFilter};
+use crate::system::task::Observable;
 
 /// Visiting this many states is faster than analysing the processes.
 const FEW_STATES: u64 = 500;
@@ -35,7 +35,8 @@ pub(super) fn first(bounds: &Bounds, observable: &Observable, meter: &mut dyn Me
 fn has_few_states(bounds: &Bounds, observable: &Observable, meter: &mut dyn Meter) -> bool {
     let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
     let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
-    let mut filter = ObservationFilter::new(Some(observable.observations.clone()));
+    let mut observations = observable.observations.clone();
+    let mut filter = Blind::new(|loc, msg, sends| drop(observations.take(loc, msg, sends)));
     let mut on = |_: &Progress| meter.poll();
     let report = evc_search::watch(&observable.system, &mut filter, Reduction::NONE, &few, &mut on);
     report.is_ok_and(|report| report.verdict == Verdict::Verified)

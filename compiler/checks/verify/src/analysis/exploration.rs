@@ -5,13 +5,10 @@
 
 use std::ops::ControlFlow;
 
-use evc_interp::Message;
-use evc_runtime::{Loc, Send};
-use evc_search::{GivenUp, LabelId, LocalReachability, Monitor, Observer};
+use evc_search::{Blind, GivenUp, LocalReachability, Observer};
 
 use crate::scope::bounds::Bounds;
 use crate::scope::supervisor::Meter;
-use crate::system::observations::Observations;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Observable;
 
@@ -118,7 +115,7 @@ impl<'a> Exploration<'a> {
 
     fn explore(&mut self, precision: Precision) -> Explored {
         let Observable { system, observations, step_log, .. } = self.observable;
-        let mut blind = Blind { observations, rules: Monitor::default() };
+        let mut blind = Blind::new(|_, _, sends| observations.discard(sends));
         let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
         let threads = self.bounds.threads;
         let mut steps: u64 = 0;
@@ -140,22 +137,5 @@ impl<'a> Exploration<'a> {
                 &mut goes_on,
             )
         })
-    }
-}
-
-/// An observer that only keeps observations out of the network.
-struct Blind<'a> {
-    observations: &'a Observations,
-    rules: Monitor,
-}
-
-impl Observer<DifferentialProcess> for Blind<'_> {
-    fn see(&mut self, _: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        self.observations.discard(sends);
-        Vec::new()
-    }
-
-    fn rules(&self) -> &Monitor {
-        &self.rules
     }
 }

@@ -16,10 +16,10 @@ use std::collections::BTreeSet;
 use evc_deployment::Deployment;
 use evc_interp::Message;
 use evc_liars::{Gap, Listing};
-use evc_runtime::{Loc, Send};
+use evc_runtime::Loc;
 use evc_search::{
-    Faults, LabelId, LocalReachability, Monitor, Network, Observer, Options, Progress, Reduction,
-    System, Verdict,
+    Blind, Faults, LocalReachability, Network, Observer, Options, Progress, Reduction, System,
+    Verdict,
 };
 
 use crate::analysis::exploration::within;
@@ -72,22 +72,28 @@ impl HonestRuns {
         let large = Effort { states, steps: task.bounds.local_max.unwrap_or(states) };
         for (turn, effort) in [SMALL, large].into_iter().enumerate() {
             if turn >= self.failed {
-                let mut sends = Sends::new(&task.deployment);
-                if search(task, &honest, effort, &mut sends, meter)? {
-                    return Ok(self.last.insert(Listing::all(sends.found)).clone());
+                let mut found = Addressed::new();
+                if search(task, &honest, effort, &mut found, meter)? {
+                    return Ok(self.last.insert(Listing::all(found)).clone());
                 }
                 self.failed += 1;
                 if turn == 0 {
-                    self.sample = sends.found;
+                    self.sample = found;
                 }
             }
-            let mut sends = Sends::new(&task.deployment);
+            let mut found = Addressed::new();
             let system = liars_system(task, to_liars)?;
             let mut goes_on = within(&task.bounds, u64::MAX, meter);
-            if LocalReachability::new(&system, &mut sends, effort.steps, &mut goes_on).is_some() {
+            let analysis = LocalReachability::new(
+                &system,
+                &mut collector(&task.deployment, &mut found),
+                effort.steps,
+                &mut goes_on,
+            );
+            if analysis.is_some() {
                 // With few lies, the search may have missed messages that runs without liars have.
-                sends.found.extend(self.sample.iter().cloned());
-                return Ok(Listing::all(sends.found));
+                found.extend(self.sample.iter().cloned());
+                return Ok(Listing::all(found));
             }
         }
         Ok(self.last.insert(Listing::some(self.sample.clone(), Gap::HonestRuns)).clone())
@@ -99,7 +105,7 @@ fn search(
     task: &Task<'_>,
     honest: &Deployment,
     effort: Effort,
-    sends: &mut Sends<'_>,
+    found: &mut Addressed,
     meter: &mut dyn Meter,
 ) -> Outcome<bool> {
     let given = task.bounds.given;
@@ -108,6 +114,7 @@ fn search(
     let states_max = Some(effort.states);
     let options = Options { states_max, faults: Faults::Allowed, ..task.bounds.options() };
     let mut on = |_: &Progress| meter.poll();
+    let sends = &mut collector(&task.deployment, found);
     let report = evc_search::watch(&system, sends, Reduction::NONE, &options, &mut on);
     filter.iter().try_for_each(|filter| filter.check())?;
     Ok(report.map_err(input)?.verdict == Verdict::Verified)
@@ -138,31 +145,13 @@ fn setup<'a>(task: &'a Task<'_>, deployment: &'a Deployment, network: Network) -
     }
 }
 
-/// The observer of the messages from the nodes of liars to other nodes.
-struct Sends<'a> {
-    liars: &'a [Loc],
-    others: BTreeSet<Loc>,
-    found: Addressed,
-    rules: Monitor,
-}
-
-impl<'a> Sends<'a> {
-    fn new(deployment: &'a Deployment) -> Self {
-        let others = deployment.config.internal().collect();
-        Self { liars: &deployment.liars, others, found: BTreeSet::new(), rules: Monitor::default() }
-    }
-}
-
-impl Observer<DifferentialProcess> for Sends<'_> {
-    fn see(&mut self, loc: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        if self.liars.contains(&loc) {
-            let to_others = sends.iter().filter(|send| self.others.contains(&send.to));
-            self.found.extend(to_others.map(|send| (send.to, send.msg.clone())));
+/// The observer that collects the messages from the nodes of liars to other nodes.
+fn collector(deployment: &Deployment, found: &mut Addressed) -> impl Observer<DifferentialProcess> {
+    let others: BTreeSet<Loc> = deployment.config.internal().collect();
+    Blind::new(move |loc, _: &Message, sends| {
+        if deployment.liars.contains(&loc) {
+            let to_others = sends.iter().filter(|send| others.contains(&send.to));
+            found.extend(to_others.map(|send| (send.to, send.msg.clone())));
         }
-        Vec::new()
-    }
-
-    fn rules(&self) -> &Monitor {
-        &self.rules
-    }
+    })
 }

@@ -7,8 +7,8 @@
 use evc_claims::{Observed, Refused, StatePredicate};
 use evc_interp::Message;
 use evc_reference::{Claim, Reference};
-use evc_runtime::{Loc, Schema, Value};
-use evc_search::{Keeping, Limit, LivenessCheck, Progress, StateJudge};
+use evc_runtime::{Loc, Schema, Send, Value};
+use evc_search::{Keeping, LabelId, Limit, LivenessCheck, Monitor, Observer, Progress, StateJudge};
 
 use crate::confirm::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
@@ -16,8 +16,9 @@ use crate::plan::evidence::Evidence;
 use crate::plan::findings::{Ending, Environment, Role, Searched};
 use crate::plan::round::{Reason, Round};
 use crate::scope::supervisor::Meter;
+use crate::system::observations::Observations;
 use crate::system::process::DifferentialProcess;
-use crate::system::task::{ObservationFilter, Task};
+use crate::system::task::Task;
 
 /// The number that stands for the values of a class that faults.
 const UNKNOWN: u32 = u32::MAX;
@@ -41,7 +42,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::OneClaimEach)),
         Err(reason) => return Ok(Searched::refused(claims, &reason).into()),
     };
-    let mut observer = ObservationFilter::new(Some(observable.observations.clone()));
+    let observations = observable.observations.clone();
+    let mut observer = ObservationFilter { observations, rules: Monitor::default() };
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check =
         LivenessCheck::new(&observable.system, &mut observer, &bounds.options(), &mut progress);
@@ -66,7 +68,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             if claims.len() > 1 {
                 return Ok(Ending::Again(Reason::OneClaimEach));
             }
-            states.predicate.obstacle = observer.obstacle().or(states.predicate.obstacle);
+            states.predicate.obstacle =
+                observer.observations.obstacle().or(states.predicate.obstacle);
             violating_run = violating_run
                 .filter(|violating_run| !observable.has_observed_fault(&violating_run.choices));
         }
@@ -101,6 +104,27 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
 fn class(task: &Task<'_>, claim: Claim) -> Observed {
     let Claim::Property(id) = claim else { panic!("a convergence is a property") };
     Observed::whole(task.reference.hir()[id].class.clone().into())
+}
+
+/// An observer that gives no labels. It removes the observations, and knows the fair actions.
+struct ObservationFilter {
+    observations: Observations,
+    rules: Monitor,
+}
+
+impl Observer<DifferentialProcess> for ObservationFilter {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
+        self.observations.take(loc, msg, sends);
+        Vec::new()
+    }
+
+    fn is_fair(&self, action: &Message) -> bool {
+        self.observations.is_fair(action)
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
 }
 
 /// Judges states by a convergence.

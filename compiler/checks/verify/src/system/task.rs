@@ -13,10 +13,8 @@ use evc_reference::{Claim, Reference};
 use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Loc, Schema, Send};
-use evc_search::{
-    Choice, LabelId, Lies, Limit, LivenessCheck, Monitor, Network, Observer, Progress, System,
-};
+use evc_runtime::{Loc, Schema};
+use evc_search::{Blind, Choice, Lies, Limit, LivenessCheck, Network, Progress, System};
 use evc_spec::Analysis;
 
 use crate::confirm::confirmation::{ProgramUnderTest, Recording, Recordings};
@@ -473,8 +471,7 @@ impl<'a> Task<'a> {
             *states = progress.states.max(*states);
             meter.watch(progress)
         };
-        let mut filter = ObservationFilter::new(None);
-        Ok(match evc_search::has_zeno_run(&system, &mut filter, &options, &mut progress) {
+        Ok(match evc_search::has_zeno_run(&system, &options, &mut progress) {
             Ok(stands) => stands.then_some(Limit::Standstill),
             Err(limit) => Some(meter.reason(limit)),
         })
@@ -490,7 +487,7 @@ impl<'a> Task<'a> {
         let (system, _) = self.setup(self.bounds.merged(1)).system(None)?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| meter.watch(progress);
-        let mut filter = ObservationFilter::new(None);
+        let mut filter = Blind::new(|_, _, _| {});
         let check = LivenessCheck::new(&system, &mut filter, &options, &mut progress);
         *states = check.coverage().states.max(*states);
         let schema = self.plain.schema();
@@ -532,40 +529,5 @@ impl Observable {
             Some(difference) => Err(VerifyError::Difference(difference)),
             None => Ok(()),
         }
-    }
-}
-
-/// An observer that gives no labels. It only removes the observations from the messages of
-/// processes.
-pub(crate) struct ObservationFilter {
-    observations: Option<Observations>,
-    rules: Monitor,
-}
-
-impl ObservationFilter {
-    pub(crate) fn new(observations: Option<Observations>) -> Self {
-        Self { observations, rules: Monitor::default() }
-    }
-
-    /// The first observed fault, as [`Observations::obstacle`] returns it.
-    pub(crate) fn obstacle(&self) -> Option<Refused> {
-        self.observations.as_ref()?.obstacle()
-    }
-}
-
-impl Observer<DifferentialProcess> for ObservationFilter {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        if let Some(observations) = &mut self.observations {
-            observations.take(loc, msg, sends);
-        }
-        Vec::new()
-    }
-
-    fn is_fair(&self, action: &Message) -> bool {
-        self.observations.as_ref().is_some_and(|observer| observer.is_fair(action))
-    }
-
-    fn rules(&self) -> &Monitor {
-        &self.rules
     }
 }

@@ -4,7 +4,7 @@ use evc_runtime::Loc;
 
 use super::*;
 use crate::model::Network;
-use crate::observer::{Monitor, NullObserver};
+use crate::observer::Blind;
 use crate::report::{Coverage, Verdict};
 use crate::search::breadth_first::{Options, Orders, Reduction, watch};
 use crate::system::System;
@@ -19,13 +19,13 @@ fn coverage_with<P: Process<Msg: Sync> + Sync>(
     reduces: bool,
     options: &Options,
 ) -> Coverage {
-    let mut null_observer = NullObserver(Monitor::default());
+    let mut null_observer = Blind::new(|_, _, _| {});
     let reachability = LocalReachability::new(system, &mut null_observer, 100_000, &mut freely)
         .expect("it is small");
     let reachability = Rc::new(reachability);
     let ample = || Ample::new(&reachability, None, Vec::new()).expect("there are few messages");
     let mut ample = reduces.then(ample);
-    let mut observer = NullObserver(Monitor::default());
+    let mut observer = Blind::new(|_, _, _| {});
     let reduction = Reduction { orders: Orders::Reduced(ample.as_mut()), ..Reduction::NONE };
     let report =
         watch(system, &mut observer, reduction, options, &mut |_| ControlFlow::Continue(()));

@@ -1,15 +1,11 @@
 use super::*;
 use crate::model::Network;
-use crate::observer::NullObserver;
+use crate::observer::Blind;
 use crate::tests::fixtures::{freely, pair, ring};
 
 fn steps<P: Process<Msg: Sync> + Sync>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
-    let reachability = LocalReachability::new(
-        system,
-        &mut NullObserver(Monitor::default()),
-        steps_max,
-        &mut freely,
-    )?;
+    let reachability =
+        LocalReachability::new(system, &mut Blind::new(|_, _, _| {}), steps_max, &mut freely)?;
     Some((reachability.steps(), reachability.faults()))
 }
 

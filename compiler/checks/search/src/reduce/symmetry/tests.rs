@@ -5,13 +5,13 @@ use evc_runtime::Send;
 use super::*;
 use crate::ids::LabelId;
 use crate::model::{Model, Network};
-use crate::observer::{BadTransition, Monitor, NullObserver};
+use crate::observer::{BadTransition, Blind, Monitor};
 use crate::report::{Limit, Report, Verdict};
 use crate::search::breadth_first::{Options, Reduction, watch};
 use crate::tests::fixtures::{Passer, Say, Token, freely, ring};
 
-fn null_observer() -> NullObserver {
-    NullObserver(Monitor::default())
+fn null_observer<P: Process>() -> impl Observer<P> {
+    Blind::new(|_, _, _| {})
 }
 
 fn system<P: Process>(model: Model<P>) -> System<P> {

@@ -370,7 +370,7 @@ fn states_left_out_are_images_of_those_visited() {
     let crashing = Network { crash: 2, copies: 1, ..Network::RELIABLE };
     for model in [equal(2, network(1, 1)), equal(3, network(1, 1)), equal(3, crashing)] {
         let system = System::new(model.clone()).unwrap();
-        let mut null_observer = NullObserver(Monitor::default());
+        let mut null_observer = Blind::new(|_, _, _| {});
         let mut symmetry = Symmetry::new(&system, None, &mut null_observer, &mut freely);
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
         let mut search = Search::new(&system, None, &[], &Options::SAFE, &mut null_observer, go_on);

@@ -4,7 +4,7 @@ use evc_runtime::Loc;
 
 use super::*;
 use crate::model::Model;
-use crate::observer::{Monitor, NullObserver};
+use crate::observer::Blind;
 use crate::state::State;
 use crate::system::System;
 use crate::tests::fixtures::{Elector, pair, ring};
@@ -22,7 +22,7 @@ fn successors<P: Process>(
             return found.rows.chunks_exact(row.len()).map(<[u32]>::to_vec).collect();
         }
         for missing in found.missing {
-            collapsed.compute(missing, cache, &mut NullObserver(Monitor::default()));
+            collapsed.compute(missing, cache, &mut Blind::new(|_, _, _| {}));
         }
     }
 }
