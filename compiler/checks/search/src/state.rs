@@ -26,24 +26,13 @@ impl<M: Ord> InFlight<M> {
         Self(Vec::new())
     }
 
-    /// The distinct messages in flight in their order, each with its count.
-    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = &(Arc<Flight<M>>, u64)> {
-        self.0.iter()
-    }
-
-    /// The `index`-th distinct message.
-    pub(crate) fn get(&self, index: usize) -> Option<&Arc<Flight<M>>> {
-        self.0.get(index).map(|(flight, _)| flight)
-    }
-
-    /// Whether the `index`-th distinct message can be delivered.
-    pub(crate) fn is_next(&self, index: usize) -> bool {
-        let link = |index| self.get(index).and_then(|flight| flight.link());
-        match self.get(index).map(|flight| flight.turn) {
-            Some(DeliveryConstraint::Link(_)) => index.checked_sub(1).and_then(link) != link(index),
-            Some(DeliveryConstraint::Later(_)) | None => false,
-            Some(_) => true,
-        }
+    /// The distinct messages that wait neither for another one on their link, nor for a time.
+    pub(crate) fn deliverable(&self) -> impl Iterator<Item = &Flight<M>> {
+        let is_behind =
+            |one: &Flight<M>, next: &Flight<M>| one.link().is_some() && one.link() == next.link();
+        let queues = self.0.chunk_by(move |(one, _), (next, _)| is_behind(one, next));
+        let heads = queues.map(|queue| &*queue[0].0);
+        heads.filter(|flight| !matches!(flight.turn, DeliveryConstraint::Later(_)))
     }
 
     /// Adds a message, unless the network has as many copies of it as it allows.
@@ -82,8 +71,10 @@ impl<M: Ord> InFlight<M> {
         }
     }
 
-    /// Removes one copy of the `index`-th distinct message.
-    pub(crate) fn remove(&mut self, index: usize) {
+    /// Removes the first copy of a message.
+    pub(crate) fn remove(&mut self, flight: &Flight<M>) {
+        let index = self.0.iter().position(|(other, _)| **other == *flight);
+        let index = index.expect("a choice names a message in flight");
         let (_, count) = &mut self.0[index];
         *count -= 1;
         if *count == 0 {
@@ -103,22 +94,16 @@ impl<M: Ord> InFlight<M> {
     pub(crate) fn retain(&mut self, mut is_kept: impl FnMut(&Flight<M>) -> bool) {
         self.0.retain(|(flight, _)| is_kept(flight));
     }
-
-    /// Removes all messages to a node, or only those that it sent to itself.
-    pub(crate) fn remove_to(&mut self, loc: Loc, only_local: bool) {
-        self.0.retain(|(flight, _)| flight.to != loc || only_local && !flight.local);
-    }
 }
 
 impl<M: Ord + Clone> InFlight<M> {
-    /// Delivers a copy of the `index`-th distinct message, which stays in flight. The last copy
+    /// Delivers a copy of a message that stays in flight. The last copy
     /// gets another delivery constraint.
-    pub(crate) fn stay(&mut self, index: usize, turn: DeliveryConstraint) {
-        let (flight, count) = self.0[index].clone();
+    pub(crate) fn stay(&mut self, flight: &Flight<M>, turn: DeliveryConstraint) {
         if flight.turn != turn {
-            self.remove(index);
-            if count == 1 {
-                self.add(Flight { turn, ..Flight::clone(&flight) });
+            self.remove(flight);
+            if self.0.iter().all(|(other, _)| **other != *flight) {
+                self.add(Flight { turn, ..flight.clone() });
             }
         }
     }
@@ -206,6 +191,11 @@ impl<P: Process> State<P> {
         self.nodes.iter().find(|node| node.loc == loc)?.process.as_deref()
     }
 
+    /// Whether the node at a location has booted and handles messages.
+    pub(crate) fn is_ready(&self, loc: Loc) -> bool {
+        self.nodes.iter().any(|node| node.loc == loc && !node.boots && node.listens())
+    }
+
     /// Whether the node at a location has still to handle its boot message.
     pub fn boots(&self, loc: Loc) -> bool {
         self.nodes.iter().any(|node| node.loc == loc && node.boots)
@@ -215,7 +205,7 @@ impl<P: Process> State<P> {
     /// then those of each FIFO link in the order in which they were sent. Messages to nodes without
     /// a process, or whose process has halted, are not kept, because they have no effect.
     pub fn in_flight(&self) -> impl Iterator<Item = (&Flight<P::Msg>, u64)> {
-        self.in_flight.iter().map(|(flight, count)| (&**flight, *count))
+        self.in_flight.0.iter().map(|(flight, count)| (&**flight, *count))
     }
 
     /// Renames the colours of the messages in flight. Different sets of colours may become equal.

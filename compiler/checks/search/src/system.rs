@@ -7,7 +7,6 @@ use evc_runtime::sim::Recovery;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
 use crate::flight::{DeliveryConstraint, Flight};
-use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network};
 use crate::state::{InFlight, Node, State};
@@ -82,28 +81,6 @@ pub struct Taken<P: Process> {
 
 /// Sees a step of a process, and returns the colours of the messages that it sends.
 pub type Colouring<'a, M> = dyn FnMut(Loc, &M, &mut Vec<Send<M>>) -> u64 + 'a;
-
-/// A choice relative to the state in which it is made: it refers to a node, or to a message in
-/// flight by its index.
-#[derive(Clone, Copy)]
-pub(crate) enum Move {
-    /// The node boots.
-    Boot(NodeId),
-    /// The message in flight with that index is delivered.
-    Deliver(usize),
-    /// The process of the node takes the action with that index among those that it offers.
-    Act(NodeId, usize),
-    /// The process of the node determines its actions, which faults.
-    Offer(NodeId),
-    /// The message is delivered, and a copy stays in flight.
-    Duplicate(usize),
-    /// The message is lost.
-    Lose(usize),
-    /// The node crashes and restarts.
-    Crash(NodeId),
-    /// A liar tells the lie with that index.
-    Lie(usize),
-}
 
 /// A location that a message has as a value.
 #[derive(Clone, Copy, Debug)]
@@ -321,7 +298,7 @@ impl<P: Process> System<P> {
         let is_free = self.network.lies == Network::ANY && !self.network.expects;
         self.lies = Arc::new(if is_free { lies.replacing() } else { lies });
         if self.lies.need_facts() {
-            let initial = self.initial.in_flight.iter();
+            let initial = self.initial.in_flight();
             let facts = initial.flat_map(|(flight, _)| self.lies.learned(&flight.msg));
             self.initial.facts = Arc::new(facts.collect());
         }
@@ -382,23 +359,31 @@ impl<P: Process> System<P> {
     /// messages in flight, actions in the order of the nodes, duplications, losses, crashes, then
     /// lies.
     pub fn choices(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
-        self.moves(state).into_iter().map(|made| self.choice(state, made)).collect()
+        let mut choices = self.untimed_choices(state);
+        choices.extend(self.possible_lies(state).cloned().map(Choice::Lie));
+        choices.retain(|choice| self.is_in_time(state, choice));
+        choices
     }
 
     /// The result of a choice; `None` if it is not possible in the state.
     pub fn take(&self, state: &State<P>, choice: &Choice<P::Msg>) -> Option<Taken<P>> {
-        let matches = |made: &Move| self.choice(state, *made) == *choice;
-        let made = self.moves(state).into_iter().find(matches)?;
+        let is_offered = match choice {
+            Choice::Lie(lie) => self.possible_lies(state).any(|other| other == lie),
+            _ => self.untimed_choices(state).contains(choice),
+        };
+        if !is_offered || !self.is_in_time(state, choice) {
+            return None;
+        }
         let mut sends = Vec::new();
         let mut see = |_: Loc, _: &P::Msg, sent: &mut Vec<Send<P::Msg>>| {
             sends.clone_from(sent);
             0
         };
-        let (state, fault) = self.apply(state, made, &mut see);
+        let (state, fault) = self.apply(state, choice, &mut see);
         Some(Taken { state, sends, fault })
     }
 
-    /// The state after the choice with that index among [`System::choices`].
+    /// The state after one of its [`System::choices`].
     ///
     /// If a process takes a step that does not fault, `see` gets its location, the message that it
     /// handles and those that it sends. It may remove messages, and returns the *colours* of the
@@ -407,129 +392,103 @@ impl<P: Process> System<P> {
     pub fn take_coloured(
         &self,
         state: &State<P>,
-        index: usize,
+        choice: &Choice<P::Msg>,
         see: &mut Colouring<'_, P::Msg>,
     ) -> State<P> {
-        self.apply(state, self.moves(state)[index], see).0
+        self.apply(state, choice, see).0
     }
 
     /// The steps that a deadline holds back in a state. Fairness counts them as enabled.
     pub fn held_back(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
-        let moves = self.deadlines.iter().flat_map(|_| self.untimed_moves(state));
-        let held = moves.filter(|made| !self.is_in_time(state, *made));
-        held.map(|made| self.choice(state, made)).collect()
+        let lies = || self.possible_lies(state).cloned().map(Choice::Lie);
+        let all = self
+            .deadlines
+            .iter()
+            .flat_map(|_| self.untimed_choices(state).into_iter().chain(lies()));
+        all.filter(|choice| !self.is_in_time(state, choice)).collect()
     }
 
-    /// The choices in a state, by index and in order.
-    pub(crate) fn moves(&self, state: &State<P>) -> Vec<Move> {
-        let mut moves = self.untimed_moves(state);
-        moves.retain(|made| self.is_in_time(state, *made));
-        moves
-    }
-
-    /// Whether the deadlines allow a move.
-    fn is_in_time(&self, state: &State<P>, made: Move) -> bool {
+    /// Whether the deadlines allow a choice.
+    fn is_in_time(&self, state: &State<P>, choice: &Choice<P::Msg>) -> bool {
         let Some(deadlines) = &self.deadlines else { return true };
-        let choice = self.choice(state, made);
         !choice.is_step() || state.timing.allows(choice.loc(), &choice.trigger(deadlines))
     }
 
-    /// The choices in a state if there were no deadlines.
-    fn untimed_moves(&self, state: &State<P>) -> Vec<Move> {
-        let boots = state.nodes.entries().filter(|(_, node)| node.boots);
-        let mut moves: Vec<Move> = boots.map(|(node, _)| Move::Boot(node)).collect();
-        let flights = || {
-            let flights = state.in_flight.iter().enumerate();
-            flights.filter(|(index, _)| state.in_flight.is_next(*index))
-        };
-        let is_ready = |to: Loc| {
-            let node = state.nodes.iter().find(|node| node.loc == to);
-            node.is_some_and(|node| !node.boots && node.listens())
-        };
-        let ready = |flight: &Flight<P::Msg>| is_ready(flight.to);
-        let delivered = flights().filter(|(_, (flight, _))| ready(flight));
-        moves.extend(delivered.map(|(flight, _)| Move::Deliver(flight)));
-        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots) {
-            match local.offers() {
-                Ok(actions) => {
-                    moves.extend((0..actions.len()).map(|action| Move::Act(node, action)));
-                }
-                Err(_) => moves.push(Move::Offer(node)),
+    /// The choices in a state if there were no deadlines, without the lies, which can be many.
+    fn untimed_choices(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
+        let boots = state.nodes.iter().filter(|node| node.boots);
+        let mut choices: Vec<_> = boots.map(|node| Choice::Boot(node.loc)).collect();
+        let arriving = || state.in_flight.deliverable().filter(|flight| state.is_ready(flight.to));
+        choices.extend(arriving().cloned().map(Choice::Deliver));
+        for node in state.nodes.iter().filter(|node| !node.boots) {
+            match node.offers() {
+                Ok(all) => choices.extend(all.into_iter().map(|it| Choice::Act(node.loc, it))),
+                Err(_) => choices.push(Choice::Offer(node.loc)),
             }
         }
         if self.network.duplicate != Network::ANY && state.duplicated < self.network.duplicate {
-            let repeats =
-                |flight: &Flight<P::Msg>| !flight.local && flight.turn == DeliveryConstraint::Free;
-            let passing = flights().filter(|(_, (flight, _))| repeats(flight) && ready(flight));
-            moves.extend(passing.map(|(flight, _)| Move::Duplicate(flight)));
+            let repeated = arriving().filter(|it| !it.local && it.turn == DeliveryConstraint::Free);
+            choices.extend(repeated.cloned().map(Choice::Duplicate));
         }
-        let is_lost = |flight: &Flight<P::Msg>| {
+        let is_lost = |flight: &&Flight<P::Msg>| {
             flight.lossy || flight.can_be_lost() && state.lost < self.network.drop
         };
-        let lost = flights().filter(|(_, (flight, _))| is_lost(flight));
-        moves.extend(lost.map(|(flight, _)| Move::Lose(flight)));
+        choices.extend(state.in_flight.deliverable().filter(is_lost).cloned().map(Choice::Lose));
         if state.crashed < self.network.crash {
-            let nodes = self.initial.nodes.entries();
-            let installed =
-                nodes.filter(|(_, node)| node.process.is_some() && self.may_crash(node.loc));
-            moves.extend(installed.map(|(node, _)| Move::Crash(node)));
+            let installed = self.initial.processes().map(|(loc, _)| loc);
+            choices.extend(installed.filter(|loc| self.may_crash(*loc)).map(Choice::Crash));
         }
-        if state.lied < self.network.lies {
-            let lies = self.lies.all().iter().enumerate();
-            let heard =
-                lies.filter(|(_, (lie, needs))| needs.is_subset(&state.facts) && is_ready(lie.to));
-            moves.extend(heard.map(|(lie, _)| Move::Lie(lie)));
-        }
-        moves
+        choices
     }
 
-    /// The result of one of the state's [`System::moves`]. `see` is called as by
+    /// The lies that liars could tell in a state if there were no deadlines.
+    fn possible_lies(&self, state: &State<P>) -> impl Iterator<Item = &Lie<P::Msg>> {
+        let lies = if state.lied < self.network.lies { self.lies.all() } else { &[] };
+        let known = lies.iter().filter(|(_, needs)| needs.is_subset(&state.facts));
+        known.map(|(lie, _)| lie).filter(|lie| state.is_ready(lie.to))
+    }
+
+    /// The result of one of the state's [`System::choices`]. `see` is called as by
     /// [`System::take_coloured`].
-    pub(crate) fn apply(
+    fn apply(
         &self,
         state: &State<P>,
-        made: Move,
+        choice: &Choice<P::Msg>,
         see: &mut Colouring<'_, P::Msg>,
     ) -> (State<P>, Option<Fault>) {
         let mut next = state.clone();
-        let fault = match made {
-            Move::Boot(node) => {
-                let node = &mut next.nodes[node];
-                node.boots = false;
-                let loc = node.loc;
+        let loc = choice.loc();
+        let node = state.nodes.find(|node| node.loc == loc).expect("choices are made at nodes");
+        let fault = match choice {
+            Choice::Boot(_) => {
+                next.nodes[node].boots = false;
                 let boot = self.boot.clone().expect("nodes boot only if there is a boot message");
                 self.deliver(&mut next, loc, boot, see)
             }
-            Move::Deliver(flight) => {
-                let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
-                match turn {
-                    _ if self.network.keeps(in_flight(state, flight)) => {
+            Choice::Deliver(flight) => {
+                match flight.turn {
+                    turn if self.network.keeps(flight) => {
                         next.in_flight.stay(flight, self.network.turn_after_delivery(turn));
                     }
                     DeliveryConstraint::Request(Some(client)) => next.in_flight.spend(client),
                     _ => next.in_flight.remove(flight),
                 }
-                self.deliver(&mut next, to, msg, see)
+                self.deliver(&mut next, loc, flight.msg.clone(), see)
             }
-            Move::Act(node, action) => {
-                let action = taken_action(state, node, action);
-                self.deliver(&mut next, state.nodes[node].loc, action, see)
-            }
-            Move::Offer(node) => state.nodes[node].offers().err(),
-            Move::Duplicate(flight) => {
-                let Flight { to, msg, .. } = in_flight(state, flight).clone();
+            Choice::Act(_, action) => self.deliver(&mut next, loc, action.clone(), see),
+            Choice::Offer(_) => state.nodes[node].offers().err(),
+            Choice::Duplicate(flight) => {
                 next.duplicated += 1;
-                self.deliver(&mut next, to, msg, see)
+                self.deliver(&mut next, loc, flight.msg.clone(), see)
             }
-            Move::Lose(flight) => {
+            Choice::Lose(flight) => {
                 next.in_flight.remove(flight);
-                next.lost += u32::from(!in_flight(state, flight).lossy);
+                next.lost += u32::from(!flight.lossy);
                 None
             }
-            Move::Crash(node) => {
-                let loc = state.nodes[node].loc;
+            Choice::Crash(_) => {
                 if self.recovery(loc) == Recovery::Fresh {
-                    next.in_flight.remove_to(loc, true);
+                    next.in_flight.retain(|flight| flight.to != loc || !flight.local);
                     next.nodes[node] = self.initial.nodes[node].clone();
                 } else if self.reboots(loc) {
                     next.nodes[node].boots = next.nodes[node].listens();
@@ -538,19 +497,17 @@ impl<P: Process> System<P> {
                 next.crashed += 1;
                 None
             }
-            Move::Lie(lie) => {
-                let (Lie { to, msg, .. }, _) = self.lies.all()[lie].clone();
+            Choice::Lie(lie) => {
                 next.lied += u32::from(self.network.lies != Network::ANY);
-                self.deliver(&mut next, to, msg, see)
+                self.deliver(&mut next, loc, lie.msg.clone(), see)
             }
         };
         if self.deadlines.is_some() {
-            let choice = self.choice(state, made);
-            let after = next.process(choice.loc()).filter(|_| fault.is_none());
-            let before = state.process(choice.loc());
-            if let Some(tick) = before.and_then(|before| self.tick(&choice, before, after)) {
+            let after = next.process(loc).filter(|_| fault.is_none());
+            let before = state.process(loc);
+            if let Some(tick) = before.and_then(|before| self.tick(choice, before, after)) {
                 let timing = self.timing_after(&state.timing, &tick);
-                next.timing = timing.expect("the move is possible").into();
+                next.timing = timing.expect("the choice is possible").into();
             }
         }
         self.let_time_pass(&mut next);
@@ -586,7 +543,7 @@ impl<P: Process> System<P> {
         let halted = process.halted();
         *shared = Arc::new(process);
         if halted && !self.network.forgets() {
-            state.in_flight.remove_to(loc, false);
+            state.in_flight.retain(|flight| flight.to != loc);
         }
         let mut sends = fx.drain().collect();
         let colours = see(loc, &msg, &mut sends);
@@ -610,34 +567,6 @@ impl<P: Process> System<P> {
             let turn = self.network.turn(from, delay_ms);
             let lossy = self.may_cut(from, to);
             state.in_flight.send(Flight { to, msg, local, turn, lossy, colours }, self.network);
-        }
-    }
-}
-
-fn in_flight<P: Process>(state: &State<P>, flight: usize) -> &Flight<P::Msg> {
-    state.in_flight.get(flight).expect("moves name messages in flight in their state")
-}
-
-/// The action of a move in that state.
-fn taken_action<P: Process>(state: &State<P>, node: NodeId, action: usize) -> P::Msg {
-    let actions = state.nodes[node].offers().expect("a process that takes actions offers them");
-    actions.into_iter().nth(action).expect("moves name actions that are offered in their state")
-}
-
-impl<P: Process> System<P> {
-    /// The choice that a move in that state stands for.
-    pub(crate) fn choice(&self, state: &State<P>, made: Move) -> Choice<P::Msg> {
-        match made {
-            Move::Boot(node) => Choice::Boot(state.nodes[node].loc),
-            Move::Deliver(flight) => Choice::Deliver(in_flight(state, flight).clone()),
-            Move::Act(node, action) => {
-                Choice::Act(state.nodes[node].loc, taken_action(state, node, action))
-            }
-            Move::Offer(node) => Choice::Offer(state.nodes[node].loc),
-            Move::Duplicate(flight) => Choice::Duplicate(in_flight(state, flight).clone()),
-            Move::Lose(flight) => Choice::Lose(in_flight(state, flight).clone()),
-            Move::Crash(node) => Choice::Crash(state.nodes[node].loc),
-            Move::Lie(lie) => Choice::Lie(self.lies.all()[lie].0.clone()),
         }
     }
 }

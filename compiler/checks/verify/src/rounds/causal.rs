@@ -123,10 +123,8 @@ impl<'a> Search<'a> {
             self.poll(meter, self.nodes.len(), next)?;
             let mut transitions = Vec::new();
             if node.residual != Formula::FALSE {
-                for (index, choice) in
-                    self.observable.system.choices(&node.state).iter().enumerate()
-                {
-                    let (successors, is_seen) = self.successors(&node, index, choice)?;
+                for choice in &self.observable.system.choices(&node.state) {
+                    let (successors, is_seen) = self.successors(&node, choice)?;
                     for after in successors {
                         let labels = self.labels(node.residual, after.residual, is_seen)?;
                         is_violated |= labels.contains(&VIOLATES);
@@ -185,8 +183,8 @@ impl<'a> Search<'a> {
         while let Some(state) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
             self.poll(meter, states.len(), next)?;
             let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
-            for (index, choice) in self.observable.system.choices(&node.state).iter().enumerate() {
-                let (successors, _) = self.successors(&node, index, choice)?;
+            for choice in &self.observable.system.choices(&node.state) {
+                let (successors, _) = self.successors(&node, choice)?;
                 states.extend(successors.into_iter().map(|successor| successor.state));
             }
             next += 1;
@@ -194,12 +192,11 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// The states after the choice with that index: one for each alternative of the residual. Also
+    /// The states after a choice: one for each alternative of the residual. Also
     /// returns whether the step makes a difference to the claim.
     fn successors(
         &mut self,
         node: &Node,
-        index: usize,
         choice: &Choice<Message>,
     ) -> Result<(Vec<Node>, bool), Refused> {
         let Observable { system, observations, .. } = &mut self.observable;
@@ -226,7 +223,7 @@ impl<'a> Search<'a> {
             seen = Some(part);
             effect_colours
         };
-        let state = system.take_coloured(&node.state, index, &mut see);
+        let state = system.take_coloured(&node.state, choice, &mut see);
         if is_reported {
             // An observed class has faulted, so this run cannot be continued to a counterexample.
             let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };

@@ -249,17 +249,17 @@ impl Stepper<'_> {
         self.deliver_old(first)
     }
 
-    /// Makes the choice with an index. Returns the next snapshot with the observations, or with
+    /// Makes a choice. Returns the next snapshot with the observations, or with
     /// `None` if no message was handled.
     fn take(
         &mut self,
         snapshot: &Snapshot,
-        index: usize,
+        choice: &Choice<Message>,
     ) -> Result<(Snapshot, Option<Vec<LabelId>>), Refused> {
         let mut labels = None;
         let state = self.observable.system.take_coloured(
             &snapshot.state,
-            index,
+            choice,
             &mut |node, msg, sends| {
                 labels = Some(self.monitor.see(node, msg, sends));
                 0
@@ -277,18 +277,16 @@ impl Stepper<'_> {
         let mut delivered = Vec::new();
         loop {
             let mut old = None;
-            for (index, choice) in
-                self.observable.system.choices(&snapshot.state).into_iter().enumerate()
-            {
+            for choice in self.observable.system.choices(&snapshot.state) {
                 if matches!(choice, Choice::Deliver(_))
                     && self.views.choice(&choice, snapshot.latest)?.is_none()
                 {
-                    old = Some((index, choice));
+                    old = Some(choice);
                     break;
                 }
             }
-            let Some((index, choice)) = old else { return Ok((snapshot, delivered)) };
-            let (after, labels) = self.take(&snapshot, index)?;
+            let Some(choice) = old else { return Ok((snapshot, delivered)) };
+            let (after, labels) = self.take(&snapshot, &choice)?;
             let is_idle =
                 labels == Some(Vec::new()) && self.views.of(&after)? == self.views.of(&snapshot)?;
             if !is_idle || delivered.len() == OLD_MAX {
@@ -306,11 +304,9 @@ impl Stepper<'_> {
     /// The steps that are possible at a snapshot.
     fn steps(&mut self, snapshot: &Snapshot) -> Result<Vec<Step>, Refused> {
         let mut steps = Vec::new();
-        for (index, choice) in
-            self.observable.system.choices(&snapshot.state).into_iter().enumerate()
-        {
+        for choice in self.observable.system.choices(&snapshot.state) {
             let Some(viewed) = self.views.choice(&choice, snapshot.latest)? else { continue };
-            let (after, labels) = self.take(snapshot, index)?;
+            let (after, labels) = self.take(snapshot, &choice)?;
             let faults = labels.is_none() && !matches!(choice, Choice::Lose(_) | Choice::Crash(_));
             let (after, old) = self.deliver_old(after)?;
             let choices = [vec![choice], old].concat();
@@ -380,14 +376,12 @@ impl Stepper<'_> {
         let mut snapshot = graph.snapshots[0].0.clone();
         for _ in 0..LENGTH {
             let mut next = Vec::new();
-            for (index, choice) in
-                self.observable.system.choices(&snapshot.state).iter().enumerate()
-            {
+            for choice in &self.observable.system.choices(&snapshot.state) {
                 // A failure of an old message would use a budget, which the view shows.
                 if matches!(choice, Choice::Deliver(_))
                     || self.views.choice(choice, snapshot.latest)?.is_some()
                 {
-                    next.push(self.take(&snapshot, index)?.0);
+                    next.push(self.take(&snapshot, choice)?.0);
                 }
             }
             if seed % 2 == 1

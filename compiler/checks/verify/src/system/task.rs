@@ -507,9 +507,8 @@ impl Observable {
         let mut state = self.system.initial().clone();
         let mut is_reported = false;
         for choice in choices {
-            let index = self.system.choices(&state).iter().position(|other| other == choice);
-            let index = index.expect("a search has found the run");
-            state = self.system.take_coloured(&state, index, &mut |loc, msg, sends| {
+            assert!(self.system.choices(&state).contains(choice), "a search has found the run");
+            state = self.system.take_coloured(&state, choice, &mut |loc, msg, sends| {
                 is_reported |= has_report(sends);
                 observations.take(loc, msg, sends);
                 0

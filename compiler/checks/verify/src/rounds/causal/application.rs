@@ -131,7 +131,7 @@ impl Search<'_> {
             return Ok(None);
         }
         let (_, (_, index), _) = order.select_nth_unstable(turn);
-        let (successors, _) = self.successors(&node, *index, &choices[*index])?;
+        let (successors, _) = self.successors(&node, &choices[*index])?;
         Ok(Some(successors))
     }
 
