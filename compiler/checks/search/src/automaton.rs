@@ -1,9 +1,8 @@
 //! The transition table of a single process without messages.
 
-use std::hash::{Hash, Hasher};
-
-use crate::space::digest::digest;
-use crate::space::hash_index::{self, HashIndex};
+use crate::ids::Id as _;
+use crate::space::component::ComponentTable;
+use crate::space::hash_index::CAPACITY;
 
 #[cfg(test)]
 mod tests;
@@ -27,16 +26,6 @@ impl Automaton {
         self.steps[start..].sort_unstable();
     }
 
-    /// The number of states.
-    pub fn len(&self) -> usize {
-        self.starts.len()
-    }
-
-    /// Whether it has no state.
-    pub fn is_empty(&self) -> bool {
-        self.starts.is_empty()
-    }
-
     /// The state after an action, if it is possible.
     pub(crate) fn after(&self, state: u32, action: u32) -> Option<u32> {
         let steps = self.steps(state);
@@ -58,75 +47,40 @@ impl Automaton {
     /// 1956).
     pub fn merged(self) -> Self {
         let count = self.starts.len();
-        if count == 0 || count > hash_index::CAPACITY as usize {
+        if count > CAPACITY as usize || u32::try_from(count + 2 * self.steps.len()).is_err() {
             return self;
         }
-        let mut partition = Partition { blocks: vec![0; count], firsts: vec![0] };
+        let mut blocks = vec![0; count];
         loop {
-            let finer = self.refined(&partition.blocks);
-            if finer.firsts.len() <= partition.firsts.len() {
+            let finer = self.refined(&blocks);
+            if finer == blocks {
                 break;
             }
-            partition = finer;
+            blocks = finer;
         }
-        let Partition { blocks, firsts } = partition;
         let mut merged = Self::default();
-        for first in firsts {
-            let step = |(action, after): &(u32, u32)| (*action, blocks[*after as usize]);
-            merged.push(self.steps(first).iter().map(step));
+        for (state, block) in (0..).zip(&blocks) {
+            if *block as usize == merged.starts.len() {
+                let step = |(action, after): &(u32, u32)| (*action, blocks[*after as usize]);
+                merged.push(self.steps(state).iter().map(step));
+            }
         }
         merged
     }
 
     /// Refines a partition: two states stay together only if their blocks, their actions and the
-    /// blocks of their successors are equal.
-    fn refined(&self, blocks: &[u32]) -> Partition {
-        let signature = |state: u32| {
-            let steps = self.steps(state).iter();
-            let steps = steps.map(|(action, after)| (*action, blocks[*after as usize]));
-            (blocks[state as usize], steps)
-        };
-        let hash = |state: u32| {
-            let (block, steps) = signature(state);
-            digest(&Steps(block, steps)).hash()
-        };
-        let is_alike = |one: u32, other: u32| {
-            let (block, steps) = signature(one);
-            let (other_block, other_steps) = signature(other);
-            block == other_block && steps.eq(other_steps)
-        };
-        let mut slots = HashIndex::new();
-        let mut finer = Partition::default();
-        for state in 0..self.starts.len() as u32 {
-            let key = hash(state);
-            let firsts = &mut finer.firsts;
-            let known = slots.find(key, |block| is_alike(firsts[block as usize], state));
-            finer.blocks.push(known.unwrap_or_else(|| {
-                let block = firsts.len() as u32;
-                firsts.push(state);
-                slots.insert(key, block, |block| hash(firsts[block as usize]));
-                block
-            }));
-        }
-        finer
-    }
-}
-
-/// A partition of the states: those that are not told apart are in the same block.
-#[derive(Default)]
-struct Partition {
-    /// The block of each state.
-    blocks: Vec<u32>,
-    /// The first state of each block.
-    firsts: Vec<u32>,
-}
-
-/// The signature of a state: its block, and its steps.
-struct Steps<I>(u32, I);
-
-impl<I: Iterator<Item = (u32, u32)> + Clone> Hash for Steps<I> {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.hash(state);
-        self.1.clone().for_each(|step| step.hash(state));
+    /// blocks of their successors are equal. Blocks are numbered in the order of their states.
+    fn refined(&self, blocks: &[u32]) -> Vec<u32> {
+        let mut signatures = ComponentTable::new();
+        let mut signature = Vec::new();
+        let finer = (0..).zip(blocks).map(|(state, block)| {
+            signature.clear();
+            signature.push(*block);
+            for (action, after) in self.steps(state) {
+                signature.extend([*action, blocks[*after as usize]]);
+            }
+            signatures.number(&signature).number()
+        });
+        finer.collect()
     }
 }

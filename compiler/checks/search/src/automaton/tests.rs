@@ -7,7 +7,7 @@ fn automaton(states: &[&[(u32, u32)]]) -> Automaton {
 }
 
 fn steps(automaton: &Automaton) -> Vec<Vec<(u32, u32)>> {
-    (0..automaton.len() as u32).map(|state| automaton.steps(state).to_vec()).collect()
+    (0..automaton.starts.len() as u32).map(|state| automaton.steps(state).to_vec()).collect()
 }
 
 #[test]
@@ -23,5 +23,5 @@ fn states_with_the_same_future_become_one() {
 fn states_are_told_apart_by_what_comes_later() {
     let chain = automaton(&[&[(1, 1)], &[(1, 2)], &[(1, 3)], &[(2, 3)]]);
     assert_eq!(steps(&chain.clone().merged()), steps(&chain));
-    assert_eq!(Automaton::default().merged().len(), 0);
+    assert_eq!(Automaton::default().merged().starts.len(), 0);
 }
