@@ -76,11 +76,9 @@ impl<P: Process> Ample<P> {
         }
         let mut descendants = vec![FixedBitSet::with_capacity(count); count];
         for (node, processes) in reachability.processes.entries() {
-            for message in &reachability.messages[node].all {
-                for outcome in processes
-                    .all
-                    .iter()
-                    .filter_map(|process| outcome(reachability, *process, *message))
+            for message in &reachability.messages[node] {
+                for outcome in
+                    processes.iter().filter_map(|process| outcome(reachability, *process, *message))
                 {
                     let offered = &reachability.cache.offered(outcome.process).actions;
                     for next in outcome.effect.flights.iter().chain(offered) {
@@ -174,8 +172,8 @@ impl<P: Process> Ample<P> {
     /// The messages that do not commute with a message; `None` if it can never be the only choice.
     fn find_conflicts(&self, message: MessageId) -> Option<FixedBitSet> {
         let node = self.reachability.cache.destination(message);
-        let processes = &self.reachability.processes[node].all;
-        let messages = &self.reachability.messages[node].all;
+        let processes = &self.reachability.processes[node];
+        let messages = &self.reachability.messages[node];
         let mut conflicts = FixedBitSet::with_capacity(self.dependencies.descendants.len());
         for process in processes {
             let Some(outcome) = outcome(&self.reachability, *process, message) else { continue };

@@ -85,8 +85,9 @@ impl<P: Process> Bisimulation<P> {
     /// The representative of a process; `None` if the local analysis does not contain this process
     /// at the node.
     pub(crate) fn same(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
-        let same = self.nodes[node].same[self.reachability.processes[node].position(process)?];
-        Some(self.reachability.processes[node].all[same])
+        let same =
+            self.nodes[node].same[self.reachability.processes[node].get_index_of(&process)?];
+        Some(self.reachability.processes[node][same])
     }
 }
 
@@ -105,8 +106,8 @@ impl<P: Process> Equivalence<P> for Bisimulation<P> {
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {
         let classes = &self.nodes[node];
-        let process = self.reachability.processes[node].position(process);
-        let both = process.zip(self.reachability.messages[node].position(message));
+        let process = self.reachability.processes[node].get_index_of(&process);
+        let both = process.zip(self.reachability.messages[node].get_index_of(&message));
         both.is_some_and(|(process, at)| classes.idle[classes.same[process]].contains(at))
     }
 }
@@ -146,8 +147,8 @@ impl Table {
         observe: fn(&P) -> O,
         behaviours: &mut BTreeMap<Behaviour, u32>,
     ) -> Self {
-        let processes = &reachability.processes[node].all;
-        let messages = &reachability.messages[node].all;
+        let processes = &reachability.processes[node];
+        let messages = &reachability.messages[node];
         let links = reachability.cache.system().network.links;
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
         let paced: Vec<_> = processes.iter().map(|it| reachability.cache.paced(*it)).collect();

@@ -59,7 +59,7 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
         all.insert_range(..);
         let mut processes: IdVec<NodeId, Vec<Met>> = IdVec::new();
         for rows in reachability.processes.iter() {
-            let mut pasts = vec![all.clone(); rows.all.len()];
+            let mut pasts = vec![all.clone(); rows.len()];
             pasts[0].clone_from(&none);
             processes.push(pasts);
         }
@@ -120,8 +120,8 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
     /// Calls `look` for each possible step with the requirements that are always met before it.
     fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Met)) {
         for (node, rows) in self.reachability.processes.entries() {
-            for (process, past) in rows.all.iter().zip(&self.processes[node]) {
-                for message in &self.reachability.messages[node].all {
+            for (process, past) in rows.iter().zip(&self.processes[node]) {
+                for message in &self.reachability.messages[node] {
                     let Some(step) = self.reachability.cache.step_known(*process, *message) else {
                         continue;
                     };

@@ -14,15 +14,14 @@
 //! network.
 
 use std::collections::BTreeSet;
-use std::hash::Hash;
 use std::ops::{ControlFlow, Range};
 
 use evc_runtime::{Fault, Process};
 use foldhash::fast::FixedState;
-use hashbrown::HashMap;
+use indexmap::IndexSet;
 use smallvec::{SmallVec, smallvec};
 
-use crate::ids::{ComponentId, Id, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
+use crate::ids::{ComponentId, Id as _, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
 use crate::observer::{BadTransition, Monitor, Observer};
 use crate::space::component::ComponentTable;
 use crate::space::steps::ahead::Job;
@@ -40,36 +39,13 @@ const REPEATED_MAX: u64 = 50;
 const BULK_MAX: u64 = 1 << 11;
 
 /// Distinct processes or messages in the order in which they were added.
-#[derive(Clone)]
-pub(crate) struct Members<I> {
-    pub(crate) all: Vec<I>,
-    positions: HashMap<I, u32, FixedState>,
-}
+type Members<I> = IndexSet<I, FixedState>;
 
 /// The number of rows of a node, and the number of messages to it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Counts {
     rows: usize,
     messages: usize,
-}
-
-impl<I: Id + Hash> Members<I> {
-    /// No members.
-    fn new() -> Self {
-        Self { all: Vec::new(), positions: HashMap::default() }
-    }
-
-    fn add(&mut self, number: I) {
-        self.positions.entry(number).or_insert_with(|| {
-            self.all.push(number);
-            self.all.len() as u32 - 1
-        });
-    }
-
-    /// The index of a process or message, if it is a member.
-    pub(crate) fn position(&self, number: I) -> Option<usize> {
-        self.positions.get(&number).map(|position| *position as usize)
-    }
 }
 
 /// The number of a [`NodeState`], followed by the messages that arrive only as often as they were
@@ -153,10 +129,10 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
         cache.share(threads);
         let nodes = || initial.nodes.ids();
         let mut reachability = Self {
-            processes: nodes().map(|_| Members::new()).collect(),
-            messages: nodes().map(|_| Members::new()).collect(),
+            processes: nodes().map(|_| Members::default()).collect(),
+            messages: nodes().map(|_| Members::default()).collect(),
             origins: nodes().map(MessageId::boot).collect(),
-            unlimited: nodes().map(|_| Members::new()).collect(),
+            unlimited: nodes().map(|_| Members::default()).collect(),
             rows: nodes().map(|_| ComponentTable::new()).collect(),
             has_actions: false,
             cache,
@@ -174,13 +150,13 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
             if is_exact && system.network.duplicate == 0 && !reachability.cache.keeps(*flight) {
                 (0..*count).for_each(|_| put(&mut first[to], *flight));
             } else {
-                reachability.unlimited[to].add(*flight);
+                reachability.unlimited[to].insert(*flight);
             }
         }
         for node in first.ids() {
             for lie in reachability.cache.lies_to(node).collect::<Vec<_>>() {
                 reachability.origins.insert(lie);
-                reachability.unlimited[node].add(lie);
+                reachability.unlimited[node].insert(lie);
             }
         }
         first.entries().for_each(|(node, row)| reachability.reach(node, row));
@@ -230,7 +206,7 @@ impl<P: Process> LocalReachability<P> {
     fn sizes(&self) -> IdVec<NodeId, Counts> {
         let size = |(rows, to): (&ComponentTable, &Members<MessageId>)| Counts {
             rows: rows.len(),
-            messages: to.all.len(),
+            messages: to.len(),
         };
         self.rows.iter().zip(self.unlimited.iter()).map(size).collect()
     }
@@ -239,7 +215,7 @@ impl<P: Process> LocalReachability<P> {
     fn reach(&mut self, node: NodeId, row: &[u32]) {
         let known = self.rows[node].len();
         if self.rows[node].number(row).index() == known {
-            self.processes[node].add(NodeState::of(row).process());
+            self.processes[node].insert(NodeState::of(row).process());
         }
     }
 
@@ -256,7 +232,7 @@ impl<P: Process> LocalReachability<P> {
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Counts> {
         let count = self.rows[node].len();
-        let to = self.unlimited[node].all.clone();
+        let to = Vec::from_iter(self.unlimited[node].iter().copied());
         // A process that counts gets one new row in each call, so the old ones must cost nothing.
         let first_row = if to.len() == combined.messages { combined.rows } else { 0 };
         let mut computed = first_row;
@@ -371,7 +347,7 @@ impl<P: Process> LocalReachability<P> {
         else {
             return Some(());
         };
-        self.messages[node].add(message);
+        self.messages[node].insert(message);
         let outcome = self.cache.outcome(number);
         self.steps += u64::from(is_new);
         self.faults += u64::from(is_new && outcome.effect.fault.is_some());
@@ -382,7 +358,7 @@ impl<P: Process> LocalReachability<P> {
             if to == node && self.is_exact {
                 put(&mut row, sent);
             } else {
-                self.unlimited[to].add(sent);
+                self.unlimited[to].insert(sent);
             }
         }
         if !self.cache.takes(after) {
@@ -394,7 +370,7 @@ impl<P: Process> LocalReachability<P> {
 
     /// The index of the process after a step among the reachable processes of the node.
     pub(crate) fn next(&self, node: NodeId, outcome: &Outcome) -> usize {
-        let position = self.processes[node].position(outcome.process);
+        let position = self.processes[node].get_index_of(&outcome.process);
         position.expect("the analysis has every reachable process")
     }
 
@@ -404,15 +380,15 @@ impl<P: Process> LocalReachability<P> {
     pub fn bad_transitions(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
         let mut found = BTreeSet::new();
         for (node, rows) in self.processes.entries() {
-            let mut marks = vec![rules.initial(); rows.all.len()];
+            let mut marks = vec![rules.initial(); rows.len()];
             let mut is_done = false;
             while !is_done {
                 is_done = true;
-                for (at, process) in rows.all.iter().enumerate() {
+                for (at, process) in rows.iter().enumerate() {
                     let before = marks[at].clone();
                     // Past labels still count after a restart.
                     is_done &= self.is_exact || !join(&mut marks[0], &before);
-                    for message in &self.messages[node].all {
+                    for message in &self.messages[node] {
                         let step = self.cache.step_known(*process, *message);
                         let Some(outcome) = step.map(|step| self.cache.outcome(step)) else {
                             continue;

@@ -1,11 +1,11 @@
 //! The global invariants of a search, as the judge of its states.
 
-use std::collections::BTreeMap;
-
 use evc_claims::{GlobalInvariant, StatePredicate};
 use evc_reference::Claim;
 use evc_runtime::Loc;
 use evc_search::StateJudge;
+use foldhash::fast::FixedState;
+use indexmap::IndexSet;
 
 use crate::system::process::DifferentialProcess;
 
@@ -26,13 +26,12 @@ pub(crate) struct MonitoredInvariant {
 pub(crate) struct Invariants {
     pub(crate) all: Vec<MonitoredInvariant>,
     /// The distinct valuations, as the number of the values for each invariant.
-    valuations: Vec<Vec<u32>>,
-    numbers: BTreeMap<Vec<u32>, u32>,
+    valuations: IndexSet<Vec<u32>, FixedState>,
 }
 
 impl Invariants {
     pub(super) fn new(all: Vec<MonitoredInvariant>) -> Self {
-        Self { all, valuations: Vec::new(), numbers: BTreeMap::new() }
+        Self { all, valuations: IndexSet::default() }
     }
 
     /// The first invariant that is false if the nodes have the valuations with these numbers.
@@ -52,10 +51,7 @@ impl StateJudge<DifferentialProcess> for Invariants {
         let number =
             |it: &mut MonitoredInvariant| it.predicate.number(valuation.of(it.invariant.claim));
         let numbers: Vec<u32> = self.all.iter_mut().map(number).collect();
-        Some(*self.numbers.entry(numbers.clone()).or_insert_with(|| {
-            self.valuations.push(numbers);
-            self.valuations.len() as u32 - 1
-        }))
+        Some(self.valuations.insert_full(numbers).0 as u32)
     }
 
     fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool {
