@@ -78,7 +78,7 @@ impl<P: Process> Ample<P> {
         for (node, processes) in reachability.processes.entries() {
             for message in &reachability.messages[node] {
                 for outcome in
-                    processes.iter().filter_map(|process| outcome(reachability, *process, *message))
+                    processes.iter().filter_map(|process| reachability.outcome(*process, *message))
                 {
                     let offered = &reachability.cache.offered(outcome.process).actions;
                     for next in outcome.effect.flights.iter().chain(offered) {
@@ -176,13 +176,8 @@ impl<P: Process> Ample<P> {
         let messages = &self.reachability.messages[node];
         let mut conflicts = FixedBitSet::with_capacity(self.dependencies.descendants.len());
         for process in processes {
-            let Some(outcome) = outcome(&self.reachability, *process, message) else { continue };
-            if outcome
-                .effect
-                .labels
-                .iter()
-                .any(|label| self.visibility(*label) == Visibility::Global)
-            {
+            let Some(outcome) = self.reachability.outcome(*process, message) else { continue };
+            if outcome.effect.labels.iter().any(|label| self.order[*label] == Visibility::Global) {
                 return None;
             }
         }
@@ -196,7 +191,7 @@ impl<P: Process> Ample<P> {
 
     /// Whether both orders of two messages have the same result in a process.
     fn commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
-        let after = |process, message| outcome(&self.reachability, process, message);
+        let after = |process, message| self.reachability.outcome(process, message);
         let (Some(a), Some(b)) = (after(process, one), after(process, other)) else {
             // The process never has both to choose from.
             return true;
@@ -239,11 +234,6 @@ impl<P: Process> Ample<P> {
         }
     }
 
-    /// The visibility of a label.
-    fn visibility(&self, label: LabelId) -> Visibility {
-        self.order[label]
-    }
-
     /// Whether two steps send the same messages and have the same visible labels.
     fn is_alike(&self, one: &Outcome, other: &Outcome) -> bool {
         if Arc::ptr_eq(&one.effect, &other.effect) {
@@ -258,22 +248,14 @@ impl<P: Process> Ample<P> {
         };
         let seen = |outcome: &Outcome| -> Vec<LabelId> {
             let labels = outcome.effect.labels.iter().copied();
-            labels.filter(|label| self.visibility(*label) != Visibility::Unseen).collect()
+            labels.filter(|label| self.order[*label] != Visibility::Unseen).collect()
         };
         sorted(one) == sorted(other) && seen(one) == seen(other)
     }
 
     fn is_ordered(&self, outcome: &Outcome) -> bool {
-        outcome.effect.labels.iter().any(|label| self.visibility(*label) >= Visibility::Local)
+        outcome.effect.labels.iter().any(|label| self.order[*label] >= Visibility::Local)
     }
-}
-
-fn outcome<P: Process>(
-    reachability: &LocalReachability<P>,
-    process: ProcessId,
-    message: MessageId,
-) -> Option<&Outcome> {
-    reachability.cache.step_known(process, message).map(|step| reachability.cache.outcome(step))
 }
 
 /// Computes the transitive closure: all messages that can result from each message.

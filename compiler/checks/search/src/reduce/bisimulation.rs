@@ -74,14 +74,6 @@ impl<P: Process> Bisimulation<P> {
         }
     }
 
-    /// The number of distinct processes, and the number of classes.
-    pub fn sizes(&self) -> (usize, usize) {
-        let differs =
-            |node: &Classes| node.same.iter().enumerate().filter(|(at, s)| at == *s).count();
-        let all = self.nodes.iter().map(|node| node.same.len()).sum();
-        (all, self.nodes.iter().map(differs).sum())
-    }
-
     /// The representative of a process; `None` if the local analysis does not contain this process
     /// at the node.
     pub(crate) fn same(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
@@ -153,10 +145,7 @@ impl Table {
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
         let paced: Vec<_> = processes.iter().map(|it| reachability.cache.paced(*it)).collect();
         for (at, process) in processes.iter().enumerate() {
-            let outcome = |message: &MessageId| {
-                let step = reachability.cache.step_known(*process, *message);
-                step.map(|step| reachability.cache.outcome(step))
-            };
+            let outcome = |message: &MessageId| reachability.outcome(*process, *message);
             let faults = || messages.iter().filter_map(outcome).any(|it| it.effect.fault.is_some());
             let may_start_deadline =
                 paced[at].as_ref().is_some_and(Paced::has_deadline) && (at == 0 || faults());
@@ -176,7 +165,7 @@ impl Table {
         }
         // The actions of a process that has still to boot may not have been determined.
         let kind = |(process, paced): (&ProcessId, _)| {
-            let fault = reachability.offer_fault(*process).map(ToString::to_string);
+            let fault = reachability.cache.offer_fault(*process).map(ToString::to_string);
             let observation = reachability.cache.known_process(*process).map(observe);
             (reachability.cache.listens(*process), fault, paced, observation)
         };

@@ -11,9 +11,8 @@ use std::collections::BTreeSet;
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
 
-use crate::ids::{IdVec, LabelId, MessageId, NodeId};
+use crate::ids::{IdVec, LabelId, NodeId};
 use crate::reduce::reachability::LocalReachability;
-use crate::space::steps::Outcome;
 
 /// A requirement is a label and its possible predecessors; one must precede it. Returns the labels
 /// whose requirement is always met: by an earlier event at the same location, or by an event that
@@ -22,114 +21,58 @@ pub fn always_preceded<P: Process>(
     reachability: &LocalReachability<P>,
     requirements: &[(LabelId, &BTreeSet<LabelId>)],
 ) -> BTreeSet<LabelId> {
-    PrecedenceAnalysis::new(reachability, requirements).always_preceded()
+    // For each process of a node and each message, the requirements that are met on all paths to
+    // it, by index.
+    let mut all = FixedBitSet::with_capacity(requirements.len());
+    all.insert_range(..);
+    let mut processes: IdVec<NodeId, _> =
+        reachability.processes.iter().map(|own| vec![all.clone(); own.len()]).collect();
+    processes.iter_mut().for_each(|own| own[0].clear());
+    let mut messages: IdVec<_, _> = reachability.cache.messages().map(|_| all.clone()).collect();
+    reachability.origins.iter().for_each(|message| messages[*message].clear());
+
+    let mut preceded: BTreeSet<LabelId> = requirements.iter().map(|(label, _)| *label).collect();
+    let mut is_changed = true;
+    while std::mem::take(&mut is_changed) {
+        for (node, own) in reachability.processes.entries() {
+            for (index, process) in own.iter().enumerate() {
+                for message in &reachability.messages[node] {
+                    let Some(outcome) = reachability.outcome(*process, *message) else { continue };
+                    let mut met = &processes[node][index] | &messages[*message];
+                    follow(&outcome.effect.labels, requirements, &mut met, &mut preceded);
+                    let next = reachability.next(node, outcome);
+                    is_changed |= narrow(&mut processes[node][next], &met);
+                    for sent in &outcome.effect.flights {
+                        is_changed |= narrow(&mut messages[*sent], &met);
+                    }
+                }
+            }
+        }
+    }
+    preceded
 }
 
-/// The requirements that are met, by index.
-type Met = FixedBitSet;
-
-/// A program point, for which the analysis records the requirements that are met on all paths to
-/// it.
-#[derive(Clone, Copy)]
-enum Point {
-    /// A node reaches its process with that index.
-    Process(NodeId, usize),
-    /// A message is sent.
-    Message(MessageId),
+/// Adds the requirements that the labels of a step meet. A label whose own requirement was not met
+/// leaves `preceded` for good, because the sets only shrink.
+fn follow(
+    labels: &[LabelId],
+    requirements: &[(LabelId, &BTreeSet<LabelId>)],
+    met: &mut FixedBitSet,
+    preceded: &mut BTreeSet<LabelId>,
+) {
+    for (at, (label, predecessors)) in requirements.iter().enumerate() {
+        if labels.contains(label) && !met.contains(at) {
+            preceded.remove(label);
+        }
+        if labels.iter().any(|label| predecessors.contains(label)) {
+            met.insert(at);
+        }
+    }
 }
 
-/// The events that always precede a state of a process, or the sending of a message.
-pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
-    reachability: &'s LocalReachability<P>,
-    /// Each label, with its possible predecessors. One of them has to precede it.
-    requirements: &'s [(LabelId, &'s BTreeSet<LabelId>)],
-    /// For each node, the sets of its processes.
-    processes: IdVec<NodeId, Vec<Met>>,
-    /// For each message, its set.
-    messages: IdVec<MessageId, Met>,
-}
-
-impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
-    pub(crate) fn new(
-        reachability: &'s LocalReachability<P>,
-        requirements: &'s [(LabelId, &'s BTreeSet<LabelId>)],
-    ) -> Self {
-        let none = FixedBitSet::with_capacity(requirements.len());
-        let mut all = none.clone();
-        all.insert_range(..);
-        let mut processes: IdVec<NodeId, Vec<Met>> = IdVec::new();
-        for rows in reachability.processes.iter() {
-            let mut pasts = vec![all.clone(); rows.len()];
-            pasts[0].clone_from(&none);
-            processes.push(pasts);
-        }
-        let mut messages: IdVec<_, _> =
-            reachability.cache.messages().map(|_| all.clone()).collect();
-        for message in &reachability.origins {
-            messages[*message].clone_from(&none);
-        }
-        let mut past = Self { reachability, requirements, processes, messages };
-        while past.follow() {}
-        past
-    }
-
-    /// The labels whose requirement is met at each of their steps.
-    pub(crate) fn always_preceded(&self) -> BTreeSet<LabelId> {
-        let mut always_preceded: BTreeSet<LabelId> =
-            self.requirements.iter().map(|(label, _)| *label).collect();
-        self.each_step(&mut |_, outcome, before| {
-            for (at, (label, _)) in self.requirements.iter().enumerate() {
-                if outcome.effect.labels.contains(label) && !before.contains(at) {
-                    always_preceded.remove(label);
-                }
-            }
-        });
-        always_preceded
-    }
-
-    /// Propagates the sets along all steps. Returns whether any set changed.
-    fn follow(&mut self) -> bool {
-        let mut news: Vec<(Point, Met)> = Vec::new();
-        self.each_step(&mut |node, outcome, before| {
-            let mut after = before.clone();
-            for (at, (_, predecessors)) in self.requirements.iter().enumerate() {
-                if outcome.effect.labels.iter().any(|label| predecessors.contains(label)) {
-                    after.insert(at);
-                }
-            }
-            let point = self.reachability.next(node, outcome);
-            if !self.processes[node][point].is_subset(&after) {
-                news.push((Point::Process(node, point), after.clone()));
-            }
-            for sent in &outcome.effect.flights {
-                if !self.messages[*sent].is_subset(&after) {
-                    news.push((Point::Message(*sent), after.clone()));
-                }
-            }
-        });
-        for (point, after) in &news {
-            let past = match *point {
-                Point::Process(node, process) => &mut self.processes[node][process],
-                Point::Message(message) => &mut self.messages[message],
-            };
-            past.intersect_with(after);
-        }
-        !news.is_empty()
-    }
-
-    /// Calls `look` for each possible step with the requirements that are always met before it.
-    fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Met)) {
-        for (node, rows) in self.reachability.processes.entries() {
-            for (process, past) in rows.iter().zip(&self.processes[node]) {
-                for message in &self.reachability.messages[node] {
-                    let Some(step) = self.reachability.cache.step_known(*process, *message) else {
-                        continue;
-                    };
-                    let mut before = past.clone();
-                    before.union_with(&self.messages[*message]);
-                    look(node, self.reachability.cache.outcome(step), &before);
-                }
-            }
-        }
-    }
+/// Intersects a set with another one. Returns whether that changes it.
+fn narrow(set: &mut FixedBitSet, other: &FixedBitSet) -> bool {
+    let is_changed = !set.is_subset(other);
+    set.intersect_with(other);
+    is_changed
 }

@@ -9,14 +9,14 @@
 //!
 //! With these messages, some processes have infinitely many states, for example one that counts
 //! requests, or one that starts something whenever it sends itself a message. In an
-//! [exact](LocalReachability::exact) analysis, messages to self and initial messages arrive only as
+//! *exact* analysis, messages to self and initial messages arrive only as
 //! often as they were sent. Its results are weaker: they hold only within the budgets of the
 //! network.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
 
-use evc_runtime::{Fault, Process};
+use evc_runtime::Process;
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 use smallvec::{SmallVec, smallvec};
@@ -97,19 +97,9 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
         Self::explore(system, observer, steps_max, false, 1, goes_on).ok()
     }
 
-    /// Like [`LocalReachability::new`], but messages to self and initial messages arrive only as
-    /// often as they were sent, unless the network duplicates messages. Also returns `None` if
-    /// nodes may crash.
-    pub fn exact(
-        system: &System<P>,
-        observer: &mut dyn Observer<P>,
-        steps_max: u64,
-        goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
-    ) -> Option<Self> {
-        Self::explore(system, observer, steps_max, true, 1, goes_on).ok()
-    }
-
-    /// The result of [`LocalReachability::exact`], or else of [`LocalReachability::new`].
+    /// Like [`LocalReachability::new`], on threads. If `is_exact`, messages to self and initial
+    /// messages arrive only as often as they were sent, unless the network duplicates messages. An
+    /// exact analysis gives up if nodes may lose their states.
     ///
     /// # Errors
     /// If the analysis gives up.
@@ -196,11 +186,6 @@ impl<P: Process> LocalReachability<P> {
     /// The number of process steps that fault.
     pub fn faults(&self) -> u64 {
         self.faults
-    }
-
-    /// The fault that occurs when a process determines its actions, if any.
-    pub(crate) fn offer_fault(&self, process: ProcessId) -> Option<&Fault> {
-        self.cache.offer_fault(process)
     }
 
     fn sizes(&self) -> IdVec<NodeId, Counts> {
@@ -368,6 +353,11 @@ impl<P: Process> LocalReachability<P> {
         Some(())
     }
 
+    /// The outcome of a step, if it can happen.
+    pub(crate) fn outcome(&self, process: ProcessId, message: MessageId) -> Option<&Outcome> {
+        self.cache.step_known(process, message).map(|step| self.cache.outcome(step))
+    }
+
     /// The index of the process after a step among the reachable processes of the node.
     pub(crate) fn next(&self, node: NodeId, outcome: &Outcome) -> usize {
         let position = self.processes[node].get_index_of(&outcome.process);
@@ -389,8 +379,7 @@ impl<P: Process> LocalReachability<P> {
                     // Past labels still count after a restart.
                     is_done &= self.is_exact || !join(&mut marks[0], &before);
                     for message in &self.messages[node] {
-                        let step = self.cache.step_known(*process, *message);
-                        let Some(outcome) = step.map(|step| self.cache.outcome(step)) else {
+                        let Some(outcome) = self.outcome(*process, *message) else {
                             continue;
                         };
                         let mut after = before.clone();

@@ -222,7 +222,12 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let mut goes_on = |_| ControlFlow::Continue(());
     let reachability =
         LocalReachability::new(&system, &mut null_observer, 100, &mut goes_on).unwrap();
-    assert_eq!(Bisimulation::new(&reachability.into(), &[]).sizes(), (4, 4));
+    let reachability = std::rc::Rc::new(reachability);
+    let quotient = Bisimulation::new(&reachability, &[]);
+    for (node, processes) in reachability.processes.entries() {
+        assert_eq!(processes.len(), 2);
+        assert!(processes.iter().all(|it| quotient.same(node, *it) == Some(*it)));
+    }
 }
 
 #[test]

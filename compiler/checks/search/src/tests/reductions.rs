@@ -287,7 +287,8 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
         let pairs = if rng.below(2) == 0 { everywhere(one, other) } else { vec![(one, other)] };
         let reachabilities = [
             LocalReachability::new(&system, &mut Eye::default(), 4_000, &mut freely),
-            LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely),
+            LocalReachability::explore(&system, &mut Eye::default(), 4_000, true, 1, &mut freely)
+                .ok(),
         ];
         let nothing = || Reduction::NONE;
         let (expected, all) = search(&system, rules(&pairs), nothing());
@@ -335,7 +336,8 @@ fn what_has_always_happened_before_has_in_every_run() {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let reachability =
-            LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely);
+            LocalReachability::explore(&system, &mut Eye::default(), 4_000, true, 1, &mut freely)
+                .ok();
         let Some(reachability) = reachability else { continue };
         let labels = labels(&system, &mut rng);
         let Some((label, excuses)) = labels.split_first() else { continue };
