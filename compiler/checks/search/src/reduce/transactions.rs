@@ -14,13 +14,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_runtime::Process;
+use foldhash::fast::FixedState;
+use indexmap::IndexMap;
 
-use crate::ids::{ComponentId, EventId, Id as _, IdVec, LabelId, NodeId};
+use crate::ids::{ComponentId, EventId, LabelId, NodeId};
 use crate::lies::Fact;
 use crate::observer::{Monitor, Observer};
 use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors};
 use crate::space::component::LocalTransition;
-use crate::space::interner::Pairs;
 use crate::space::steps::TransitionCache;
 
 /// The maximum number of components that internal steps may reach from one component. A process can
@@ -52,12 +53,10 @@ struct Known {
 }
 
 /// The transactions of all components that a search has explored.
+#[derive(Default)]
 pub(crate) struct Transactions {
-    /// The views, numbered.
-    views: BTreeMap<View, u32>,
-    /// For each node, the index of the transactions of each component in each view.
-    cache: IdVec<NodeId, Pairs>,
-    all: Vec<Known>,
+    /// For each view, the transactions of the components of each node.
+    known: BTreeMap<View, IndexMap<(NodeId, ComponentId), Known, FixedState>>,
     /// The facts that liars know in some state, and the number of components that were searched for
     /// them.
     learned: (BTreeSet<Fact>, usize),
@@ -82,20 +81,6 @@ struct Intermediate {
 }
 
 impl Transactions {
-    /// No transactions, for a system with `nodes` nodes.
-    pub(crate) fn new(nodes: usize) -> Self {
-        Self {
-            views: BTreeMap::new(),
-            cache: (0..nodes).map(|_| Pairs::new()).collect(),
-            all: Vec::new(),
-            learned: (BTreeSet::new(), 0),
-            are_too_many: false,
-            ignored: BTreeMap::new(),
-            changes: 0,
-            bytes: 0,
-        }
-    }
-
     /// Whether a label that was ignored may matter now, because the observer has added rules.
     pub(crate) fn are_outdated(&mut self, rules: &Monitor) -> bool {
         if self.changes == rules.changes() {
@@ -120,19 +105,19 @@ impl Transactions {
                 new.insert(fact);
             }
         });
-        for known in self.all.iter_mut().filter(|_| !new.is_empty()) {
+        let views = self.known.values_mut().filter(|_| !new.is_empty());
+        for known in views.flat_map(IndexMap::values_mut) {
             known.is_outdated |= !known.unknown_facts.is_disjoint(&new);
         }
     }
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.bytes + self.cache.iter().map(Pairs::bytes).sum::<u64>()
+        self.bytes
     }
 
     fn of(&self, node: NodeId, component: ComponentId, view: &[u64]) -> Option<&[Transaction]> {
-        let view = self.views.get(view)?;
-        let known = &self.all[self.cache[node].get((component.number(), *view))? as usize];
+        let known = self.known.get(view)?.get(&(node, component))?;
         (!known.is_outdated).then_some(&known.all)
     }
 
@@ -175,60 +160,49 @@ impl Transactions {
         }
         let known = loop {
             let changes = observer.rules().changes();
-            let intermediate = Vec::new();
-            let ended = Vec::new();
-            let unknown_facts = BTreeSet::new();
-            let learned = &self.learned.0;
-            let collapsed = &mut *collapsed;
             let mut search = InternalSteps {
                 node,
                 ignores,
-                learned,
+                learned: &self.learned.0,
                 collapsed,
-                intermediate,
-                ended,
-                unknown_facts,
+                cache,
+                observer,
+                intermediate: Vec::new(),
+                ended: Vec::new(),
+                unknown_facts: BTreeSet::new(),
             };
-            search.run(component, cache, observer);
+            search.run(component);
             self.are_too_many |= search.intermediate.len() > INTERNAL_MAX;
-            let all = search.needed(cache, observer);
+            let all = search.needed();
             // A step that was seen for the first time may have added rules for steps that were
             // judged before.
-            if observer.rules().changes() != changes {
+            if search.observer.rules().changes() != changes {
                 continue;
             }
-            for event in search.inside() {
-                for label in search.collapsed.labels(search.collapsed.event(event)) {
-                    // Earlier decisions to ignore a label were made under the rules of that time.
-                    let count = || observer.rules().rules_of(*label);
-                    self.ignored.entry(*label).or_insert_with(count);
-                }
+            for label in search.inner_labels() {
+                // Earlier decisions to ignore a label were made under the rules of that time.
+                self.ignored
+                    .entry(label)
+                    .or_insert_with(|| search.observer.rules().rules_of(label));
             }
             break Known { all, unknown_facts: search.unknown_facts, is_outdated: false };
         };
         let facts: usize = known.all.iter().map(|transaction| transaction.needs.len()).sum();
-        self.bytes +=
-            (known.all.len() * size_of::<Transaction>() + facts * size_of::<Fact>()) as u64;
-        let next = self.views.len() as u32;
-        let view = *self.views.entry(view.to_vec()).or_insert(next);
-        let key = (component.number(), view);
-        match self.cache[node].get(key) {
-            Some(index) => self.all[index as usize] = known,
-            None => {
-                self.cache[node].insert(key, self.all.len() as u32);
-                self.all.push(known);
-            }
-        }
+        let size = size_of::<Known>() + size_of_val(&known.all[..]) + facts * size_of::<Fact>();
+        self.bytes += size as u64;
+        self.known.entry(view.to_vec()).or_default().insert((node, component), known);
     }
 }
 
 /// The search for the transactions of a component.
-struct InternalSteps<'s> {
+struct InternalSteps<'s, 'c, P: Process> {
     node: NodeId,
     ignores: &'s Ignores<'s>,
     /// The facts that liars know in some state.
     learned: &'s BTreeSet<Fact>,
     collapsed: &'s mut CollapsedStates,
+    cache: &'s mut TransitionCache<'c, P>,
+    observer: &'s mut dyn Observer<P>,
     intermediate: Vec<Intermediate>,
     /// The steps that others notice, each with the index of the component before it.
     ended: Vec<(usize, LocalTransition)>,
@@ -236,19 +210,14 @@ struct InternalSteps<'s> {
     unknown_facts: BTreeSet<Fact>,
 }
 
-impl InternalSteps<'_> {
+impl<P: Process> InternalSteps<'_, '_, P> {
     /// Follows all internal steps.
-    fn run<P: Process>(
-        &mut self,
-        component: ComponentId,
-        cache: &mut TransitionCache<'_, P>,
-        observer: &mut dyn Observer<P>,
-    ) {
+    fn run(&mut self, component: ComponentId) {
         self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
         let mut at = 0;
         while at < self.intermediate.len() && self.intermediate.len() <= INTERNAL_MAX {
-            for step in self.steps(self.intermediate[at].component, cache, observer) {
+            for step in self.steps(self.intermediate[at].component) {
                 let facts = self.collapsed.needs(step.event).to_vec();
                 let unknown_facts: Vec<Fact> =
                     facts.iter().filter(|fact| !self.learned.contains(fact)).copied().collect();
@@ -256,7 +225,7 @@ impl InternalSteps<'_> {
                     self.unknown_facts.extend(unknown_facts);
                     continue;
                 }
-                if !self.is_internal(step, observer.rules()) {
+                if !self.is_internal(step) {
                     self.ended.push((at, step));
                     continue;
                 }
@@ -278,93 +247,74 @@ impl InternalSteps<'_> {
     }
 
     /// The local transitions of a component.
-    fn steps<P: Process>(
-        &mut self,
-        component: ComponentId,
-        cache: &mut TransitionCache<'_, P>,
-        observer: &mut dyn Observer<P>,
-    ) -> Vec<LocalTransition> {
+    fn steps(&mut self, component: ComponentId) -> Vec<LocalTransition> {
         if self.collapsed.known_steps(self.node, component).is_none() {
-            self.collapsed.compute_transitions(self.node, component, None, cache, observer);
+            self.collapsed.compute_transitions(
+                self.node,
+                component,
+                None,
+                self.cache,
+                self.observer,
+            );
         }
         self.collapsed.known_steps(self.node, component).expect("they were computed").to_vec()
     }
 
-    fn is_internal(&self, step: LocalTransition, rules: &Monitor) -> bool {
+    fn is_internal(&self, step: LocalTransition) -> bool {
         let event = self.collapsed.event(step.event);
-        self.collapsed.stays_inside(event) && (self.ignores)(rules, self.collapsed.labels(event))
+        self.collapsed.stays_inside(event)
+            && (self.ignores)(self.observer.rules(), self.collapsed.labels(event))
     }
 
-    /// The events that have labels and change nothing outside the node. They include all internal
-    /// events with labels.
-    fn inside(&self) -> Vec<EventId> {
-        let mut events = Vec::new();
-        for intermediate in &self.intermediate {
-            let steps =
-                self.collapsed.known_steps(self.node, intermediate.component).unwrap_or_default();
-            let inside = steps.iter().filter(|step| {
-                let event = self.collapsed.event(step.event);
-                self.collapsed.stays_inside(event) && !self.collapsed.labels(event).is_empty()
-            });
-            events.extend(inside.map(|step| step.event));
-        }
-        events.sort_unstable();
-        events.dedup();
-        events
+    /// The labels of the events that change nothing outside the node, among them all internal ones.
+    fn inner_labels(&self) -> impl Iterator<Item = LabelId> {
+        let steps = |it: &Intermediate| self.collapsed.known_steps(self.node, it.component);
+        let steps = self.intermediate.iter().filter_map(steps).flatten();
+        let events = steps.map(|step| self.collapsed.event(step.event));
+        let inside = events.filter(|event| self.collapsed.stays_inside(event));
+        inside.flat_map(|event| self.collapsed.labels(event)).copied()
     }
 
     /// The transactions in which every internal step makes a difference to the last step.
-    fn needed<P: Process>(
-        &mut self,
-        cache: &mut TransitionCache<'_, P>,
-        observer: &mut dyn Observer<P>,
-    ) -> Vec<Transaction> {
-        let mut found: BTreeMap<(u32, u32), Vec<Vec<Fact>>> = BTreeMap::new();
+    fn needed(&mut self) -> Vec<Transaction> {
+        let mut found: BTreeMap<(EventId, ComponentId), Vec<Vec<Fact>>> = BTreeMap::new();
         for (at, last) in std::mem::take(&mut self.ended) {
             let needs = union(&self.intermediate[at].needs, self.collapsed.needs(last.event));
-            if self.is_postponed(at, last, &needs, cache, observer) {
+            if self.is_postponed(at, last, &needs) {
                 continue;
             }
-            let alike = found.entry((last.event.number(), last.after.number())).or_default();
+            let alike = found.entry((last.event, last.after)).or_default();
             if !alike.iter().any(|other| is_subset(other, &needs)) {
                 alike.retain(|other| !is_subset(&needs, other));
                 alike.push(needs);
             }
         }
         let made = found.into_iter().flat_map(|((event, after), all)| {
-            let last =
-                LocalTransition { after: ComponentId::new(after), event: EventId::new(event) };
+            let last = LocalTransition { after, event };
             all.into_iter().map(move |needs| Transaction { last, needs })
         });
         made.collect()
     }
 
     /// Whether a transaction has an internal step that could as well follow the last step.
-    fn is_postponed<P: Process>(
-        &mut self,
-        at: usize,
-        last: LocalTransition,
-        needs: &[Fact],
-        cache: &mut TransitionCache<'_, P>,
-        observer: &mut dyn Observer<P>,
-    ) -> bool {
+    fn is_postponed(&mut self, at: usize, last: LocalTransition, needs: &[Fact]) -> bool {
         for number in 0..self.intermediate[at].from.len() {
             let (before, facts) = self.intermediate[at].from[number].clone();
             if !is_subset(&facts, needs) || !is_subset(&self.intermediate[before].needs, needs) {
                 continue;
             }
-            let earlier = self.steps(self.intermediate[before].component, cache, observer);
+            let earlier = self.steps(self.intermediate[before].component);
             let earlier =
                 earlier.iter().find(|step| self.collapsed.are_alike(step.event, last.event));
             let Some(earlier) = earlier.copied() else { continue };
             if !is_subset(self.collapsed.needs(earlier.event), needs) {
                 continue;
             }
-            let then = self.steps(earlier.after, cache, observer);
+            let then = self.steps(earlier.after);
             let follows = |step: &LocalTransition| {
                 step.after == last.after
                     && is_subset(self.collapsed.needs(step.event), needs)
-                    && self.is_internal(*step, observer.rules())
+                    && self.is_internal(*step)
             };
             if earlier.after == last.after || then.iter().any(follows) {
                 return true;

@@ -258,7 +258,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             Orders::All => {}
             Orders::Reduced(ample) => self.ample = ample,
             Orders::Saturated(saturation) => self.saturation = saturation.begin(),
-            Orders::Transactions => self.transactions = Some(Transactions::new(self.cache.nodes())),
+            Orders::Transactions => self.transactions = Some(Transactions::default()),
         }
         self.ample.iter_mut().for_each(|ample| ample.begin());
         let Some(symmetry) = symmetry.filter(|_| self.has_begun()) else { return };
@@ -298,8 +298,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.symmetry = None;
         self.saturation = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
-        let nodes = self.cache.nodes();
-        self.transactions = self.transactions.take().map(|_| Transactions::new(nodes));
+        self.transactions = self.transactions.take().map(|_| Transactions::default());
         self.bounds = ([0; SHARDS], [0; SHARDS]);
         self.begin(&row);
     }
