@@ -6,7 +6,6 @@ mod legitimacy;
 pub(crate) mod minimize;
 pub(crate) mod options;
 pub(crate) mod partition;
-pub(crate) mod path;
 pub(crate) mod shard;
 pub(crate) mod single_process;
 pub(crate) mod spill;

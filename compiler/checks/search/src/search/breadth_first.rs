@@ -22,7 +22,7 @@ pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
 use crate::search::witness::{Goal, WitnessSearch};
-use crate::search::workers::{BadStep, Source, SuccessorBatch};
+use crate::search::workers::{Source, SuccessorBatch};
 use crate::space::actions::Actions;
 use crate::space::collapse::CollapsedStates;
 use crate::space::hash_index::hash;
@@ -32,6 +32,7 @@ use crate::system::System;
 use crate::threads::map_chunks;
 
 mod expansion;
+mod path;
 pub(crate) mod refinement;
 #[cfg(test)]
 mod tests;
@@ -335,12 +336,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Continues with the states of the next depth.
     fn begin_level(&mut self) {
         self.bounds = (self.bounds.1, self.visited.sizes());
-        let bounds = self.bounds.0.iter().zip(&self.bounds.1).enumerate();
         self.level.clear();
         self.done = 0;
-        for (shard, (from, to)) in bounds {
-            self.level.extend((*from..*to).map(|number| visited::id(shard, number)));
-        }
+        self.level.extend(visited::between(self.bounds.0, self.bounds.1));
         self.level.extend(self.visited.deepen());
     }
 
@@ -552,27 +550,18 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.is_pruned |= !successor_batch.reduced.is_empty();
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
-        let bad_step =
-            self.successor_batches.iter().find_map(|successor_batch| successor_batch.bad_step);
         let prunings = self.successor_batches.iter().map(|batch| batch.pruning);
         let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
         self.is_pruned |= pruning != Pruning::Nothing;
         let states = self.visited.len();
         let begins_again = self.saturation.as_mut().is_some_and(|it| it.record(pruning, states));
-        let (at, event, bad_step) = match bad_step {
-            Some(bad_step) => bad_step,
-            None if begins_again => return ControlFlow::Break(End::Limit(Limit::Misled)),
-            None => return ControlFlow::Continue(()),
-        };
-        let violation = match bad_step {
-            BadStep::BadTransition(bad_transition) => Violation::BadTransition(bad_transition),
-            BadStep::Refusal => Violation::Refusal,
-            BadStep::Fault => {
-                let fault = self.collapsed.fault(event).expect("a step that faults has a fault");
-                Violation::Fault(fault.clone())
+        match self.successor_batches.iter().find_map(|batch| batch.bad_step.clone()) {
+            Some((at, event, violation)) => {
+                ControlFlow::Break(End::Violated { violation, at, last: Some(event) })
             }
-        };
-        ControlFlow::Break(End::Violated { violation, at, last: Some(event) })
+            None if begins_again => ControlFlow::Break(End::Limit(Limit::Misled)),
+            None => ControlFlow::Continue(()),
+        }
     }
 
     /// Checks the invariants in the new states.
@@ -580,11 +569,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         if self.invariants.is_empty() && self.observer.state_judge().is_none() {
             return ControlFlow::Continue(());
         }
-        for (shard, (from, to)) in sizes.iter().zip(&self.visited.sizes()).enumerate() {
-            for at in (*from..*to).map(|number| visited::id(shard, number)) {
-                if let Some(violation) = self.violation_in(at) {
-                    return ControlFlow::Break(End::Violated { violation, at, last: None });
-                }
+        for at in visited::between(*sizes, self.visited.sizes()) {
+            if let Some(violation) = self.violation_in(at) {
+                return ControlFlow::Break(End::Violated { violation, at, last: None });
             }
         }
         ControlFlow::Continue(())
@@ -631,10 +618,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn coverage(&self) -> Coverage {
         let mut coverage = self.coverage;
         coverage.states = self.visited.len();
-        let sizes = self.visited.sizes();
-        let next = self.bounds.1.iter().zip(&sizes).enumerate().flat_map(|(shard, (from, to))| {
-            (*from..*to).map(move |number| visited::id(shard, number))
-        });
+        let next = visited::between(self.bounds.1, self.visited.sizes());
         let is_new = |id: &StateId| {
             let (shard, number) = visited::locate(*id);
             // States explored before are here only because of new marks.

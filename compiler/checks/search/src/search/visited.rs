@@ -57,10 +57,7 @@ impl Visited {
 
     /// The number of states in each shard.
     pub(crate) fn sizes(&self) -> [u32; SHARDS] {
-        let mut sizes = [0; SHARDS];
-        let all = sizes.iter_mut().zip(&self.shards);
-        all.for_each(|(size, shard)| *size = shard.len());
-        sizes
+        std::array::from_fn(|shard| self.shards[shard].len())
     }
 
     /// The state with that row, if it was visited.
@@ -153,4 +150,9 @@ pub(crate) fn id(shard: usize, number: u32) -> StateId {
 /// The shard of a state, and its number there.
 pub(crate) fn locate(id: StateId) -> (usize, u32) {
     ((id as usize) % SHARDS, id >> SHARD_BITS)
+}
+
+/// The states that were added while the shards grew from some sizes to others.
+pub(crate) fn between(from: [u32; SHARDS], to: [u32; SHARDS]) -> impl Iterator<Item = StateId> {
+    (0..SHARDS).flat_map(move |shard| (from[shard]..to[shard]).map(move |number| id(shard, number)))
 }

@@ -3,11 +3,12 @@
 use std::ops::Range;
 
 use crate::ids::{EventId, LabelId, MessageId};
-use crate::observer::{BadTransition, Monitor};
+use crate::observer::Monitor;
 use crate::property::Faults;
 use crate::reduce::saturation::{Pruning, saturate};
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
+use crate::report::{Coverage, Violation};
 use crate::search::partition::Partition;
 use crate::search::shard::{Batch, StateId, StateSize, append_marks};
 use crate::search::visited::{SHARDS, Visited, locate};
@@ -53,22 +54,6 @@ impl ExpansionContext<'_> {
     }
 }
 
-/// The kind of a violation that a step causes.
-#[derive(Clone, Copy)]
-pub(crate) enum BadStep {
-    Fault,
-    BadTransition(BadTransition),
-    Refusal,
-}
-
-/// Statistics of the states that were explored for the first time.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Tally {
-    pub(crate) transitions: u64,
-    pub(crate) faults: u64,
-    pub(crate) quiescent: u64,
-}
-
 /// The successors of some states. Each thread writes to its own batch all the time, so no two
 /// batches share a cache line.
 #[derive(Default)]
@@ -82,9 +67,10 @@ pub(crate) struct SuccessorBatch {
     pub(crate) reduced: Vec<StateId>,
     /// The effect of saturation.
     pub(crate) pruning: Pruning,
-    pub(crate) tally: Tally,
+    /// The transitions, faults and quiescent states among those explored for the first time.
+    pub(crate) tally: Coverage,
     /// The first violation: its state and event.
-    pub(crate) bad_step: Option<(StateId, EventId, BadStep)>,
+    pub(crate) bad_step: Option<(StateId, EventId, Violation)>,
     /// A buffer for a row, or for stages.
     buffer: Vec<u32>,
     /// A buffer for the marks after an event.
@@ -102,7 +88,7 @@ impl SuccessorBatch {
         self.partition.clear();
         self.reduced.clear();
         self.pruning = Pruning::Nothing;
-        self.tally = Tally::default();
+        self.tally = Coverage::default();
         self.bad_step = None;
     }
 
@@ -190,16 +176,16 @@ impl SuccessorBatch {
 
     /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
     /// Counts the transitions and their faults.
-    fn mark(&mut self, source: StateId, start: usize, context: ExpansionContext<'_>) -> Tally {
+    fn mark(&mut self, source: StateId, start: usize, context: ExpansionContext<'_>) -> Coverage {
         let width = context.visited.size().width;
-        let mut tally = Tally::default();
+        let mut tally = Coverage::default();
         let before = context.visited.marks(source);
         let events = &self.found.events[start..];
         if context.orbits.is_none() && events.iter().all(|event| context.collapsed.is_plain(*event))
         {
             self.from.extend(events.iter().map(|_| source));
             events.iter().for_each(|_| append_marks(&mut self.marks, before));
-            return Tally { transitions: events.len() as u64, ..tally };
+            return Coverage { transitions: events.len() as u64, ..tally };
         }
         let mut marks = std::mem::take(&mut self.followed);
         for at in start..self.found.events.len() {
@@ -208,18 +194,20 @@ impl SuccessorBatch {
             tally.transitions += 1;
             tally.faults += u64::from(event.faults);
             if event.faults && context.faults == Faults::Violations {
-                self.bad_step = Some((source, number, BadStep::Fault));
+                self.bad_step = Some((source, number, fault(context.collapsed, number)));
             }
             let labels = context.collapsed.labels(event);
             if !labels.is_empty() {
                 marks.clear();
                 marks.extend_from_slice(before);
                 for label in labels {
-                    let bad_transition = context.rules.bad_transitions(*label, &marks).next();
-                    let bad_step = bad_transition.map(|bad_transition| {
-                        (source, number, BadStep::BadTransition(bad_transition))
-                    });
-                    self.bad_step = self.bad_step.or(bad_step);
+                    if let Some(bad) = context.rules.bad_transitions(*label, &marks).next() {
+                        self.bad_step.get_or_insert((
+                            source,
+                            number,
+                            Violation::BadTransition(bad),
+                        ));
+                    }
                     context.rules.follow(*label, &mut marks);
                 }
             }
@@ -295,9 +283,9 @@ impl SuccessorBatch {
             let is_fault = event.faults && faults == Faults::Violations && rules.has_stages();
             if is_fault || witness_search.is_over(stage, labels, event.faults, rules) {
                 let bad_step = match witness_search.goal {
-                    Goal::BadTransition(bad_transition) => BadStep::BadTransition(bad_transition),
-                    Goal::Refusal if !is_fault => BadStep::Refusal,
-                    Goal::Fault | Goal::Refusal => BadStep::Fault,
+                    Goal::BadTransition(bad_transition) => Violation::BadTransition(bad_transition),
+                    Goal::Refusal if !is_fault => Violation::Refusal,
+                    Goal::Fault | Goal::Refusal => fault(collapsed, number),
                     Goal::Illegitimate => unreachable!("that goal is no step"),
                 };
                 self.bad_step = Some((source, number, bad_step));
@@ -337,4 +325,9 @@ impl SuccessorBatch {
             number < context.level.1[shard]
         })
     }
+}
+
+/// The violation of an event that faults.
+fn fault(collapsed: &CollapsedStates, event: EventId) -> Violation {
+    Violation::Fault(collapsed.fault(event).expect("a step that faults has a fault").clone())
 }

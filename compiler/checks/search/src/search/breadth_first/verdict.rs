@@ -7,7 +7,6 @@ use evc_runtime::Process;
 use super::{End, Search};
 use crate::ids::EventId;
 use crate::report::{Counterexample, Limit, Report, Unrepeatable, Verdict, Violation};
-use crate::search::path::Path;
 use crate::search::shard::StateId;
 use crate::search::witness::Goal;
 
@@ -85,20 +84,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         at: StateId,
         last: Option<EventId>,
     ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
-        let Self { cache, collapsed, visited, first, .. } = self;
-        let witness_search = self.witness_search.as_ref();
-        let rules = self.observer.rules();
-        let has_transactions = self.transactions.is_some();
-        let path = Path {
-            cache,
-            collapsed,
-            visited,
-            witness_search,
-            rules,
-            first: *first,
-            has_transactions,
-        };
-        let choices = path.to(at, last).ok_or(Unrepeatable)?;
-        Ok(Counterexample { violation, choices, is_shortest: !has_transactions })
+        let choices = self.path(at, last).ok_or(Unrepeatable)?;
+        Ok(Counterexample { violation, choices, is_shortest: self.transactions.is_none() })
     }
 }

@@ -9,32 +9,17 @@ use std::collections::BTreeSet;
 
 use evc_runtime::Process;
 
+use super::Search;
 use crate::ids::{EventId, LabelId, NodeId, NodeState, component_at};
-use crate::observer::Monitor;
 use crate::search::shard::StateId;
-use crate::search::visited::Visited;
 use crate::search::witness::WitnessSearch;
-use crate::space::collapse::{CollapsedStates, Successors};
-use crate::space::steps::TransitionCache;
+use crate::space::collapse::Successors;
 use crate::system::Choice;
 
-/// The data from which a path is reconstructed.
-pub(crate) struct Path<'a, 's, P: Process> {
-    pub(crate) cache: &'a TransitionCache<'s, P>,
-    pub(crate) collapsed: &'a CollapsedStates,
-    pub(crate) visited: &'a Visited,
-    pub(crate) witness_search: Option<&'a WitnessSearch>,
-    pub(crate) rules: &'a Monitor,
-    /// The initial state.
-    pub(crate) first: StateId,
-    /// Whether transactions lead from state to state.
-    pub(crate) has_transactions: bool,
-}
-
-impl<P: Process> Path<'_, '_, P> {
+impl<P: Process> Search<'_, P> {
     /// The choices from the initial state to the state `at`, and the choice of the event `last`
     /// there; `None` if a process is not deterministic.
-    pub(crate) fn to(&self, at: StateId, last: Option<EventId>) -> Option<Vec<Choice<P::Msg>>> {
+    pub(super) fn path(&self, at: StateId, last: Option<EventId>) -> Option<Vec<Choice<P::Msg>>> {
         let parent = |id: &StateId| (*id != self.first).then(|| self.visited.parent(*id));
         let mut ids: Vec<_> = std::iter::successors(Some(at), parent).collect();
         ids.reverse();
@@ -50,7 +35,7 @@ impl<P: Process> Path<'_, '_, P> {
         }
         if let Some(last) = last {
             let event = self.collapsed.event(last);
-            if self.has_transactions {
+            if self.transactions.is_some() {
                 let node = self.cache.destination(event.pending);
                 let before = self.within(node, &row, |_, event| event == last)?;
                 for event in before.into_iter().filter(|event| *event != last) {
@@ -77,15 +62,20 @@ impl<P: Process> Path<'_, '_, P> {
         let has_seen = |event: EventId| {
             let leads = |witness_search: &WitnessSearch| {
                 let mut after = Vec::new();
-                witness_search.after(stage(from), self.labels(event), self.rules, &mut after);
+                witness_search.after(
+                    stage(from),
+                    self.labels(event),
+                    self.observer.rules(),
+                    &mut after,
+                );
                 after.contains(&stage(to))
             };
-            self.witness_search.is_none_or(leads)
+            self.witness_search.as_ref().is_none_or(leads)
         };
         let is_it = |row: &[u32], event: EventId| {
             self.without_stage(row) == self.without_stage(to) && has_seen(event)
         };
-        if self.has_transactions {
+        if self.transactions.is_some() {
             let mut nodes = self.collapsed.nodes_of(from);
             return nodes.find_map(|(node, _)| self.within(node, from, is_it));
         }
