@@ -16,7 +16,6 @@ pub(crate) mod hash_index;
 pub(crate) mod interned;
 pub(crate) mod interner;
 pub(crate) mod kind;
-pub(crate) mod lies;
 pub(crate) mod packed;
 pub(crate) mod pattern;
 pub(crate) mod state_table;

@@ -238,9 +238,4 @@ impl<P: Process> State<P> {
     pub fn crashed(&self) -> u32 {
         self.crashed
     }
-
-    /// The number of lies so far; 0 if lies are not limited.
-    pub fn lied(&self) -> u32 {
-        self.lied
-    }
 }

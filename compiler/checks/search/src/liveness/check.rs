@@ -103,8 +103,8 @@ impl<P: Process> LivenessCheck<P> {
     }
 
     /// The observations in each state.
-    fn observations(&mut self, judge: &mut dyn StateJudge<P>) -> StateObservations {
-        let (known, collapsed) = self.expander.parts();
+    fn observations(&self, judge: &mut dyn StateJudge<P>) -> StateObservations {
+        let StateExpander { cache, collapsed } = &self.expander;
         let mut observations = StateObservations::new(&self.runs.nodes);
         for state in 0..self.rows.len() {
             let row = self.rows.get(state as u32);
@@ -113,7 +113,7 @@ impl<P: Process> LivenessCheck<P> {
                 NodeState::of(component).process()
             };
             observations
-                .enter(process, |loc, process| judge.observe(loc, known.known_process(process)?));
+                .enter(process, |loc, process| judge.observe(loc, cache.known_process(process)?));
         }
         observations
     }

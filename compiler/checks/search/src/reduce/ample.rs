@@ -131,7 +131,7 @@ impl<P: Process> Ample<P> {
         for (rows, selections) in rows.chunks(BULK).zip(selections.chunks(BULK)) {
             let both = || rows.iter().zip(selections);
             let open = both().filter(|(_, selection)| selection.is_err()).map(|(row, _)| row);
-            cache.compute_ahead(collapsed.jobs(open, cache));
+            cache.compute_ahead(collapsed.jobs(collapsed.unexplored(open), cache));
             selected.extend(both().map(|(row, selection)| match selection {
                 Ok(message) => *message,
                 Err(_) => self.select(cache, collapsed, row, observer),

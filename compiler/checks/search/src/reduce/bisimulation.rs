@@ -93,7 +93,7 @@ impl<P: Process> Equivalence<P> for Bisimulation<P> {
     }
 
     fn representative(&self, node: NodeId, process: ProcessId) -> Option<P> {
-        self.reachability.cache.process_of(self.same(node, process)?)
+        self.reachability.cache.known_process(self.same(node, process)?).cloned()
     }
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {

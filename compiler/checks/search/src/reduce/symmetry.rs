@@ -238,8 +238,7 @@ fn with_first_steps<'s, P: Process>(
     let mut found = Successors::default();
     rows.number(&first);
     for state in 0..TRIED_STATES {
-        let (cache, _) = expander.parts();
-        if u64::from(state) == rows.len() || cache.step_count() > TRIED_STEPS {
+        if u64::from(state) == rows.len() || expander.cache.step_count() > TRIED_STEPS {
             break;
         }
         if goes_on(expander.bytes()).is_break() {
@@ -251,5 +250,5 @@ fn with_first_steps<'s, P: Process>(
             rows.number(row);
         }
     }
-    Some(expander.into_known())
+    Some(expander.cache)
 }

@@ -452,10 +452,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         if !self.collapsed.has_uncached_actions() {
             return ControlFlow::Continue(());
         }
-        let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
-        let rows = rows.iter().map(|row| &**row);
-        let components: Vec<_> =
-            self.collapsed.with_uncached_actions(rows, &self.cache).into_iter().collect();
+        let rows = sources.iter().map(|source| self.visited.row(*source));
+        let mut components = self.collapsed.unexplored(rows);
+        components.retain(|&(node, component)| {
+            self.cache.has_uncached_actions(self.collapsed.component(node, component))
+        });
         for part in components.chunks(ACTION_BATCH) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
             let steps = map_chunks(self.threads, part, ACTION_CHUNK, |chunk| actions.of_all(chunk));

@@ -80,9 +80,9 @@ pub fn explore_with<P: Process>(
     let (mut cache, initial) = TransitionCache::new(system);
     quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
     cache.keep_idle_messages();
-    let (mut expander, mut row) = StateExpander::of(cache, &initial);
+    let (expander, mut row) = StateExpander::of(cache, &initial);
     if observer.rules().has_stages() {
-        WitnessSearch::add_first_stage(&mut row, expander.parts().1);
+        WitnessSearch::add_first_stage(&mut row, &expander.collapsed);
     }
     let mut marks = observer.rules().initial();
     // An additional mark records that a state was explored at all.
@@ -406,7 +406,7 @@ impl<P: Process> Walker<'_, '_, P> {
     /// Ends the search if the state after the path and an event is illegitimate.
     fn test(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
         let Some(judge) = self.observer.state_judge() else { return ControlFlow::Continue(()) };
-        let (cache, collapsed) = self.expander.parts();
+        let StateExpander { cache, collapsed } = &self.expander;
         match self.legitimacy.test(collapsed.nodes_of(row), cache, collapsed, judge) {
             Some(violation) => ControlFlow::Break(End::Violated(violation, event)),
             None => ControlFlow::Continue(()),

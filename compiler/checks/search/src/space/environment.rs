@@ -1,7 +1,6 @@
 //! The component of the environment: its used budgets, followed by the timing and the facts that
 //! liars know, sorted.
 
-use crate::ids::TimingId;
 use crate::lies::Fact;
 use crate::model::Network;
 use crate::space::addition::Addition;
@@ -17,22 +16,10 @@ pub(crate) fn of(state: &PackedState) -> Vec<u32> {
 /// The component after a tick that may not happen. No state has it.
 pub(crate) const REFUSED: [u32; BUDGETS] = [u32::MAX; BUDGETS];
 
-/// The timing in a component, unless it is the initial one.
-pub(crate) fn timing(component: &[u32]) -> Option<TimingId> {
-    component[BUDGETS..].iter().copied().find_map(Addition::as_timing)
-}
-
-/// The same component with another timing.
-pub(crate) fn with_timing(component: &[u32], timing: Option<TimingId>) -> Vec<u32> {
-    let mut state = PackedState::default();
-    unfold(component, &mut state);
-    of(&PackedState { timing, ..state })
-}
-
 /// Adds the contents of a component to a state.
 pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
     state.spent.copy_from_slice(&component[..BUDGETS]);
-    state.timing = timing(component);
+    state.timing = component[BUDGETS..].iter().copied().find_map(Addition::as_timing);
     state.facts.extend(facts(component));
 }
 

@@ -13,8 +13,8 @@ use crate::system::{Choice, System};
 
 /// The caches of a system, filled as states are expanded.
 pub(crate) struct StateExpander<'s, P: Process> {
-    cache: TransitionCache<'s, P>,
-    collapsed: CollapsedStates,
+    pub(crate) cache: TransitionCache<'s, P>,
+    pub(crate) collapsed: CollapsedStates,
 }
 
 impl<'s, P: Process> StateExpander<'s, P> {
@@ -28,11 +28,6 @@ impl<'s, P: Process> StateExpander<'s, P> {
     pub(crate) fn of(cache: TransitionCache<'s, P>, initial: &PackedState) -> (Self, Vec<u32>) {
         let (collapsed, row) = CollapsedStates::new(&cache, initial);
         (Self { cache, collapsed }, row)
-    }
-
-    /// Returns the cache of process steps.
-    pub(crate) fn into_known(self) -> TransitionCache<'s, P> {
-        self.cache
     }
 
     /// The successors of a state as rows, each with its event. The observer sees each process step
@@ -55,11 +50,6 @@ impl<'s, P: Process> StateExpander<'s, P> {
                 self.collapsed.compute(missing, &mut self.cache, observer);
             }
         }
-    }
-
-    /// The cache of process steps, and the table of components.
-    pub(crate) fn parts(&mut self) -> (&mut TransitionCache<'s, P>, &CollapsedStates) {
-        (&mut self.cache, &self.collapsed)
     }
 
     /// Whether a message in a state becomes deliverable only after time has passed.

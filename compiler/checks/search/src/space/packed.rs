@@ -23,17 +23,6 @@ pub(crate) struct PackedState {
 }
 
 impl PackedState {
-    /// Adds a message in flight, unless there are `copies` of it already.
-    pub(crate) fn add(&mut self, flight: MessageId, copies: u32) {
-        match self.flights.binary_search_by_key(&flight, |(other, _)| *other) {
-            Ok(at) => {
-                let (_, count) = &mut self.flights[at];
-                *count = (*count + 1).min(copies);
-            }
-            Err(at) => self.flights.insert(at, (flight, 1)),
-        }
-    }
-
     /// Appends a message in flight.
     pub(crate) fn push(&mut self, flight: MessageId) {
         match self.flights.last_mut().filter(|(last, _)| *last == flight) {

@@ -20,7 +20,6 @@ use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent, Taken};
 use crate::space::interner::Interner;
 use crate::space::kind::Kind;
-use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
 use crate::space::pattern::Pattern;
 use crate::space::step_table::StepTable;
@@ -28,6 +27,7 @@ use crate::state::{InFlight, Node, State};
 use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
 use ahead::{Computed, Found, Stepped, Workers, step};
+use distinct_lies::KnownLies;
 
 pub(crate) mod ahead;
 pub(crate) mod choices;
@@ -159,8 +159,6 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     workers: Option<Workers<P>>,
     /// The equivalence by which states are reduced, if any.
     quotient: Option<&'a dyn Equivalence<P>>,
-    /// Whether even idle messages must be delivered before time can pass.
-    waits_for_all: bool,
     /// Whether idle messages stay on their FIFO links and delay those sent after them.
     keeps_idle_messages: bool,
     /// For each process and each message, its number in the equivalence, if it has one.
@@ -194,7 +192,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             ahead: Computed::new(),
             workers: None,
             quotient: None,
-            waits_for_all: system.network.delays == Delays::Timed,
             keeps_idle_messages: false,
             quotient_ids: (IdVec::new(), IdVec::new()),
         };
@@ -212,7 +209,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         for (flight, count) in state.in_flight() {
             let to = known.node(flight.to).expect("messages are in flight to nodes");
             let flight = known.intern_input(Pending::Flight(to, flight.clone()));
-            (0..count).for_each(|_| packed.add(flight, u32::MAX));
+            (0..count).for_each(|_| packed.push(flight));
         }
         known.intern_lies();
         (known, packed)
@@ -286,7 +283,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// Whether a message is idle for a process and nothing has to wait for its delivery.
     pub(crate) fn is_idle(&self, process: ProcessId, pending: MessageId) -> bool {
         let Some(quotient) = self.quotient else { return false };
-        if self.waits_for_all || self.keeps_idle_messages && self.link(pending).is_some() {
+        // Even idle messages must be delivered before time can pass.
+        let is_timed = self.system.network.delays == Delays::Timed;
+        if is_timed || self.keeps_idle_messages && self.link(pending).is_some() {
             return false;
         }
         let (processes, messages) = &self.quotient_ids;
@@ -400,10 +399,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         &self.patterns[pending]
     }
 
-    fn route(&self, pending: MessageId) -> Route {
-        self.routes[pending]
-    }
-
     /// Whether a node has booted and can handle messages.
     pub(crate) fn is_ready(&self, node: NodeState) -> bool {
         !node.boots() && self.listens(node.process())
@@ -432,7 +427,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The receiver of a pending message.
     pub(crate) fn destination(&self, pending: MessageId) -> NodeId {
-        self.route(pending).to
+        self.routes[pending].to
     }
 
     /// The outcome of a process handling a message, computed if necessary; `None` if the process
@@ -463,11 +458,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.processes.find(process)
     }
 
-    /// The process with that number.
-    pub(crate) fn process_of(&self, number: ProcessId) -> Option<P> {
-        Option::clone(self.processes.get(number))
-    }
-
     /// The number in this cache of a message of another cache.
     pub(crate) fn same_pending(
         &self,
@@ -485,7 +475,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         pending: MessageId,
         result: Result<ProcessId, &Fault>,
     ) -> bool {
-        let mut again = self.process_of(process).expect("only processes are stepped");
+        let mut again = self.known_process(process).cloned().expect("only processes are stepped");
         match (again.step(self.message(pending), &mut Effects::new()), result) {
             (Ok(()), Ok(after)) => {
                 let again = self.representative(self.destination(pending), again);
@@ -651,7 +641,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// Reconstructs a state with its processes and messages.
     pub(crate) fn state(&self, packed: &PackedState) -> State<P> {
         let node = |(loc, node): (&Loc, &NodeState)| {
-            let process = self.process_of(node.process()).map(Arc::new);
+            let process = self.known_process(node.process()).cloned().map(Arc::new);
             Node { loc: *loc, process, boots: node.boots() }
         };
         let mut in_flight = InFlight::new();

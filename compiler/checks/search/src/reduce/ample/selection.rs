@@ -9,7 +9,8 @@ use crate::ids::{Id as _, IdVec, MessageId};
 use crate::space::collapse::CollapsedStates;
 use crate::space::kind::{Chosen, Kind};
 use crate::space::packed::PackedState;
-use crate::space::steps::choices::{Choices, Uncached};
+use crate::space::steps::ahead::Job;
+use crate::space::steps::choices::Choices;
 
 /// The dependencies between the messages of a local analysis.
 pub(super) struct Dependencies {
@@ -28,7 +29,7 @@ pub(super) struct Dependencies {
 #[derive(Clone, Copy)]
 pub(super) enum Unknown {
     /// An entry of the search's cache.
-    Cache(Uncached),
+    Cache(Job),
     /// The conflicts of a message of the local analysis.
     Conflicts(MessageId),
 }

@@ -74,7 +74,9 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     }
 
     fn compute_all(&mut self, entries: &[Missing]) -> ControlFlow<End> {
-        self.compute_ahead(self.collapsed.jobs_of(entries, &self.cache));
+        let steps = entries.iter().filter(|missing| missing.what == MissingEntry::Steps);
+        let components = steps.map(|it| (NodeId::new(it.column.number()), it.component));
+        self.compute_ahead(self.collapsed.jobs(components, &self.cache));
         let room = self.room();
         for missing in entries {
             self.watch_work()?;
@@ -95,7 +97,8 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         let flow = self.in_bulks(sources, |search, bulk| {
             if search.transactions.is_none() {
                 let rows = bulk.iter().map(|source| search.visited.row(source.state));
-                search.compute_ahead(search.collapsed.jobs(rows, &search.cache));
+                let components = search.collapsed.unexplored(rows);
+                search.compute_ahead(search.collapsed.jobs(components, &search.cache));
             }
             for source in bulk {
                 search.expand_one(*source, batch, room).map_break(Some)?;

@@ -1,15 +1,12 @@
 //! The local transitions of components, computed once.
 
-use std::collections::BTreeSet;
-
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Fault, Process};
 
 use super::{Cause, CollapsedStates, Event, Missing, MissingEntry};
 use crate::flight::DeliveryConstraint;
 use crate::ids::{
-    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, TickId,
-    component_at, messages,
+    ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, TickId, messages,
 };
 use crate::model::{Links, Network};
 use crate::observer::Observer;
@@ -20,7 +17,6 @@ use crate::space::component::LocalTransition;
 use crate::space::environment;
 use crate::space::kind::Kind;
 use crate::space::steps::ahead::Job;
-use crate::space::steps::ticks::Ticked;
 use crate::space::steps::{Effect, Outcome, TransitionCache};
 
 /// The number of messages in a new component that take as long as a state.
@@ -46,12 +42,7 @@ impl CollapsedStates {
             MissingEntry::After(what) if table.added(component, what).is_none() => {
                 let after = match column == self.environment() {
                     true if Some(component) == self.refused => row,
-                    true if let Some(tick) = what.as_tick() => {
-                        match cache.ticked(environment::timing(&row), tick) {
-                            Ticked::To(timing) => environment::with_timing(&row, timing),
-                            Ticked::Refused => environment::REFUSED.into(),
-                        }
-                    }
+                    true if let Some(tick) = what.as_tick() => cache.ticked(&row, tick),
                     true => environment::after(row, what),
                     false => without_idle(self.changed(&row, what, cache), cache, observer),
                 };
@@ -74,54 +65,28 @@ impl CollapsedStates {
         }
     }
 
-    /// The components in `rows` that have no known local transitions yet, and whose actions can be
-    /// [taken on any thread](Actions).
-    pub(crate) fn with_uncached_actions<'r, P: Process>(
-        &self,
-        rows: impl Iterator<Item = &'r [u32]>,
-        cache: &TransitionCache<'_, P>,
-    ) -> BTreeSet<(NodeId, ComponentId)> {
-        let components = rows.flat_map(|row| {
-            self.node_columns().map(|(node, table)| (node, table, component_at(row, node.column())))
-        });
-        let uncached = components.filter(|(_, table, component)| {
-            table.local_transitions(*component).is_none()
-                && cache.has_uncached_actions(table.row(*component))
-        });
-        uncached.map(|(node, _, component)| (node, component)).collect()
-    }
-
-    /// The jobs for the components in `rows` that have no known local transitions yet.
-    pub(crate) fn jobs<P: Process>(
+    /// The components in `rows` that have no known local transitions yet, sorted.
+    pub(crate) fn unexplored(
         &self,
         rows: impl Iterator<Item = impl AsRef<[u32]>>,
-        cache: &TransitionCache<'_, P>,
-    ) -> Vec<Job> {
-        let mut missing = Vec::new();
-        for row in rows {
-            for (node, table) in self.node_columns() {
-                let column = node.column();
-                let component = component_at(row.as_ref(), column);
-                if table.local_transitions(component).is_none() {
-                    missing.push(Missing { column, component, what: MissingEntry::Steps });
-                }
-            }
-        }
-        missing.sort_unstable();
-        missing.dedup();
-        self.jobs_of(&missing, cache)
+    ) -> Vec<(NodeId, ComponentId)> {
+        let is_new = |&(node, component): &_| self.known_steps(node, component).is_none();
+        let mut found = Vec::new();
+        rows.for_each(|row| found.extend(self.nodes_of(row.as_ref()).filter(is_new)));
+        found.sort_unstable();
+        found.dedup();
+        found
     }
 
-    /// The jobs for the local transitions among some missing entries.
-    pub(crate) fn jobs_of<P: Process>(
+    /// The jobs for the local transitions of some components.
+    pub(crate) fn jobs<P: Process>(
         &self,
-        missing: &[Missing],
+        components: impl IntoIterator<Item = (NodeId, ComponentId)>,
         cache: &TransitionCache<'_, P>,
     ) -> Vec<Job> {
         let mut jobs = Vec::new();
-        for missing in missing.iter().filter(|missing| missing.what == MissingEntry::Steps) {
-            let node = NodeId::new(missing.column.number());
-            let component = self.component(node, missing.component);
+        for (node, component) in components {
+            let component = self.component(node, component);
             let state = NodeState::of(component);
             if cache.is_ready(state) && !cache.has_uncached_actions(component) {
                 let flights = next(cache, component).into_iter();

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use evc_runtime::{Loc, Process};
 
+use super::ahead::Job;
 use super::{Offers, Outcome, Route, TransitionCache};
 use crate::flight::DeliveryConstraint;
 use crate::ids::{IdVec, MessageId, NodeId, OutcomeId, ProcessId};
@@ -25,15 +26,6 @@ pub(crate) struct Choices<'a> {
     outcomes: &'a IdVec<OutcomeId, Outcome>,
 }
 
-/// An entry that the cache does not have yet.
-#[derive(Clone, Copy)]
-pub(crate) enum Uncached {
-    /// The actions that a process offers at its node.
-    Offers(NodeId, ProcessId),
-    /// The step of a process with a message.
-    Step(ProcessId, MessageId),
-}
-
 impl<P: Process> TransitionCache<'_, P> {
     /// A view for threads that list choices.
     pub(crate) fn choices(&self) -> Choices<'_> {
@@ -44,11 +36,11 @@ impl<P: Process> TransitionCache<'_, P> {
         Choices { network, crashing, listens, routes, offers, steps, outcomes }
     }
 
-    /// Computes an entry.
-    pub(crate) fn compute(&mut self, entry: Uncached, observer: &mut dyn Observer<P>) {
+    /// Computes a step, or the actions of a process without their steps.
+    pub(crate) fn compute(&mut self, entry: Job, observer: &mut dyn Observer<P>) {
         match entry {
-            Uncached::Offers(node, process) => drop(self.offers(node, process)),
-            Uncached::Step(process, pending) => {
+            Job::Actions(node, process) => drop(self.offers(node, process)),
+            Job::Step(process, pending) => {
                 let step = self.step_outcome(process, pending, observer);
                 step.expect("a message is only delivered to a process that listens");
             }
@@ -97,11 +89,11 @@ impl Choices<'_> {
         &self,
         state: &PackedState,
         moves: &mut Vec<Chosen>,
-    ) -> Result<bool, Uncached> {
+    ) -> Result<bool, Job> {
         let mut is_determined = true;
         for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
             let offers = self.offers.get(local.process()).and_then(Option::as_ref);
-            let offers = offers.ok_or(Uncached::Offers(node, local.process()))?;
+            let offers = offers.ok_or(Job::Actions(node, local.process()))?;
             moves.extend(offers.actions.iter().map(|action| (Kind::Act, *action)));
             is_determined &= offers.fault.is_none();
         }
@@ -119,13 +111,13 @@ impl Choices<'_> {
         &self,
         state: &PackedState,
         pending: MessageId,
-    ) -> Result<bool, Uncached> {
+    ) -> Result<bool, Job> {
         if !self.keeps(pending) {
             return Ok(false);
         }
         let process = state.nodes[self.routes[pending].to].process();
         let step = self.steps.get(process, pending);
-        let step = step.ok_or(Uncached::Step(process, pending))?;
+        let step = step.ok_or(Job::Step(process, pending))?;
         let Outcome { process: after, effect } = &self.outcomes[step];
         let is_there = |sent: &MessageId| {
             self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)

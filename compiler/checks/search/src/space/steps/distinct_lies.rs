@@ -2,7 +2,6 @@
 //! tries one.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use evc_runtime::{Process, Send};
 
@@ -13,11 +12,21 @@ use crate::lies::{Fact, Lie};
 use crate::model::Network;
 use crate::observer::Observer;
 use crate::space::interned::Pending;
-use crate::space::lies::Numbered;
 
 /// All effects of a step: the process after it, the messages that it sends, the facts
 /// that liars learn, its labels and its fault.
 type Effects = (ProcessId, Vec<MessageId>, Vec<Fact>, Vec<LabelId>, Option<String>);
+
+/// A lie: its number, and its index among those of the system.
+type Numbered = (MessageId, usize);
+
+/// The lies to each node.
+#[derive(Default)]
+pub(super) struct KnownLies {
+    all: BTreeMap<NodeId, Vec<Numbered>>,
+    /// For each process at a node, the lies that make a difference to it.
+    distinct: BTreeMap<(NodeId, ProcessId), Vec<Numbered>>,
+}
 
 impl<P: Process> TransitionCache<'_, P> {
     /// Numbers the lies of the system.
@@ -63,15 +72,13 @@ impl<P: Process> TransitionCache<'_, P> {
         process: ProcessId,
         observer: &mut dyn Observer<P>,
     ) -> Vec<(MessageId, Vec<Fact>)> {
-        let known = self.lies.distinct.get(&(node, process)).map(Arc::clone);
-        let distinct = known.unwrap_or_else(|| {
-            let distinct = Arc::new(self.distinct(node, process, observer));
-            self.lies.distinct.insert((node, process), Arc::clone(&distinct));
-            distinct
-        });
+        if !self.lies.distinct.contains_key(&(node, process)) {
+            let distinct = self.distinct(node, process, observer);
+            self.lies.distinct.insert((node, process), distinct);
+        }
         let lies = self.system.lies.all();
         let needs = |(lie, index): &Numbered| (*lie, lies[*index].1.iter().copied().collect());
-        distinct.iter().map(needs).collect()
+        self.lies.distinct[&(node, process)].iter().map(needs).collect()
     }
 
     fn distinct(

@@ -1,7 +1,5 @@
 //! The choices of the environment for the messages and nodes that a search has found.
 
-use std::sync::Arc;
-
 use evc_runtime::{Loc, Process};
 
 use super::{Route, TransitionCache};
@@ -24,39 +22,39 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// Whether the network can lose a message.
     pub(crate) fn can_be_lost(&self, pending: MessageId) -> bool {
-        self.route(pending).can_be_lost()
+        self.routes[pending].can_be_lost()
     }
 
     /// The kind of the choice that loses a message.
     pub(crate) fn loss(&self, pending: MessageId) -> Kind {
-        self.route(pending).loss()
+        self.routes[pending].loss()
     }
 
     /// Whether the network cannot lose or duplicate a message, because its node sent it to itself.
     pub(crate) fn is_local(&self, pending: MessageId) -> bool {
-        self.route(pending).is_local
+        self.routes[pending].is_local
     }
 
     /// Whether a message stays in flight after it is delivered.
     pub(crate) fn keeps(&self, pending: MessageId) -> bool {
-        let Route { is_local, turn, .. } = self.route(pending);
+        let Route { is_local, turn, .. } = self.routes[pending];
         self.system.network.keeps_such(is_local, turn)
     }
 
     /// The maximum number of messages in flight that are equal to this one.
     pub(crate) fn copies(&self, pending: MessageId) -> u32 {
-        let Route { is_local, turn, .. } = self.route(pending);
+        let Route { is_local, turn, .. } = self.routes[pending];
         self.system.network.copies_of(is_local, turn)
     }
 
     /// When a message can be delivered.
     pub(crate) fn turn(&self, pending: MessageId) -> DeliveryConstraint {
-        self.route(pending).turn
+        self.routes[pending].turn
     }
 
     /// The sender of a message on a FIFO link.
     pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
-        self.route(pending).link()
+        self.routes[pending].link()
     }
 
     /// The number of the same message with another delivery constraint.
@@ -64,12 +62,8 @@ impl<P: Process> TransitionCache<'_, P> {
         if self.turn(pending) == turn {
             return pending;
         }
-        match Pending::clone(self.pending.get(pending)) {
-            Pending::Flight(to, flight) => {
-                self.intern_input(Pending::Flight(to, Flight { turn, ..flight }))
-            }
-            _ => pending,
-        }
+        let flight = Flight { turn, ..self.flight(pending).clone() };
+        self.intern_input(Pending::Flight(self.destination(pending), flight))
     }
 
     /// The number of a message after its delivery, if it stays in flight.
@@ -85,11 +79,7 @@ impl<P: Process> TransitionCache<'_, P> {
         if turn == self.turn(pending) || !self.keeps(pending) {
             return None;
         }
-        match Pending::clone(self.pending.get(pending)) {
-            Pending::Flight(to, flight) => {
-                self.pending.find(&Arc::new(Pending::Flight(to, Flight { turn, ..flight })))
-            }
-            _ => None,
-        }
+        let flight = Flight { turn, ..self.flight(pending).clone() };
+        self.pending.find(&Pending::Flight(self.destination(pending), flight))
     }
 }

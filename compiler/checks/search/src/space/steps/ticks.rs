@@ -6,17 +6,11 @@ use evc_runtime::Process;
 
 use super::TransitionCache;
 use crate::ids::{MessageId, ProcessId, TickId, TimingId};
+use crate::space::environment;
 use crate::space::interned::Pending;
 use crate::space::kind::Kind;
+use crate::space::packed::PackedState;
 use crate::timing::{Paced, Timing, Urgency};
-
-/// The result of a tick.
-pub(crate) enum Ticked {
-    /// The timing after it, unless that is the initial one.
-    To(Option<TimingId>),
-    /// It may not happen.
-    Refused,
-}
 
 impl<P: Process> TransitionCache<'_, P> {
     /// Whether the system has deadlines.
@@ -74,12 +68,13 @@ impl<P: Process> TransitionCache<'_, P> {
         number.map_or(&self.system.initial().timing, |number| self.timings.get(number))
     }
 
-    /// Applies a tick to a timing.
-    pub(crate) fn ticked(&mut self, timing: Option<TimingId>, tick: TickId) -> Ticked {
-        match self.system.timing_after(self.timing(timing), self.ticks.get(tick)) {
-            Some(after) if after == **self.timing(None) => Ticked::To(None),
-            Some(after) => Ticked::To(Some(self.timings.number(after).0)),
-            None => Ticked::Refused,
-        }
+    /// The component of the environment after a tick.
+    pub(crate) fn ticked(&mut self, component: &[u32], tick: TickId) -> Vec<u32> {
+        let mut state = PackedState::default();
+        environment::unfold(component, &mut state);
+        let after = self.system.timing_after(self.timing(state.timing), self.ticks.get(tick));
+        let Some(after) = after else { return environment::REFUSED.into() };
+        state.timing = (after != **self.timing(None)).then(|| self.timings.number(after).0);
+        environment::of(&state)
     }
 }
