@@ -71,7 +71,7 @@ impl Automaton {
     /// Refines a partition: two states stay together only if their blocks, their actions and the
     /// blocks of their successors are equal. Blocks are numbered in the order of their states.
     fn refined(&self, blocks: &[u32]) -> Vec<u32> {
-        let mut signatures = ComponentTable::new();
+        let mut signatures = ComponentTable::default();
         let mut signature = Vec::new();
         let finer = (0..).zip(blocks).map(|(state, block)| {
             signature.clear();

@@ -120,11 +120,6 @@ pub(crate) struct IdVec<I, T> {
 }
 
 impl<I: Id, T> IdVec<I, T> {
-    /// Creates an empty list.
-    pub(crate) fn new() -> Self {
-        Self { all: Vec::new(), ids: PhantomData }
-    }
-
     /// Appends a value, and returns its id.
     pub(crate) fn push(&mut self, value: T) -> I {
         self.all.push(value);

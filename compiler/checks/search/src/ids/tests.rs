@@ -13,7 +13,7 @@ fn a_node_state_has_a_process_and_may_have_to_boot() {
 #[test]
 #[should_panic(expected = "an id comes from its own table")]
 fn an_unknown_id_has_no_default() {
-    let mut listens = IdVec::new();
+    let mut listens = IdVec::default();
     let process: ProcessId = listens.push(true);
     assert!(listens[process]);
     let _ = listens[ProcessId::new(1)];

@@ -19,6 +19,7 @@ use crate::observer::{Monitor, StateJudge};
 mod tests;
 
 /// The observations in each state.
+#[derive(Default)]
 pub(super) struct StateObservations {
     nodes: Vec<Loc>,
     /// The observations of the processes of each node.
@@ -31,10 +32,7 @@ pub(super) struct StateObservations {
 
 impl StateObservations {
     pub(super) fn new(nodes: &[Loc]) -> Self {
-        let known = BTreeMap::new();
-        let all = BTreeMap::new();
-        let of = Vec::new();
-        Self { nodes: nodes.to_vec(), cache: known, all, of }
+        Self { nodes: nodes.to_vec(), ..Self::default() }
     }
 
     /// Adds the next state, whose processes are given by node.

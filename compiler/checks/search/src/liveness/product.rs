@@ -66,7 +66,7 @@ impl Product {
         // For each mark and event with labels, the marks after it; `None` if it is a bad
         // transition.
         let mut effects: Vec<Option<Vec<u32>>> = Vec::new();
-        let mut effect_numbers = Pairs::new();
+        let mut effect_numbers = Pairs::default();
         let mut number = 0;
         while let Some(pair) = product.pairs.get(number as usize).copied() {
             for (edge_number, edge) in graph.edges(pair.state) {

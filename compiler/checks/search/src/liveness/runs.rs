@@ -57,7 +57,7 @@ impl<M: Clone> StateGraph<M> {
         graph.resize(1);
         Self {
             graph,
-            choices: IdVec::new(),
+            choices: IdVec::default(),
             nodes,
             work: response::WORK_MAX,
             product_bytes_max: u64::MAX,

@@ -91,7 +91,7 @@ impl<P: Process> Ample<P> {
         let dependencies = Dependencies {
             descendants: descendants.into_iter().collect(),
             conflicts: reachability.cache.messages().map(|_| None).collect(),
-            numbers: IdVec::new(),
+            numbers: IdVec::default(),
             has_actions: reachability.has_actions,
         };
         let order = order.into_iter().collect();
@@ -102,7 +102,7 @@ impl<P: Process> Ample<P> {
 
     /// Prepares the reduction for another search, which may number messages differently.
     pub(crate) fn begin(&mut self) {
-        self.dependencies.numbers = IdVec::new();
+        self.dependencies.numbers = IdVec::default();
     }
 
     /// For the state of each row, the message or action whose choices are an ample set; `None` if

@@ -123,7 +123,7 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
             messages: nodes().map(|_| Members::default()).collect(),
             origins: nodes().map(MessageId::boot).collect(),
             unlimited: nodes().map(|_| Members::default()).collect(),
-            rows: nodes().map(|_| ComponentTable::new()).collect(),
+            rows: nodes().map(|_| ComponentTable::default()).collect(),
             has_actions: false,
             cache,
             is_exact,

@@ -14,6 +14,7 @@ const TOGETHER: usize = u64::BITS as usize;
 pub(crate) type StateId = u32;
 
 /// One part of the visited states.
+#[derive(Default)]
 pub(crate) struct Shard {
     width: usize,
     /// The oldest states, which move to disk if memory runs out.
@@ -160,20 +161,7 @@ fn reserve<T>(all: &mut Vec<T>, more: usize) {
 impl Shard {
     /// No states, with rows of `width` numbers and `words` words of marks.
     pub(crate) fn new(width: usize, words: usize) -> Self {
-        Self {
-            width,
-            spilled: Spilled::new(width),
-            rows: Vec::new(),
-            parents: Vec::new(),
-            slots: HashIndex::new(),
-            words,
-            marks: Vec::new(),
-            waits: Vec::new(),
-            again: Vec::new(),
-            level: 0,
-            late: (Vec::new(), Vec::new()),
-            reduced: Vec::new(),
-        }
+        Self { width, spilled: Spilled::new(width), words, ..Self::default() }
     }
 
     /// The number of states.
@@ -315,7 +303,7 @@ impl Shard {
     /// the order of the index, both in memory and on disk.
     #[cold]
     fn enlarge(&mut self) {
-        let mut slots = std::mem::replace(&mut self.slots, HashIndex::new()).emptied_and_enlarged();
+        let mut slots = std::mem::take(&mut self.slots).emptied_and_enlarged();
         let mut number = 0;
         let mut insert = |hash| {
             slots.insert_into_room(hash, number);

@@ -29,6 +29,7 @@ impl<T: Read + Write + Seek + Send> File for T {}
 const RECORDS: usize = 1 << 11;
 
 /// The states of a shard that are on disk. The record of each is its row and its parent.
+#[derive(Default)]
 pub(crate) struct Spilled {
     width: usize,
     file: Option<Mutex<Box<dyn File>>>,

@@ -97,7 +97,7 @@ pub fn explore_with<P: Process>(
         open: 0,
         runs: Vec::new(),
         frontier: Vec::new(),
-        taken: IdVec::new(),
+        taken: IdVec::default(),
         path: Vec::new(),
         found: Successors::default(),
         rng: Rng::new(seed),

@@ -17,7 +17,7 @@ impl Clock {
         let mut spans = Interner::new();
         let (now, _) = spans.number(0);
         assert_eq!(now, SpanId::NOW, "the first duration is 0");
-        Self { spans, pauses: (0..nodes).map(|_| IdVec::new()).collect() }
+        Self { spans, pauses: (0..nodes).map(|_| IdVec::default()).collect() }
     }
 
     /// Adds a component of a node, unless it is known.

@@ -143,17 +143,17 @@ impl CollapsedStates {
         // environment.
         let remembers = network.is_harmful() || cache.remembers_lies() || cache.has_deadlines();
         let mut table = Self {
-            columns: (0..=nodes).map(|_| ComponentTable::new()).collect(),
+            columns: (0..=nodes).map(|_| ComponentTable::default()).collect(),
             nodes,
             width: nodes + usize::from(remembers),
-            events: IdVec::new(),
+            events: IdVec::default(),
             numbers: HashMap::default(),
             faults: BTreeMap::new(),
             facts: Vec::new(),
             action_events: BTreeMap::new(),
             additions: Vec::new(),
             labels: Vec::new(),
-            open: IdVec::new(),
+            open: IdVec::default(),
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
             refused: None,

@@ -25,6 +25,7 @@ const UNKNOWN: (u32, u32) = (0, u32::MAX);
 const NONE: u32 = u32::MAX;
 
 /// The distinct components of a node: rows of numbers of any length.
+#[derive(Default)]
 pub(crate) struct ComponentTable {
     rows: Vec<u32>,
     /// Where each row ends.
@@ -41,19 +42,6 @@ pub(crate) struct ComponentTable {
 }
 
 impl ComponentTable {
-    /// Creates an empty table.
-    pub(crate) fn new() -> Self {
-        Self {
-            rows: Vec::new(),
-            ends: IdVec::new(),
-            slots: HashIndex::new(),
-            bare: Vec::new(),
-            added: Pairs::new(),
-            local_transitions: Vec::new(),
-            cache: IdVec::new(),
-        }
-    }
-
     /// Interns a component and returns its number.
     pub(crate) fn number(&mut self, row: &[u32]) -> ComponentId {
         if let Some(known) = self.find(row) {

@@ -36,12 +36,14 @@ pub(crate) struct HashIndex {
     numbers: u32,
 }
 
-impl HashIndex {
-    /// Creates an empty index for rows with any numbers.
-    pub(crate) fn new() -> Self {
+impl Default for HashIndex {
+    /// An empty index for rows with any numbers.
+    fn default() -> Self {
         Self { all: vec![FREE; FIRST_SLOTS], count: 0, numbers: CAPACITY }
     }
+}
 
+impl HashIndex {
     /// The number of the row with that hash for which `is_it` returns true.
     #[inline(always)]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {

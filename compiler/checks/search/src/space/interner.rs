@@ -26,7 +26,12 @@ const AROUND: u64 = 64;
 impl<I: Id, T: Eq + Hash> Interner<I, T> {
     /// Creates an empty interner.
     pub(crate) fn new() -> Self {
-        Self { all: IdVec::new(), hashes: IdVec::new(), slots: HashIndex::new(), bytes: 0 }
+        Self {
+            all: IdVec::default(),
+            hashes: IdVec::default(),
+            slots: HashIndex::default(),
+            bytes: 0,
+        }
     }
 
     /// Interns a value. Returns its number and whether it is new.
@@ -92,12 +97,13 @@ pub(crate) struct Pairs {
     count: usize,
 }
 
-impl Pairs {
-    /// Creates an empty map.
-    pub(crate) fn new() -> Self {
+impl Default for Pairs {
+    fn default() -> Self {
         Self { slots: vec![(FREE, 0); FIRST_SLOTS], count: 0 }
     }
+}
 
+impl Pairs {
     /// The number of a pair, if the map contains it.
     pub(crate) fn get(&self, pair: (u32, u32)) -> Option<u32> {
         let key = key(pair);

@@ -13,7 +13,7 @@ pub(crate) struct StateTable {
 impl StateTable {
     /// Creates an empty table.
     pub(crate) fn new(width: usize) -> Self {
-        Self { width, all: Vec::new(), len: 0, slots: HashIndex::new() }
+        Self { width, all: Vec::new(), len: 0, slots: HashIndex::default() }
     }
 
     /// Adds a row if it is new, and returns its number.

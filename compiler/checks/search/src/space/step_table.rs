@@ -8,16 +8,13 @@ use crate::ids::{Id as _, IdVec, MessageId, OutcomeId, ProcessId};
 type Steps = Vec<(MessageId, OutcomeId)>;
 
 /// For each process, its known steps, sorted by their messages.
+#[derive(Default)]
 pub(crate) struct StepTable {
     processes: IdVec<ProcessId, Steps>,
     count: usize,
 }
 
 impl StepTable {
-    pub(crate) fn new() -> Self {
-        Self { processes: IdVec::new(), count: 0 }
-    }
-
     /// The outcome of a step, if it is known.
     pub(crate) fn get(&self, process: ProcessId, message: MessageId) -> Option<OutcomeId> {
         let steps = self.processes.get(process)?;

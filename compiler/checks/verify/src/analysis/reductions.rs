@@ -29,6 +29,7 @@ use crate::system::task::{Observable, Task};
 const UNANALYSED: &str = "the analysis of each process alone has reached a limit";
 
 /// The reductions that are enabled and sound for a system and its claims.
+#[derive(Default)]
 pub(crate) struct Reductions {
     /// The reductions that would be unsound, each with the reason.
     obstacles: BTreeMap<ReductionKind, &'static str>,
@@ -75,14 +76,7 @@ impl Reductions {
         let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
         let mut reductions = Self {
             obstacles: wanted.filter_map(|(kind, reason)| Some((kind, reason?))).collect(),
-            quotient: None,
-            ample: None,
-            analysed: None,
-            symmetry: None,
-            saturation: None,
-            is_unanalysed: false,
-            attempt: None,
-            states_needed: 0,
+            ..Self::default()
         };
         // A search that ends within its limit only with saturation has to get it in time.
         let states_min = bounds.thresholds.saturation_states;

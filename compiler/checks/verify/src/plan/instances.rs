@@ -21,6 +21,7 @@ use crate::system::occurring::{Complete, Gathered, Occurring};
 use crate::system::task::Task;
 
 /// The claims of a verification, and those that the rounds judge instead.
+#[derive(Default)]
 pub(crate) struct Instances {
     claims: Vec<(Claim, Arguments)>,
     instances: Vec<Instance>,
@@ -56,17 +57,7 @@ impl Instances {
         let is_hidden =
             |compared: &[Observed]| !compared.is_empty() && task.lower(compared).is_err();
         let open = claims.iter().filter(|(_, arguments)| is_hidden(&arguments.compared));
-        Self {
-            open: open.map(|(claim, _)| *claim).collect(),
-            claims,
-            instances: Vec::new(),
-            tried: BTreeMap::new(),
-            occurring: Occurring::default(),
-            certain: Occurring::default(),
-            needs_states: false,
-            is_closed: false,
-            complete: None,
-        }
+        Self { open: open.map(|(claim, _)| *claim).collect(), claims, ..Self::default() }
     }
 
     /// Whether some claim is general.

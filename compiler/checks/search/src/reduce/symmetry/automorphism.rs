@@ -60,7 +60,7 @@ pub(crate) struct Automorphism {
 impl Automorphism {
     /// The automorphism with those images of boot messages and initial messages.
     pub(crate) fn new(first: IdVec<MessageId, MessageId>) -> Self {
-        let processes = IdVec::new();
+        let processes = IdVec::default();
         let messages = Bijection::new();
         let label_images = LabelImages::new();
         Self { first, processes, messages, label_images }

@@ -93,7 +93,7 @@ impl Images {
             sources: automorphisms.iter().map(sources).collect(),
             order,
             components: columns().map(|_| Vec::new()).collect(),
-            least: columns().map(|_| IdVec::new()).collect(),
+            least: columns().map(|_| IdVec::default()).collect(),
             sets: Vec::new(),
             numbers: BTreeMap::new(),
         }

@@ -15,7 +15,7 @@ fn hashes_spread_small_numbers_evenly() {
 
 #[test]
 fn rows_are_found_by_what_they_are() {
-    let mut slots = HashIndex::new();
+    let mut slots = HashIndex::default();
     let hash_of = |number: u32| hash(&[number / 2]);
     for number in 0..1000 {
         slots.insert(hash_of(number), number, hash_of);

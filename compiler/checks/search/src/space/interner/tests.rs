@@ -13,7 +13,7 @@ fn equal_things_have_one_number() {
 
 #[test]
 fn pairs_are_found_across_growth() {
-    let mut pairs = Pairs::new();
+    let mut pairs = Pairs::default();
     for n in 0..5000 {
         assert_eq!(pairs.get((n % 70, n)), None);
         pairs.insert((n % 70, n), n * 2);
