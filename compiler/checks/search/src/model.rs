@@ -1,7 +1,6 @@
 //! The input of the model checker: processes, initial messages, and what the environment may do.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Loc, Process};
@@ -244,50 +243,39 @@ pub struct Model<P: Process> {
 }
 
 /// Why a model is invalid.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ModelError {
     /// Two nodes have the same location.
+    #[error("duplicate node `{0}`")]
     DuplicateNode(Loc),
     /// An initial message goes to a location that is not a node.
+    #[error("an initial message goes to `{0}`, which is not a node")]
     NoSuchNode(Loc),
     /// Timed delays are combined with crashes: nodes crash at any time, but time only advances to
     /// the ends of delays.
+    #[error(
+        "timed delays cannot be combined with crashes: nodes crash at any time, but timed \
+         delays do not cover every time"
+    )]
     TimedCrashes,
     /// Timed delays are combined with any number of duplicates: time passes only while no message
     /// is on its way, and then some message always is.
+    #[error(
+        "timed delays cannot be combined with any number of duplicates: time passes only \
+         while no message is on its way, and then some message always is"
+    )]
     TimedCopies,
     /// Timed delays are combined with liars: these lie at any time, but time only advances to the
     /// ends of delays.
+    #[error(
+        "timed delays cannot be combined with liars: they lie at any time, but timed \
+         delays do not cover every time"
+    )]
     TimedLies,
     /// Timed delays are combined with clients, which send at any time.
+    #[error(
+        "timed delays cannot be combined with clients: they send at any time, but timed \
+         delays do not cover every time"
+    )]
     TimedRequests,
 }
-
-impl fmt::Display for ModelError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::DuplicateNode(loc) => write!(f, "duplicate node `{loc}`"),
-            Self::NoSuchNode(loc) => {
-                write!(f, "an initial message goes to `{loc}`, which is not a node")
-            }
-            Self::TimedCrashes => f.write_str(
-                "timed delays cannot be combined with crashes: nodes crash at any time, but timed \
-                 delays do not cover every time",
-            ),
-            Self::TimedCopies => f.write_str(
-                "timed delays cannot be combined with any number of duplicates: time passes only \
-                 while no message is on its way, and then some message always is",
-            ),
-            Self::TimedRequests => f.write_str(
-                "timed delays cannot be combined with clients: they send at any time, but timed \
-                 delays do not cover every time",
-            ),
-            Self::TimedLies => f.write_str(
-                "timed delays cannot be combined with liars: they lie at any time, but timed \
-                 delays do not cover every time",
-            ),
-        }
-    }
-}
-
-impl std::error::Error for ModelError {}

@@ -142,18 +142,9 @@ impl Progress {
 
 /// A process is not deterministic: the same messages in the same order did not lead to the same
 /// state again. So the search can neither report a path to the violation nor give a verdict.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a process is not deterministic: given the same messages again, it does something else")]
 pub struct Unrepeatable;
-
-impl fmt::Display for Unrepeatable {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(
-            "a process is not deterministic: given the same messages again, it does something else",
-        )
-    }
-}
-
-impl std::error::Error for Unrepeatable {}
 
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
