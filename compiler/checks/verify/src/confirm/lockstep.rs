@@ -164,7 +164,7 @@ impl Difference {
 
 /// The result of the definition; `None` if both sides fault. The language leaves open which of
 /// several faults an event reports.
-fn unless_faults<T>(
+pub(crate) fn unless_faults<T>(
     compiled: Result<(), Fault>,
     defined: Result<T, Fault>,
 ) -> Result<Option<T>, Difference> {
@@ -178,7 +178,7 @@ fn unless_faults<T>(
 }
 
 /// Compares two lists. `verb` says what a process does with them, such as "sends".
-fn compare<T: PartialEq + Display>(
+pub(crate) fn compare<T: PartialEq + Display>(
     verb: &str,
     compiled: &[T],
     defined: &[T],
@@ -190,7 +190,7 @@ fn compare<T: PartialEq + Display>(
     Err(Difference { compiled: describe(compiled), defined: describe(defined) })
 }
 
-fn described<S: Schema>(schema: &S, sends: &[Send<S::Msg>]) -> Vec<Sent> {
+pub(crate) fn described<S: Schema>(schema: &S, sends: &[Send<S::Msg>]) -> Vec<Sent> {
     sends.iter().map(|send| Sent::of(schema, send)).collect()
 }
 

@@ -17,7 +17,8 @@ use evc_runtime::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
 
 use crate::confirm::history::History;
-use crate::confirm::sent::{Sent, quoted};
+use crate::confirm::lockstep::{Difference, compare, described, unless_faults};
+use crate::confirm::sent::Sent;
 use crate::confirm::step_log::{Recorder, StepLog};
 use crate::error::{Outcome, input};
 use crate::system::interpreted::Interpreted;
@@ -150,54 +151,43 @@ impl EnginePair {
 }
 
 impl Generated {
-    /// Steps the generated process like the interpreted one. Returns the difference, if there is
-    /// one.
+    /// Steps the generated process like the interpreted one. Fails with their difference.
     fn follow(
         &mut self,
         msg: &Message,
         machine: &Interpreted,
         done: &Result<(), Fault>,
         sent: &[Send<Message>],
-    ) -> Option<String> {
-        let pair = self.pair.clone();
+    ) -> Result<(), String> {
+        let Self { state, pair } = self;
+        let msg = pair.translated(msg);
+        let msg =
+            msg.map_err(|problem| format!("generated Rust has no such message: {problem}"))?;
         let mut fx = Effects::new();
-        let generated = match pair.translated(msg) {
-            Ok(msg) => match self.state.as_mut().filter(|state| !state.halted()) {
-                Some(state) => state.step(msg, &mut fx),
-                None => Ok(()),
-            },
-            Err(problem) => return Some(format!("generated Rust has no such message: {problem}")),
+        let running = state.as_mut().filter(|state| !state.halted());
+        let generated = running.map_or(Ok(()), |state| state.step(msg, &mut fx));
+        let words = |Difference { compiled, defined }| {
+            format!("generated Rust {compiled}, but the interpreter {defined}")
         };
-        let what = |done: &Result<(), Fault>| match done {
-            Ok(()) => "has no fault".to_owned(),
-            Err(fault) => format!("has the fault `{fault}`"),
+        let Some(()) = unless_faults(generated, done.clone()).map_err(words)? else {
+            return Ok(());
         };
-        match (done, &generated) {
-            (Err(_), Err(_)) => return None,
-            (Ok(()), Ok(())) => {}
-            _ => {
-                let generated = what(&generated);
-                let done = what(done);
-                return Some(format!("generated Rust {generated}, but the interpreter {done}"));
-            }
-        }
         let is_declared = |send: &&Send<Message>| {
             send.msg.index.is_none_or(|index| (index as usize) < pair.declared)
         };
         let sent = sent.iter().filter(is_declared);
         let sent: Vec<_> = sent.map(|send| Sent::of(&pair.interpreted, send)).collect();
-        let generated = fx.sends().iter().map(|send| Sent::of(&pair.generated, send));
-        let difference = differ("sends", &generated.collect::<Vec<_>>(), &sent);
-        if difference.is_some() || !pair.is_comparison {
-            return difference;
+        compare("sends", &described(&pair.generated, fx.sends()), &sent).map_err(words)?;
+        if !pair.is_comparison {
+            return Ok(());
         }
-        let state = self.state.as_ref().expect("only processes of both programs are compared");
+        let state = state.as_ref().expect("only processes of both programs are compared");
         let halted = |halted| [if halted { "has halted" } else { "goes on" }];
         let variable = |(name, value)| Variable(name, value);
         let [generated, other] = [state.state(), machine.state()]
             .map(|state| state.into_iter().map(variable).collect::<Vec<_>>());
-        differ("then", &halted(state.halted()), &halted(machine.halted()))
-            .or_else(|| differ("shows the state", &generated, &other))
+        compare("then", &halted(state.halted()), &halted(machine.halted())).map_err(words)?;
+        compare("shows the state", &generated, &other).map_err(words)
     }
 }
 
@@ -209,20 +199,6 @@ impl Display for Variable {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{} = {}", self.0, self.1)
     }
-}
-
-/// Describes the difference between two lists.
-fn differ<T: PartialEq + Display>(
-    what: &str,
-    generated: &[T],
-    interpreted: &[T],
-) -> Option<String> {
-    if generated == interpreted {
-        return None;
-    }
-    let rust = quoted(generated);
-    let other = quoted(interpreted);
-    Some(format!("generated Rust {what} {rust}, but the interpreter {what} {other}"))
 }
 
 /// The processes of some locations, with generated ones if there is a generated program.
@@ -306,7 +282,8 @@ impl Process for DifferentialProcess {
 }
 
 impl DifferentialProcess {
-    fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
+    /// A process without a generated one.
+    pub(crate) fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
         Self {
             machine,
             generated: None,
@@ -335,21 +312,6 @@ impl DifferentialProcess {
         Self::new(Some(Interpreted::new(machine, false)), Unhandled::Dropped)
     }
 
-    /// A node in an upgrade.
-    pub(crate) fn mixed(node: Interpreted, unhandled: Unhandled) -> Self {
-        Self::new(Some(node), unhandled)
-    }
-
-    /// The same process, whose steps at a location are recorded from its initial state on.
-    pub(crate) fn recorded(self, loc: Loc, step_log: &Arc<StepLog>) -> Self {
-        Self { recorder: Some(Recorder::new(loc, step_log)), ..self }
-    }
-
-    /// The same process, which reports observed faults. It has to record its steps for that.
-    pub(crate) fn reporting(self, classifier: Option<&Arc<FaultClassifier>>) -> Self {
-        Self { classifier: classifier.cloned(), ..self }
-    }
-
     /// Gives an initial process its valuation, if it observes the classes of global invariants.
     pub(crate) fn observe(&mut self, invariants: &ObservedInvariants, loc: Loc) {
         let first = || Valuation::first(invariants.clone(), loc).into();
@@ -361,12 +323,22 @@ impl DifferentialProcess {
         self.valuation.as_ref()
     }
 
-    /// The same process, without memoization.
-    pub(crate) fn without_cache(mut self) -> Self {
+    /// Records the steps of an initial process. With a classifier, it also reports observed faults.
+    pub(crate) fn record(
+        &mut self,
+        loc: Loc,
+        step_log: &Arc<StepLog>,
+        classifier: Option<&Arc<FaultClassifier>>,
+    ) {
+        self.recorder = Some(Recorder::new(loc, step_log));
+        self.classifier = classifier.cloned();
+    }
+
+    /// Ends the memoization of its steps.
+    pub(crate) fn drop_cache(&mut self) {
         if let Some(Interpreted::Memoized(memoized)) = &self.machine {
             self.machine = Some(Interpreted::Machine(memoized.machine().into()));
         }
-        self
     }
 
     /// The interpreted process, if there is one.
@@ -422,7 +394,7 @@ impl DifferentialProcess {
             return Ok(Some((history.loc, report)));
         }
         if let Some((generated, msg)) = generated {
-            let difference = generated.follow(&msg, machine, &done, fx.sends());
+            let difference = generated.follow(&msg, machine, &done, fx.sends()).err();
             generated.pair.note(difference)?;
             if generated.pair.is_comparison && done.is_err() {
                 fx.clear();

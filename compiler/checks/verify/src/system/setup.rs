@@ -8,11 +8,9 @@ use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
 use evc_search::{Client, Deadlines, Delays, Failures, Faults, Lies, Model, Network, System};
 
-use crate::confirm::step_log::StepLog;
 use crate::error::{Outcome, input};
 use crate::system::interpreted::Interpreted;
 use crate::system::mentions;
-use crate::system::observed_fault::FaultClassifier;
 use crate::system::process::{DifferentialProcess, EnginePair, Unhandled, processes};
 use crate::system::program_cache::ProgramCache;
 use crate::system::upgrade::{Shadow, Upgrade, UpgradingNode};
@@ -63,41 +61,11 @@ impl Setup<'_> {
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        self.recorded_system(generated, None, None)
-    }
-
-    /// Like [`Self::system`], with processes that record their steps if there is a step log, and
-    /// then report observed faults if there is a classifier.
-    pub(crate) fn recorded_system(
-        &self,
-        generated: Option<&(&Remote, Arc<EnginePair>)>,
-        step_log: Option<&Arc<StepLog>>,
-        classifier: Option<&Arc<FaultClassifier>>,
-    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        self.prepared_system(generated, &|loc, node| match step_log {
-            Some(step_log) => node.recorded(loc, step_log).reporting(classifier),
-            None => node,
-        })
-    }
-
-    /// Like [`Self::system`], with processes that memoize nothing, for runs that rarely repeat a
-    /// state.
-    pub(crate) fn walked_system(
-        &self,
-    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        Self { program_cache: None, ..*self }.prepared_system(None, &|_, node| node.without_cache())
-    }
-
-    fn prepared_system(
-        &self,
-        generated: Option<&(&Remote, Arc<EnginePair>)>,
-        prepare: &dyn Fn(Loc, DifferentialProcess) -> DifferentialProcess,
-    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let Self { deployment, program, network, unhandled, lies, program_cache, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(deployment, program.schema())?;
         let create = || processes(program, deployment.config.internal(), generated, unhandled);
-        let mixed = |(loc, node)| (loc, Some(DifferentialProcess::mixed(node, unhandled)));
+        let mixed = |(loc, node)| (loc, Some(DifferentialProcess::new(Some(node), unhandled)));
         let nodes = match (upgrade, program_cache.filter(|_| generated.is_none())) {
             (Some(upgrade), _) => {
                 upgrade.nodes(deployment.config.internal())?.into_iter().map(mixed).collect()
@@ -110,17 +78,12 @@ impl Setup<'_> {
         if restart.is_some() && boots {
             refuse_faulting_boots(&nodes, &schema.boot())?;
         }
-        let prepared = |loc, node: DifferentialProcess| match &restart {
-            Some(restart) => {
-                prepare(loc, node.within(&followed).restarting(restart.clone(), boots))
-            }
-            None => prepare(loc, node.within(&followed)),
+        let prepared = |node: DifferentialProcess| match &restart {
+            Some(restart) => node.within(&followed).restarting(restart.clone(), boots),
+            None => node.within(&followed),
         };
         let model = Model {
-            nodes: nodes
-                .into_iter()
-                .map(|(loc, node)| (loc, node.map(|node| prepared(loc, node))))
-                .collect(),
+            nodes: nodes.into_iter().map(|(loc, node)| (loc, node.map(prepared))).collect(),
             initial: Vec::new(),
             boot: boots.then(|| schema.boot()),
             network,
@@ -137,6 +100,16 @@ impl Setup<'_> {
             None => system,
         };
         Ok((system, followed))
+    }
+
+    /// Like [`Self::system`], with processes that memoize nothing, for runs that rarely repeat a
+    /// state.
+    pub(crate) fn walked_system(
+        &self,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        let (mut system, filter) = Self { program_cache: None, ..*self }.system(None)?;
+        system.prepare(|_, process| process.drop_cache());
+        Ok((system, filter))
     }
 
     /// The initial process of each node, without the cache of a search.

@@ -225,8 +225,8 @@ impl<'a> Task<'a> {
         let upgrade = self.upgrading(shadow.as_ref());
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
-        let (system, filter) =
-            setup.recorded_system(generated.as_ref(), Some(&step_log), classifier)?;
+        let (mut system, filter) = setup.system(generated.as_ref())?;
+        system.prepare(|loc, process| process.record(loc, &step_log, classifier));
         let programs = self.programs(&program, observed, &system)?;
         self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });
         let pair = generated.map(|(_, pair)| pair);
@@ -268,7 +268,8 @@ impl<'a> Task<'a> {
     /// The steps of a run, as the program without observations takes them.
     pub(crate) fn record(&self, network: Network, run: &[Choice<Message>]) -> Outcome<Recording> {
         let step_log = StepLog::new([]);
-        let (system, _) = self.setup(network).recorded_system(None, Some(&step_log), None)?;
+        let (mut system, _) = self.setup(network).system(None)?;
+        system.prepare(|loc, process| process.record(loc, &step_log, None));
         let mut state = system.initial().clone();
         for choice in run {
             state = system.take(&state, choice).expect("the run was replayed").state;
@@ -323,12 +324,13 @@ impl<'a> Task<'a> {
         let mut nodes = BTreeMap::new();
         let mut installed = BTreeMap::new();
         for loc in locs {
-            let process = match program.at(loc) {
+            let mut process = match program.at(loc) {
                 Ok(machine) => machine.map(DifferentialProcess::interpreted),
                 Err(fault) => return Ok(Err(Refused::new(fault))),
             };
             installed.insert(loc, process.as_ref().and_then(|process| process.machine().cloned()));
-            nodes.insert(loc, process.map(|process| process.recorded(loc, &step_log)));
+            process.iter_mut().for_each(|process| process.record(loc, &step_log, None));
+            nodes.insert(loc, process);
         }
         let defined = text(&self.reference.hir().refinements[index]);
         let reference = self.reference.refined(&defined).map_err(input)?;
