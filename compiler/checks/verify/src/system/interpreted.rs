@@ -57,7 +57,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.halted(),
             Self::Memoized(machine) => machine.halted(),
-            Self::Upgrading(node) => node.halted(),
+            Self::Upgrading(_) => false,
         }
     }
 

@@ -32,7 +32,7 @@ use crate::system::observed_fault::{FaultClassifier, has_report};
 use crate::system::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::system::program_cache::ProgramCache;
 use crate::system::setup::{Setup, Upgrading};
-use crate::system::upgrade::{Shadow, StandaloneVersion, Upgrade};
+use crate::system::upgrade::{Shadow, Upgrade, Version};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
@@ -261,7 +261,7 @@ impl<'a> Task<'a> {
     pub(crate) fn compile(&self, system: &evc_ir::System) -> Outcome<(Program, Arc<StepLog>)> {
         let program = self.deployment.counting_program(system)?;
         let versions = self.upgrade.into_iter().flat_map(|upgrade| upgrade.versions());
-        let step_log = StepLog::new(versions.map(|version| version.program).chain([&program]));
+        let step_log = StepLog::new(versions.map(|version| &version.program).chain([&program]));
         Ok((program, step_log))
     }
 
@@ -293,7 +293,7 @@ impl<'a> Task<'a> {
             ]);
         };
         let mut programs = Vec::new();
-        for StandaloneVersion { program, reference, numbering } in upgrade.versions() {
+        for Version { program, reference, numbering, .. } in upgrade.versions() {
             programs.push(
                 ProgramUnderTest::install(program, reference, nodes())?
                     .receiving(numbering.clone()),

@@ -15,7 +15,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
 
 use evc_claims::Refused;
-use evc_interp::Program;
 use evc_reference::{Claim, Reference};
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Trace};
@@ -31,22 +30,12 @@ pub(crate) use node::UpgradingNode;
 pub(crate) use numbering::Numbering;
 pub(crate) use shadow::Shadow;
 pub use versions::Upgrade;
-
-/// A version that runs on its own, without a takeover.
-pub(crate) struct StandaloneVersion<'u> {
-    pub(crate) program: &'u Program,
-    pub(crate) reference: &'u Reference,
-    pub(crate) numbering: &'u Numbering,
-}
+pub(crate) use versions::Version;
 
 impl Upgrade {
     /// The old version and the new one.
-    pub(crate) fn versions(&self) -> [StandaloneVersion<'_>; 2] {
-        [&self.old, &self.new].map(|version| StandaloneVersion {
-            program: &version.program,
-            reference: &version.reference,
-            numbering: &version.numbering,
-        })
+    pub(crate) fn versions(&self) -> [&Version; 2] {
+        [&self.old, &self.new]
     }
 
     /// The reason, if a claim cannot be judged while some nodes are old.

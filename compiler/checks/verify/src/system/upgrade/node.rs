@@ -124,6 +124,28 @@ impl UpgradingNode {
         Ok(handled)
     }
 
+    /// Adds the actions of its version, and the takeover.
+    pub(crate) fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        // No version takes over from a process that has halted.
+        if self.machine.as_ref().is_some_and(Process::halted) {
+            return Ok(());
+        }
+        let mut offered = Effects::new();
+        self.machine.iter().try_for_each(|machine| machine.offer(&mut offered))?;
+        self.sent(offered, fx);
+        if self.stage != Stage::New {
+            fx.send(self.loc, self.shared.upgrade.upgraded.clone());
+        }
+        Ok(())
+    }
+
+    /// Its version, and the variables of that.
+    pub(crate) fn state(&self) -> Vec<(String, Value)> {
+        let version = Tok::new(if self.stage == Stage::New { "new" } else { "old" });
+        let variables = self.machine.iter().flat_map(Process::state);
+        [("version".to_owned(), Value::Tok(version))].into_iter().chain(variables).collect()
+    }
+
     /// The numbers of the messages of the node's version in the common table.
     fn numbering(&self) -> &Numbering {
         let Upgrade { old, new, .. } = &*self.shared.upgrade;
@@ -262,32 +284,4 @@ impl UpgradingNode {
 /// The fault of a takeover that a node refuses.
 fn refusal(reason: impl Display) -> Fault {
     Fault::new(FaultKind::Raised(format!("the upgrade is refused: {reason}")), Site::UNKNOWN)
-}
-
-impl Process for UpgradingNode {
-    type Msg = Message;
-
-    fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        self.try_handle(msg, fx).map(drop)
-    }
-
-    fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        // No version takes over from a process that has halted.
-        if self.machine.as_ref().is_some_and(Process::halted) {
-            return Ok(());
-        }
-        let mut offered = Effects::new();
-        self.machine.iter().try_for_each(|machine| machine.offer(&mut offered))?;
-        self.sent(offered, fx);
-        if self.stage != Stage::New {
-            fx.send(self.loc, self.shared.upgrade.upgraded.clone());
-        }
-        Ok(())
-    }
-
-    fn state(&self) -> Vec<(String, Value)> {
-        let version = Tok::new(if self.stage == Stage::New { "new" } else { "old" });
-        let variables = self.machine.iter().flat_map(Process::state);
-        [("version".to_owned(), Value::Tok(version))].into_iter().chain(variables).collect()
-    }
 }

@@ -40,7 +40,7 @@ pub struct Upgrade {
 }
 
 /// One of the versions.
-pub(super) struct Version {
+pub(crate) struct Version {
     pub program: Program,
     pub reference: Reference,
     pub layout: Layout,
