@@ -15,7 +15,7 @@ use evc_search::{Choice, Delays, Network, ViolatingRun};
 
 use crate::confirm::replay::{Replayed, is_needed};
 use crate::error::{Outcome, VerifyError, input};
-use crate::scope::fairness::{self, Lasso};
+use crate::scope::fairness::{self};
 use crate::system::task::Task;
 
 /// The maximum number of ways that a replay tries to deliver equal messages with different causes.
@@ -321,8 +321,7 @@ impl Task<'_> {
         }))
     }
 
-    /// Replays a run through the state graph. A search does not say which of several equal messages
-    /// arrives, so each is tried in turn.
+    /// Confirms a run through the state graph of `network`, which may merge equal messages.
     pub(crate) fn confirm_violating_run(
         &self,
         claim: Claim,
@@ -330,30 +329,20 @@ impl Task<'_> {
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
         let cycle = &violating_run.choices[violating_run.choices.len() - violating_run.repeated..];
-        self.confirm_lasso(claim, violating_run, cycle, network)
-    }
-
-    /// Confirms a run on `network`, which may merge equal messages. Its cycle has the choices
-    /// `again` when it is taken a second time.
-    pub(crate) fn confirm_lasso(
-        &self,
-        claim: Claim,
-        violating_run: &ViolatingRun<Message>,
-        again: &[Choice<Message>],
-        network: Network,
-    ) -> Outcome<Result<Found, Refuted>> {
         let lossy = self.bounds.lossy();
-        let twice = [&violating_run.choices, again].concat();
+        let twice = [&violating_run.choices, cycle].concat();
         let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
         if merges
-            && !self.is_real(violating_run, &self.setup(lossy).try_replay(&twice, &[])?, again)
+            && !self.is_real(violating_run, &self.setup(lossy).try_replay(&twice, &[])?, cycle)
         {
             return Ok(Err(Refuted::Merged));
         }
-        self.replay_lasso(claim, violating_run, again, lossy)
+        self.replay_lasso(claim, violating_run, cycle, lossy)
     }
 
-    /// Like [`Self::confirm_lasso`], for a run that is possible on `network`.
+    /// Replays a run that is possible on `network`. Its cycle has the choices `again` when it is
+    /// taken a second time. A search does not say which of several equal messages arrives, so each
+    /// is tried in turn.
     pub(crate) fn replay_lasso(
         &self,
         claim: Claim,
@@ -428,9 +417,8 @@ impl Task<'_> {
         }
         let (once, again) = twice.split_at(violating_run.choices.len());
         let (stem, cycle) = once.split_at(once.len() - violating_run.repeated);
-        let lasso = Lasso { stem, cycles: [cycle, again], stopped: &violating_run.stopped };
         let (system, _) = self.setup(network).system(None)?;
-        let starved = lasso.starved(&system);
+        let starved = fairness::starved(&system, stem, [cycle, again], &violating_run.stopped);
         let fair =
             || starved.iter().filter_map(|it| fairness::of(it, &self.reference, &self.plain));
         Ok(match fair().find(|(_, fairness)| *fairness == Fairness::Strong) {

@@ -12,8 +12,8 @@ use evc_interp::Message;
 use evc_runtime::ordering::tells_liars;
 use evc_runtime::{Loc, Send};
 use evc_search::{
-    BadTransition, Choice, Coverage, Flight, LabelId, Limit, Monitor, MonitorState, Network,
-    Progress, State, StateGraph,
+    BadTransition, Choice, Coverage, Flight, LabelId, Monitor, MonitorState, Network, Progress,
+    State, StateGraph,
 };
 use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
@@ -24,7 +24,7 @@ use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
 use crate::plan::evidence::{Applies, Evidence};
 use crate::plan::findings::{Environment, Role, Searched};
 use crate::plan::round::Round;
-use crate::scope::supervisor::Meter;
+use crate::scope::supervisor::{Meter, limit};
 use crate::system::observed_fault::has_report;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
@@ -157,14 +157,8 @@ impl<'a> Search<'a> {
             waiting: (known - visited) as u64,
             ..Progress::default()
         };
-        let limit = if progress.states > states_max {
-            Some(Limit::States(states_max))
-        } else if !visited.is_multiple_of(PROGRESS_STATES) {
-            None
-        } else {
-            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
-        };
-        limit.map_or(Ok(()), |limit| {
+        let is_due = visited.is_multiple_of(PROGRESS_STATES);
+        limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             let has_causes = self.claim.violation.automaton.form.has_causes;
             let cause =
                 if has_causes { "`before` makes this property" } else { "this property is" };

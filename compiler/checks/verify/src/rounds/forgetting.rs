@@ -28,7 +28,7 @@ use crate::plan::evidence::Evidence;
 use crate::plan::findings::{Ending, Environment, Role, Searched};
 use crate::plan::round::Round;
 use crate::rounds::liveness;
-use crate::scope::supervisor::Meter;
+use crate::scope::supervisor::{Meter, limit};
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
 use view::{NO_ROUND, Snapshot, View, Views};
@@ -232,15 +232,9 @@ impl Stepper<'_> {
             ..Progress::default()
         };
         let is_deep = |max: &u32| graph.path(explored as u32).len() >= *max as usize;
-        if progress.states > states_max {
-            Some(Limit::States(states_max))
-        } else if let Some(max) = self.task.bounds.depth_max.filter(is_deep) {
-            Some(Limit::Depth(max))
-        } else if !explored.is_multiple_of(PROGRESS_STATES) {
-            None
-        } else {
-            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
-        }
+        let depth = self.task.bounds.depth_max.filter(is_deep).map(Limit::Depth);
+        let is_due = depth.is_none() && explored.is_multiple_of(PROGRESS_STATES);
+        limit(&progress, states_max, is_due, meter).or(depth)
     }
 
     /// The snapshot at which runs begin, and the deliveries of old messages before it.
@@ -437,7 +431,7 @@ impl Stepper<'_> {
             ..violating_run.clone()
         };
         let found =
-            self.task.confirm_lasso(claim, &violating_run, &again, self.task.bounds.lossy())?;
+            self.task.replay_lasso(claim, &violating_run, &again, self.task.bounds.lossy())?;
         Ok(found.map(|found| Found { length: Length::Any, ..found }))
     }
 

@@ -373,9 +373,6 @@ impl Observer<DifferentialProcess> for Steps {
     }
 
     fn extend(&mut self, stage: u32, label: LabelId) {
-        if self.rules.knows_step(stage, label) {
-            return;
-        }
         let seen = &self.seen[label.index()];
         let after = match &mut self.specification {
             Some(Specification::Distributed(_, processes)) => {

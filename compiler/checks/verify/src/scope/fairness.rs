@@ -52,42 +52,32 @@ pub(crate) fn of(
     Some((id, reference.hir()[id].fairness?))
 }
 
-/// A run that takes its cycle twice.
-pub(crate) struct Lasso<'c> {
-    /// The choices before the cycle.
-    pub(crate) stem: &'c [Choice<Message>],
-    /// The choices of the cycle, the first and the second time.
-    pub(crate) cycles: [&'c [Choice<Message>]; 2],
-    /// The nodes that stop for good.
-    pub(crate) stopped: &'c [Loc],
-}
-
-impl Lasso<'_> {
-    /// The actions that starve: they are enabled in each cycle, at a node that does not stop, but
-    /// do not happen there.
-    pub(crate) fn starved<P: Process<Msg = Message>>(
-        &self,
-        system: &System<P>,
-    ) -> Vec<Choice<Message>> {
-        let take = |state: &_, choice| system.take(state, choice).expect("it was replayed").state;
-        let mut state = system.initial().clone();
-        for choice in self.stem {
+/// The actions that starve in a run that takes its cycle twice after the `stem`: they are enabled
+/// in each cycle, at a node that has not `stopped`, but do not happen there.
+pub(crate) fn starved<P: Process<Msg = Message>>(
+    system: &System<P>,
+    stem: &[Choice<Message>],
+    cycles: [&[Choice<Message>]; 2],
+    stopped: &[Loc],
+) -> Vec<Choice<Message>> {
+    let take = |state: &_, choice| system.take(state, choice).expect("it was replayed").state;
+    let mut state = system.initial().clone();
+    for choice in stem {
+        state = take(&state, choice);
+    }
+    let [mut starved, again] = cycles.map(|cycle| {
+        let mut enabled = Vec::new();
+        for choice in cycle {
+            for own in system.choices(&state) {
+                let counts = matches!(own, Choice::Act(at, _) if !stopped.contains(&at));
+                if counts && !enabled.contains(&own) && !cycle.contains(&own) {
+                    enabled.push(own);
+                }
+            }
             state = take(&state, choice);
         }
-        let [mut starved, again] = self.cycles.map(|cycle| {
-            let mut enabled = Vec::new();
-            for choice in cycle {
-                for own in system.choices(&state) {
-                    let counts = matches!(own, Choice::Act(at, _) if !self.stopped.contains(&at));
-                    if counts && !enabled.contains(&own) && !cycle.contains(&own) {
-                        enabled.push(own);
-                    }
-                }
-                state = take(&state, choice);
-            }
-            enabled
-        });
-        starved.retain(|action| again.contains(action));
-        starved
-    }
+        enabled
+    });
+    starved.retain(|action| again.contains(action));
+    starved
 }

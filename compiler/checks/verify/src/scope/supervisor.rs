@@ -71,3 +71,17 @@ pub trait Meter {
     /// Receives a sentence of the report on growth, while the search continues.
     fn grows(&mut self, sentence: &str);
 }
+
+/// The limit that ends a search without reductions: that of its states, or the decision of the
+/// meter, which is asked only if a report `is_due`.
+pub(crate) fn limit(
+    progress: &Progress,
+    states_max: u64,
+    is_due: bool,
+    meter: &mut dyn Meter,
+) -> Option<Limit> {
+    if progress.states > states_max {
+        return Some(Limit::States(states_max));
+    }
+    (is_due && meter.watch(progress).is_break()).then(|| meter.reason(Limit::Stopped))
+}

@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 use evc_claims::{Formula, Refused, Samples, Truth};
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
-use evc_search::{Choice, Limit, Progress};
+use evc_search::{Choice, Progress};
 
 use super::{Node, PROGRESS_STATES, Search};
 use crate::error::Outcome;
 use crate::monitor::Application;
-use crate::scope::supervisor::Meter;
+use crate::scope::supervisor::{Meter, limit};
 use crate::system::task::Task;
 
 /// The number of states that are visited for each instance of a claim before any gets more.
@@ -144,14 +144,8 @@ impl Search<'_> {
     ) -> Result<(), Refused> {
         let states = self.nodes.len() as u64;
         let progress = Progress { states, transitions: steps as u64, ..Progress::default() };
-        let limit = if states > states_max {
-            Some(Limit::States(states_max))
-        } else if !steps.is_multiple_of(PROGRESS_STATES) {
-            None
-        } else {
-            meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped))
-        };
-        limit.map_or(Ok(()), |limit| {
+        let is_due = steps.is_multiple_of(PROGRESS_STATES);
+        limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             Err(Refused::new(format!(
                 "no run violates it, but it may be vacuous: evc has found no run to which it \
                  applies, and {limit}"
