@@ -22,7 +22,7 @@
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
-//! | `steady` | runs with one disturbance that never changes, in which `growth` measures states |
+//! | `growth` | runs with one disturbance that never changes, to find the parts that grow |
 //!
 //! A run depends on the scope, the claims and its seed, and a resumed one also on the corpus. A
 //! block begins with new caches and the corpus of its generation, so memory stays bounded, and no
@@ -45,10 +45,8 @@ mod residual_monitor;
 mod runner;
 mod scheduler;
 mod series;
-mod steady;
 mod triage;
 mod worker;
 
 pub(crate) use portfolio::Portfolio;
 pub(crate) use series::without_search;
-pub(crate) use steady::{SteadyRun, steady_run};

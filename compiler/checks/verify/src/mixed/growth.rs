@@ -10,13 +10,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use evc_interp::Message;
+use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Process, Schema, Value};
-use evc_search::{Network, Pending};
+use evc_search::{Faults, Network, Pending, Walk};
 use evc_spec::Forgotten;
 
+use super::instrumented::network;
+use super::monitors::Monitors;
+use super::policy::Policy;
+use super::runner::{Runner, Tag};
+use super::scheduler::{Continuation, Scheduler};
 use crate::error::Outcome;
-use crate::mixed::{SteadyRun, steady_run};
 use crate::scope::supervisor::Meter;
+use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
 
 /// The maximum number of runs, and the number of runs with growth after which no more are made.
@@ -112,15 +118,7 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
     for seed in 0..RUNS {
-        let mut trend = Trend::default();
-        let grown = steady_run(task, seed, CHECK_STEPS, |run, steps| {
-            if !meter.may_linger() {
-                return ControlFlow::Break(Vec::new());
-            }
-            trend.add(sizes(task, run), steps)
-        })?;
-        // Nothing grows for ever in a run that ends.
-        let Some(grown) = grown else { continue };
+        let grown = measure(task, seed, meter)?;
         with_growth += usize::from(!grown.is_empty());
         all.extend(grown);
         if with_growth == RUNS_WITH_GROWTH {
@@ -136,6 +134,28 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
         _ => false,
     });
     Ok(all.iter().take(REPORTED_MAX).map(|(part, grown)| sentence(task, part, grown)).collect())
+}
+
+/// The parts that grow in a run under a [steady policy](Policy::steady).
+fn measure(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Part, Grown)>> {
+    let (system, _) = task.setup(network(task)).walked_system()?;
+    let declared = task.deployment.analysis.hir.messages.len();
+    let mut monitors = Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new());
+    let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
+    let rng = &mut Rng::new(seed);
+    let policy = Policy::steady(rng, system.network());
+    let mut scheduler = Scheduler::new(&mut runner, rng, &policy, Continuation::Nothing, None);
+    let mut trend = Trend::default();
+    let mut steps = 0;
+    while scheduler.runner().choices.len() >= steps as usize && meter.may_linger() {
+        if let ControlFlow::Break(grown) = trend.add(sizes(task, &scheduler.runner().walk), steps) {
+            return Ok(grown);
+        }
+        steps += CHECK_STEPS;
+        scheduler.run(steps).expect("there are no monitors, and steps may fault");
+    }
+    // Nothing grows for ever in a run that ends.
+    Ok(Vec::new())
 }
 
 /// Whether `[verify.forget]` is about a part, so that it may grow.
@@ -193,7 +213,7 @@ impl Trend {
 }
 
 /// The sizes of the parts of the last state of a run.
-fn sizes(task: &Task<'_>, run: &SteadyRun<'_>) -> Sizes {
+fn sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
     let mut sizes = Sizes::new();
     let mut add = |part, size: Size| {
         let known = sizes.entry(part).or_default();
