@@ -96,7 +96,7 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
             let chart = Drawing { journal: Some(&journal), ..drawing }.brief_chart();
             let reason = match found.violation {
                 Violation::Fault(fault) => fault.kind.to_string(),
-                violation => violation.to_string(),
+                other => panic!("a search without properties finds no {other:?}"),
             };
             End::Different(Difference { trace, chart, reason }.into())
         }

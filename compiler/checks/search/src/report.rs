@@ -170,22 +170,3 @@ impl fmt::Display for Limit {
         }
     }
 }
-
-impl fmt::Display for Violation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Invariant(name) => write!(f, "invariant `{name}` does not hold"),
-            Self::Illegitimate(_) => f.write_str("the last state is illegitimate"),
-            Self::Fault(fault) => write!(f, "a step faults: {fault}"),
-            Self::BadTransition(bad_transition) => {
-                write!(
-                    f,
-                    "observation {} violates a property in this state",
-                    bad_transition.at.number()
-                )
-            }
-            Self::Refusal => f.write_str("the refined specification allows no such step"),
-            Self::Due(mark) => write!(f, "mark {mark} is set at the end"),
-        }
-    }
-}

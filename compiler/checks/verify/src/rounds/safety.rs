@@ -239,7 +239,7 @@ impl Safety {
                 monitor.invariants.violated(observed).expect("an invariant has refused the state")
             }
             Violation::Fault(_) => return None,
-            other => panic!("a search for claims finds no run in which {other}"),
+            other => panic!("a search for claims finds no {other:?}"),
         })
     }
 
