@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
-use crate::ids::{EventId, Id as _, NodeId, NodeState, component_at};
+use crate::ids::{EventId, Id as _};
 use crate::liveness::convergence::{self, StateObservations};
 use crate::liveness::response::Keeping;
 use crate::liveness::runs::{StateGraph, ViolatingRun};
@@ -95,27 +95,11 @@ impl<P: Process> LivenessCheck<P> {
         keeping: Keeping,
         stops: &Stops,
     ) -> Option<ViolatingRun<P::Msg>> {
-        let observations = self.observations(judge);
+        let observations = StateObservations::new(&self.rows, &self.expander, judge);
         self.runs.shortest(stops, |graph, work| {
             let illegitimate = observations.illegitimate(judge, &graph.stopping);
             convergence::violating_path(graph, &illegitimate, keeping, work)
         })
-    }
-
-    /// The observations in each state.
-    fn observations(&self, judge: &mut dyn StateJudge<P>) -> StateObservations {
-        let StateExpander { cache, collapsed } = &self.expander;
-        let mut observations = StateObservations::new(&self.runs.nodes);
-        for state in 0..self.rows.len() {
-            let row = self.rows.get(state as u32);
-            let process = |node: NodeId| {
-                let component = collapsed.component(node, component_at(row, node.column()));
-                NodeState::of(component).process()
-            };
-            observations
-                .enter(process, |loc, process| judge.observe(loc, cache.known_process(process)?));
-        }
-        observations
     }
 
     fn explore(

@@ -8,47 +8,47 @@ use std::collections::BTreeMap;
 
 use evc_runtime::{Loc, Process};
 
-use crate::ids::{Id as _, NodeId, ProcessId};
+use crate::ids::{NodeId, NodeState};
 use crate::liveness::product::Product;
 use crate::liveness::response::fairness::SccMap;
 use crate::liveness::response::{Keeping, Unfulfilled, ViolatingPath};
 use crate::liveness::state_graph::Graph;
 use crate::observer::{Monitor, StateJudge};
+use crate::space::expand::StateExpander;
+use crate::space::state_table::StateTable;
 
 #[cfg(test)]
 mod tests;
 
 /// The observations in each state.
-#[derive(Default)]
 pub(super) struct StateObservations {
-    nodes: Vec<Loc>,
-    /// The observations of the processes of each node.
-    cache: BTreeMap<(NodeId, ProcessId), Option<u32>>,
-    /// The distinct observations of whole states, one for each node, with their numbers.
-    all: BTreeMap<Vec<Option<u32>>, u32>,
-    /// For each state, the number that its observations have in `all`.
+    /// The distinct observations of whole states, at the nodes that matter, with their numbers.
+    all: BTreeMap<Vec<(NodeId, Loc, u32)>, u32>,
+    /// For each state, the number of its observations.
     of: Vec<u32>,
 }
 
 impl StateObservations {
-    pub(super) fn new(nodes: &[Loc]) -> Self {
-        Self { nodes: nodes.to_vec(), ..Self::default() }
-    }
-
-    /// Adds the next state, whose processes are given by node.
-    pub(super) fn enter(
-        &mut self,
-        process: impl Fn(NodeId) -> ProcessId,
-        mut observe: impl FnMut(Loc, ProcessId) -> Option<u32>,
-    ) {
-        let Self { nodes, cache, all, of } = self;
-        let observed = nodes.iter().enumerate().map(|(at, loc)| {
-            let node = NodeId::new(at as u32);
-            let process = process(node);
-            *cache.entry((node, process)).or_insert_with(|| observe(*loc, process))
+    /// Lets a judge observe each process in some states, once.
+    pub(super) fn new<P: Process>(
+        rows: &StateTable,
+        StateExpander { cache, collapsed }: &StateExpander<'_, P>,
+        judge: &mut dyn StateJudge<P>,
+    ) -> Self {
+        let mut known = BTreeMap::new();
+        let mut observed = |(node, component)| {
+            let loc = cache.loc(node);
+            let process = NodeState::of(collapsed.component(node, component)).process();
+            let observe = || judge.observe(loc, cache.known_process(process)?);
+            known.entry((node, process)).or_insert_with(observe).map(|number| (node, loc, number))
+        };
+        let mut all = BTreeMap::new();
+        let of = (0..rows.len() as u32).map(|state| {
+            let nodes = collapsed.nodes_of(rows.get(state));
+            let next = all.len() as u32;
+            *all.entry(nodes.filter_map(&mut observed).collect()).or_insert(next)
         });
-        let next = all.len() as u32;
-        of.push(*all.entry(observed.collect()).or_insert(next));
+        Self { of: of.collect(), all }
     }
 
     /// For each state, whether it is illegitimate if the `stopped` nodes are ignored.
@@ -59,10 +59,8 @@ impl StateObservations {
     ) -> Vec<bool> {
         let mut illegitimate = vec![false; self.all.len()];
         for (observed, number) in &self.all {
-            let nodes = self.nodes.iter().zip(observed).enumerate();
-            let nodes = nodes.filter(|(at, _)| !stopped.contains(&NodeId::new(*at as u32)));
-            let observed: Vec<_> =
-                nodes.filter_map(|(_, (loc, observed))| Some((*loc, (*observed)?))).collect();
+            let running = observed.iter().filter(|(node, ..)| !stopped.contains(node));
+            let observed: Vec<_> = running.map(|(_, loc, number)| (*loc, *number)).collect();
             illegitimate[*number as usize] = !judge.is_legitimate(&observed);
         }
         self.of.iter().map(|number| illegitimate[*number as usize]).collect()

@@ -2,11 +2,11 @@
 //! the state has set.
 
 use fixedbitset::FixedBitSet;
+use foldhash::fast::FixedState;
+use hashbrown::HashMap;
 
-use crate::ids::Id as _;
 use crate::liveness::state_graph::Graph;
 use crate::observer::Monitor;
-use crate::space::interner::Pairs;
 
 /// A state with a mark.
 #[derive(Clone, Copy)]
@@ -65,8 +65,7 @@ impl Product {
         }
         // For each mark and event with labels, the marks after it; `None` if it is a bad
         // transition.
-        let mut effects: Vec<Option<Vec<u32>>> = Vec::new();
-        let mut effect_numbers = Pairs::default();
+        let mut effects: HashMap<_, Option<Vec<u32>>, FixedState> = HashMap::default();
         let mut number = 0;
         while let Some(pair) = product.pairs.get(number as usize).copied() {
             for (edge_number, edge) in graph.edges(pair.state) {
@@ -77,17 +76,12 @@ impl Product {
                     product.add(next);
                     continue;
                 }
-                let key = (pair.mark, edge.event.number());
-                let effect = effect_numbers.get(key).unwrap_or_else(|| {
+                let effect = effects.entry((pair.mark, edge.event)).or_insert_with(|| {
                     let after = rules.after(pair.mark(), labels).into_iter();
                     let after = after.map(|mark| mark.map_or(0, |mark| mark as u32 + 1));
-                    effects.push(
-                        (!rules.is_bad_transition(pair.mark(), labels)).then(|| after.collect()),
-                    );
-                    effect_numbers.insert(key, effects.len() as u32 - 1);
-                    effects.len() as u32 - 1
+                    (!rules.is_bad_transition(pair.mark(), labels)).then(|| after.collect())
                 });
-                let Some(marks) = &effects[effect as usize] else {
+                let Some(marks) = effect else {
                     product.bad_transition = Some(from);
                     return product;
                 };

@@ -46,7 +46,7 @@ impl SccMap {
         components.divide(open, roots);
         while !components.undivided.is_empty() {
             let states = std::mem::take(&mut components.undivided);
-            states.iter().for_each(|state| write(&mut components.of, *state, NONE));
+            states.iter().for_each(|state| components.of[*state as usize] = NONE);
             components.divide(open, states);
         }
         components
@@ -65,8 +65,8 @@ impl SccMap {
             let mut found = Some(root).filter(|root| self.of(*root) == NONE);
             loop {
                 if let Some(state) = found.take() {
-                    write(&mut order, state, count);
-                    write(&mut low, state, count);
+                    order[state as usize] = count;
+                    low[state as usize] = count;
                     count += 1;
                     visits.push(Visit { state, edges: open.graph.numbers(state) });
                     waiting.push(state);
@@ -77,18 +77,18 @@ impl SccMap {
                 match next.map(|next| open.graph.edge(next)) {
                     Some(edge) if open.is_fulfilling(edge) || !open.has(edge) => {}
                     Some(edge) if self.of(edge.to) != NONE => {}
-                    Some(edge) if read(&order, edge.to) == NONE => found = Some(edge.to),
+                    Some(edge) if order[edge.to as usize] == NONE => found = Some(edge.to),
                     Some(edge) => {
-                        let least = read(&low, state).min(read(&order, edge.to));
-                        write(&mut low, state, least);
+                        let least = low[state as usize].min(order[edge.to as usize]);
+                        low[state as usize] = least;
                     }
                     None => {
                         visits.pop();
                         if let Some(Visit { state: before, .. }) = visits.last() {
-                            let least = read(&low, *before).min(read(&low, state));
-                            write(&mut low, *before, least);
+                            let least = low[*before as usize].min(low[state as usize]);
+                            low[*before as usize] = least;
                         }
-                        if read(&low, state) == read(&order, state) {
+                        if low[state as usize] == order[state as usize] {
                             let first = waiting.iter().rposition(|other| *other == state);
                             let first =
                                 first.expect("a state waits until its component is complete");
@@ -103,7 +103,7 @@ impl SccMap {
 
     fn complete(&mut self, open: &Unfulfilled<'_>, members: &[u32]) {
         let number = self.fair.len() as u32;
-        members.iter().for_each(|state| write(&mut self.of, *state, number));
+        members.iter().for_each(|state| self.of[*state as usize] = number);
         let can_fulfil = members.iter().any(|state| {
             let mut edges = open.graph.edges(*state).filter(|(_, edge)| open.has(*edge));
             let leaves = |to| self.of(to) != number && self.can_fulfil(to);
@@ -152,7 +152,7 @@ impl SccMap {
 
     /// The component of a state.
     pub(super) fn of(&self, state: u32) -> u32 {
-        read(&self.of, state)
+        self.of[state as usize]
     }
 
     /// Whether the property can still be fulfilled from a state, as far as the graph was explored.
@@ -164,12 +164,4 @@ impl SccMap {
     pub(in crate::liveness) fn is_fair(&self, state: u32) -> bool {
         self.fair[self.of(state) as usize]
     }
-}
-
-fn read(all: &[u32], state: u32) -> u32 {
-    all[state as usize]
-}
-
-fn write(all: &mut [u32], state: u32, number: u32) {
-    all[state as usize] = number;
 }
