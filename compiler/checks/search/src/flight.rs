@@ -70,6 +70,12 @@ impl<M> Flight<M> {
         !self.local && !self.turn.is_request()
     }
 
+    /// Its constraint after a node has crashed, which cuts the links between that node and others.
+    pub(crate) fn turn_after_crash(&self, node: Loc) -> DeliveryConstraint {
+        let is_cut = self.link().is_some_and(|(to, from)| (from == node) != (to == node));
+        if is_cut { DeliveryConstraint::Free } else { self.turn }
+    }
+
     /// The FIFO link of the message, as its receiver and its sender.
     pub(crate) fn link(&self) -> Option<(Loc, Loc)> {
         match self.turn {

@@ -108,16 +108,6 @@ impl<M: Ord + Clone> InFlight<M> {
         }
     }
 
-    /// Cuts the links between a node and others: the messages on them lose their order.
-    pub(crate) fn cut(&mut self, loc: Loc, network: Network) {
-        self.turn(network, |flight| match flight.turn {
-            DeliveryConstraint::Link(from) if (from == loc) != (flight.to == loc) => {
-                DeliveryConstraint::Free
-            }
-            turn => turn,
-        });
-    }
-
     /// If no message can be delivered, lets time pass until one can.
     pub(crate) fn wait(&mut self, network: Network) {
         let left = self.0.iter().map(|(flight, _)| match flight.turn {
@@ -125,11 +115,15 @@ impl<M: Ord + Clone> InFlight<M> {
             _ => 0,
         });
         let Some(passed) = left.min().filter(|ms| *ms > 0) else { return };
-        self.turn(network, |flight| flight.turn.after(passed));
+        self.constrain(network, |flight| flight.turn.after(passed));
     }
 
     /// Changes the delivery constraints of messages.
-    fn turn(&mut self, network: Network, turn: impl Fn(&Flight<M>) -> DeliveryConstraint) {
+    pub(crate) fn constrain(
+        &mut self,
+        network: Network,
+        turn: impl Fn(&Flight<M>) -> DeliveryConstraint,
+    ) {
         for (flight, count) in
             self.0.extract_if(.., |(other, _)| turn(other) != other.turn).collect::<Vec<_>>()
         {

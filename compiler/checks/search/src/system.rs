@@ -493,7 +493,7 @@ impl<P: Process> System<P> {
                 } else if self.reboots(loc) {
                     next.nodes[node].boots = next.nodes[node].listens();
                 }
-                next.in_flight.cut(loc, self.network);
+                next.in_flight.constrain(self.network, |flight| flight.turn_after_crash(loc));
                 next.crashed += 1;
                 None
             }
@@ -553,6 +553,13 @@ impl<P: Process> System<P> {
         None
     }
 
+    /// A message of a node as it is in flight.
+    pub(crate) fn flight(&self, from: Loc, send: Send<P::Msg>) -> Flight<P::Msg> {
+        let local = send.to == from && self.network.is_harmful();
+        let turn = self.network.turn(from, send.delay_ms);
+        Flight { lossy: self.may_cut(from, send.to), ..Flight::new(send.to, send.msg, local, turn) }
+    }
+
     fn route(&self, state: &mut State<P>, from: Loc, send: Send<P::Msg>, colours: u64) {
         let Send { to, msg, delay_ms } = send;
         if self.lies.need_facts() {
@@ -563,10 +570,8 @@ impl<P: Process> System<P> {
         }
         let node = state.nodes.iter().find(|node| node.loc == to);
         if node.is_some_and(|node| node.listens() || self.network.forgets()) {
-            let local = to == from && self.network.is_harmful();
-            let turn = self.network.turn(from, delay_ms);
-            let lossy = self.may_cut(from, to);
-            state.in_flight.send(Flight { to, msg, local, turn, lossy, colours }, self.network);
+            let flight = self.flight(from, Send { to, msg, delay_ms });
+            state.in_flight.send(Flight { colours, ..flight }, self.network);
         }
     }
 }

@@ -430,15 +430,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         }
         let is_heard = |node: &usize| self.nodes[*node].listens || network.forgets();
         let Some(node) = self.node(to).filter(is_heard) else { return };
-        let sender = self.nodes[from].loc;
-        let flight = Flight {
-            to,
-            msg,
-            local: node == from && network.is_harmful(),
-            turn: network.turn(sender, delay_ms),
-            lossy: self.system.may_cut(sender, to),
-            colours: 0,
-        };
+        let flight = self.system.flight(self.nodes[from].loc, Send { to, msg, delay_ms });
         if !lies.replace(to, &flight.msg) && self.has_room(&flight) {
             self.push(node, Some(from), Work::Message(flight), delay_ms);
         }
@@ -536,12 +528,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             self.nodes[node].boots = true;
             self.begin(node);
         }
-        self.constrain(|flight| match flight.turn {
-            DeliveryConstraint::Link(from) if (from == loc) != (flight.to == loc) => {
-                DeliveryConstraint::Free
-            }
-            turn => turn,
-        });
+        self.constrain(|flight| flight.turn_after_crash(loc));
     }
 
     /// Lets time pass, if delays are timed and nothing else can happen.

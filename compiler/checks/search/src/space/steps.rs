@@ -578,15 +578,12 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let mut effect =
             Effect { labels: observer.see(loc, &msg, &mut sends), ..Effect::default() };
         effect.facts = self.learned(&sends);
-        for Send { to, msg, delay_ms } in sends {
-            if self.system.lies.replace(to, &msg) {
+        for send in sends {
+            if self.system.lies.replace(send.to, &send.msg) {
                 continue;
             }
-            let Some(receiver) = self.node(to) else { continue };
-            let local = receiver == node && self.system.network.is_harmful();
-            let turn = self.system.network.turn(loc, delay_ms);
-            let lossy = self.system.may_cut(loc, to);
-            let flight = Flight { lossy, ..Flight::new(to, msg, local, turn) };
+            let Some(receiver) = self.node(send.to) else { continue };
+            let flight = self.system.flight(loc, send);
             effect.flights.push(self.intern_input(Pending::Flight(receiver, flight)));
         }
         effect
