@@ -156,6 +156,15 @@ impl<I: Id, T> IdVec<I, T> {
         self.all.get(id.index())
     }
 
+    /// The value of an id. If the vector ends before it, defaults are appended.
+    pub(crate) fn or_default(&mut self, id: I) -> &mut T
+    where
+        T: Default,
+    {
+        self.all.resize_with(self.all.len().max(id.index() + 1), T::default);
+        &mut self[id]
+    }
+
     /// The first id whose value passes a test.
     pub(crate) fn find(&self, is_it: impl FnMut(&T) -> bool) -> Option<I> {
         self.all.iter().position(is_it).map(|at| I::new(at as u32))

@@ -186,10 +186,10 @@ impl Monitor {
         let mut rules = Self::default();
         for (number, mark) in marks.iter().enumerate() {
             for (after, at) in &mark.from {
-                rules.label(*at).sets.push((*after, number));
+                rules.labels.or_default(*at).sets.push((*after, number));
             }
             for end in &mark.until {
-                rules.label(*end).ends.push(number);
+                rules.labels.or_default(*end).ends.push(number);
             }
         }
         Self { marks, ..rules }
@@ -203,14 +203,14 @@ impl Monitor {
     /// Adds a bad transition.
     pub fn add_bad_transition(&mut self, bad_transition: BadTransition) {
         self.changes += 1;
-        self.label(bad_transition.at).bad_transitions.push(bad_transition.after);
+        self.labels.or_default(bad_transition.at).bad_transitions.push(bad_transition.after);
     }
 
     /// Declares that the steps with a label change what a [`StateJudge`] observes, so that no
     /// reduction may skip the states between them.
     pub fn make_visible(&mut self, label: LabelId) {
         self.changes += 1;
-        self.label(label).is_visible = true;
+        self.labels.or_default(label).is_visible = true;
     }
 
     /// Whether one of these labels was [made visible](Self::make_visible).
@@ -315,7 +315,7 @@ impl Monitor {
     pub fn end(&mut self, mark: usize, at: LabelId) {
         if self.marks[mark].until.insert(at) {
             self.changes += 1;
-            self.label(at).ends.push(mark);
+            self.labels.or_default(at).ends.push(mark);
         }
     }
 
@@ -323,20 +323,13 @@ impl Monitor {
     pub fn enter(&mut self, after: Option<usize>, at: LabelId, mark: usize) {
         if self.marks[mark].from.insert((after, at)) {
             self.changes += 1;
-            self.label(at).sets.push((after, mark));
+            self.labels.or_default(at).sets.push((after, mark));
         }
     }
 
     /// The number of changes to bad transitions, and to the labels that set and clear marks.
     pub(crate) fn changes(&self) -> usize {
         self.changes
-    }
-
-    fn label(&mut self, label: LabelId) -> &mut LabelRules {
-        while self.labels.len() <= label.index() {
-            self.labels.push(LabelRules::default());
-        }
-        &mut self.labels[label]
     }
 
     /// The marks of the initial state.

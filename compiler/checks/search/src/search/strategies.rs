@@ -20,7 +20,7 @@ use std::ops::{ControlFlow, Range};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Loc, Process};
 
-use crate::ids::{EventId, Id as _, IdVec};
+use crate::ids::{EventId, IdVec};
 use crate::observer::Observer;
 use crate::property::Faults;
 use crate::report::{Counterexample, Coverage, Limit, Progress, Report, Verdict, Violation};
@@ -289,10 +289,7 @@ impl<P: Process> Walker<'_, '_, P> {
             // There is no successor.
             let Some((_, step)) = chosen else { break };
             let event = step.event.expect("an event leads to each successor");
-            while self.taken.len() <= event.index() {
-                self.taken.push(0);
-            }
-            self.taken[event] += 1;
+            *self.taken.or_default(event) += 1;
             self.enter(step);
         }
         ControlFlow::Continue(())

@@ -3,7 +3,7 @@
 //! Searches and analyses look up all steps of one process in a row. So these are stored together,
 //! and only the first look-up has to wait for the memory.
 
-use crate::ids::{Id as _, IdVec, MessageId, OutcomeId, ProcessId};
+use crate::ids::{IdVec, MessageId, OutcomeId, ProcessId};
 
 type Steps = Vec<(MessageId, OutcomeId)>;
 
@@ -24,10 +24,7 @@ impl StepTable {
 
     /// Adds a step that is not known.
     pub(crate) fn insert(&mut self, process: ProcessId, message: MessageId, outcome: OutcomeId) {
-        while self.processes.len() <= process.index() {
-            self.processes.push(Steps::new());
-        }
-        let steps = &mut self.processes[process];
+        let steps = self.processes.or_default(process);
         steps.insert(steps.partition_point(|(other, _)| *other < message), (message, outcome));
         self.count += 1;
     }

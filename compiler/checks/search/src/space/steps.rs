@@ -9,8 +9,8 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
-    EffectId, Id, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, ProcessId, TickId,
-    TimingId, messages,
+    EffectId, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, ProcessId, TickId, TimingId,
+    messages,
 };
 use crate::lies::Fact;
 use crate::model::{Delays, Links};
@@ -591,10 +591,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// The actions that a process offers at its node.
     pub(crate) fn offers(&mut self, node: NodeId, process: ProcessId) -> Arc<Offers> {
-        while self.offers.len() <= process.index() {
-            self.offers.push(None);
-        }
-        if let Some(offers) = &self.offers[process] {
+        if let Some(offers) = self.offers.or_default(process) {
             return Arc::clone(offers);
         }
         let offered = self.ahead.offers.remove(&process).unwrap_or_else(|| {
