@@ -344,18 +344,12 @@ impl<'a> GuidedSimulation<'a> {
         choice: &Choice<Message>,
         later: &[Choice<Message>],
     ) -> Vec<trace::Choice> {
+        // In the simulator, a message that stays in flight is duplicated if it is needed again.
+        let network = self.system.network();
+        let stays = |it| network.keeps(it) && self.count(it) == 1 && is_needed(it, later);
         match choice {
             Choice::Deliver(flight) if flight.turn.is_request() => {
                 vec![trace::Choice::Deliver(self.request(flight))]
-            }
-            // In the simulator, a message that stays in flight is duplicated if it is needed again.
-            Choice::Deliver(flight)
-                if self.system.network().keeps(flight)
-                    && self.count(flight) == 1
-                    && is_needed(flight, later) =>
-            {
-                let message = self.find(flight);
-                vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
             }
             Choice::Boot(loc) => {
                 let pending = self.world.pending().into_iter().rev();
@@ -363,7 +357,9 @@ impl<'a> GuidedSimulation<'a> {
                 let boot = boots.next().expect("a node that boots has a boot message");
                 vec![trace::Choice::Deliver(boot.message)]
             }
-            Choice::Deliver(flight) => vec![trace::Choice::Deliver(self.find(flight))],
+            Choice::Deliver(flight) if !stays(flight) => {
+                vec![trace::Choice::Deliver(self.find(flight))]
+            }
             Choice::Act(loc, action) => {
                 let place = self.offered(*loc, action);
                 place.map(|place| trace::Choice::Act(*loc, place)).into_iter().collect()
@@ -372,7 +368,7 @@ impl<'a> GuidedSimulation<'a> {
             Choice::Offer(_) => Vec::new(),
             // It is not in flight, so there is nothing to choose.
             Choice::Lie(_) => Vec::new(),
-            Choice::Duplicate(flight) => {
+            Choice::Deliver(flight) | Choice::Duplicate(flight) => {
                 let message = self.find(flight);
                 vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
             }
@@ -388,13 +384,16 @@ impl<'a> GuidedSimulation<'a> {
     /// system. The liars need not send it again.
     fn sent(&self, to: Loc, msg: &Message) -> Option<u64> {
         let schema = self.world.schema();
-        let mut gone =
-            self.world.pending().into_iter().filter(|pending| self.gone.contains(&pending.message));
         // A node that restarts forgets its messages to itself.
         let is_meant = |pending: &Pending| {
             pending.to == to && pending.from != Some(to) && is(schema, msg, pending)
         };
-        gone.find(is_meant).map(|pending| pending.message)
+        self.gone().find(is_meant).map(|pending| pending.message)
+    }
+
+    /// The messages that are in flight only in the simulator.
+    fn gone(&self) -> impl Iterator<Item = Pending> {
+        self.world.pending().into_iter().filter(|pending| self.gone.contains(&pending.message))
     }
 
     /// The number of a message in flight.
@@ -402,12 +401,7 @@ impl<'a> GuidedSimulation<'a> {
         let mut all = self.pending();
         // If a message stays in flight, the system has only one copy, however often it was sent.
         if self.system.network().keeps(flight) {
-            all.extend(
-                self.world
-                    .pending()
-                    .into_iter()
-                    .filter(|pending| self.gone.contains(&pending.message)),
-            );
+            all.extend(self.gone());
         }
         let mut causes = BTreeSet::new();
         all.retain(|pending| {
@@ -431,9 +425,7 @@ impl<'a> GuidedSimulation<'a> {
     fn leave_out(&mut self, event: u64, sends: &[Send<Message>]) {
         let schema = self.world.schema();
         let is_sent = |pending: &Pending| {
-            let is_same =
-                |send: &&Send<Message>| send.to == pending.to && is(schema, &send.msg, pending);
-            sends.iter().any(|send| is_same(&send))
+            sends.iter().any(|send| send.to == pending.to && is(schema, &send.msg, pending))
         };
         let mut sent = self.pending();
         sent.retain(|pending| {

@@ -12,6 +12,7 @@ use evc_reference::Output;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send};
 
+use crate::confirm::sent::content;
 use crate::system::observed_fault::{FaultClassifier, ObservedFault, has_report};
 use crate::system::occurring::Occurring;
 
@@ -136,7 +137,5 @@ pub(crate) fn reference_message(msg: &Message, schema: &Messages) -> Msg {
 
 /// A message to an external location, as the definition of the language represents it.
 pub(crate) fn output(send: &Send<Message>, schema: &Messages) -> Output {
-    let msg =
-        Msg { authentic: schema.authentic(&send.msg), ..reference_message(&send.msg, schema) };
-    Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
+    Output { to: send.to, msg: content(schema, &send.msg), is_delayed: send.delay_ms > 0 }
 }
