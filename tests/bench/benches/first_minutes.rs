@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use evc_bench::{children_time, program, table, time};
+use evc_bench::{children_time, earlier_program, program, table, time};
 
 #[path = "first_minutes/builds.rs"]
 mod builds;
@@ -37,7 +37,7 @@ fn main() {
 }
 
 fn print_builds(root: &Path) {
-    let earlier = std::env::var_os("EVC_BEFORE").map(|evc| builds::times(evc.as_ref(), root));
+    let earlier = earlier_program().map(|evc| builds::times(&evc, root));
     let mut earlier = earlier.into_iter().flatten();
     let rows = builds::times(&program(), root).map(|(what, time)| {
         let ratio = earlier.next().map(|(_, earlier)| time.div_duration_f64(earlier));

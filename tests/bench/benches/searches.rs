@@ -3,13 +3,13 @@
 //! Each must be verified within a number of states and an amount of work, which do not depend on
 //! the machine, and must give the same report with any number of threads. The serial share follows
 //! from Amdahl's law: two threads take the serial time plus half of the other. So it needs two idle
-//! cores.
+//! cores. With `EVC_BEFORE`, it compares the processor times with those of that evc instead.
 
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use evc_bench::{children_time, program, time};
+use evc_bench::{children_time, earlier_program, program, time};
 use serde_json::Value as Json;
 
 /// How often the measurements of a search are repeated. The speed of a shared machine drifts, so
@@ -85,6 +85,22 @@ struct Round {
 }
 
 fn main() {
+    match earlier_program() {
+        Some(earlier) => compare_with(&earlier),
+        None => compare_threads(),
+    }
+}
+
+fn compare_with(earlier: &Path) {
+    println!("| `evc verify` | processor time, of that of `EVC_BEFORE` |\n|---|---:|");
+    for search in &SEARCHES {
+        let time = |evc: &Path| search.measure_program(evc, "1", &[]).processor_time;
+        let ratios = [(); ROUNDS].map(|()| time(&program()).div_duration_f64(time(earlier)));
+        println!("| {} | {:.2} |", search.name, median(ratios));
+    }
+}
+
+fn compare_threads() {
     println!(
         "| `evc verify` | states | processor time | serial | speed-up: two threads \
          | of that of two searches | processor time: 32 threads |\n\
@@ -150,7 +166,11 @@ impl Search {
     }
 
     fn measure(&self, threads: &str, more: &[&str]) -> Measured {
-        let mut command = Command::new(program());
+        self.measure_program(&program(), threads, more)
+    }
+
+    fn measure_program(&self, evc: &Path, threads: &str, more: &[&str]) -> Measured {
+        let mut command = Command::new(evc);
         command.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
         command.arg("verify").args(self.arguments.split_whitespace()).args(more);
         command.args(["--json", "--time", SECONDS_MAX, "--threads", threads]);

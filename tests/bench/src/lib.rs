@@ -115,6 +115,11 @@ pub fn program() -> PathBuf {
     program
 }
 
+/// The earlier evc with which a benchmark compares, if the variable `EVC_BEFORE` names one.
+pub fn earlier_program() -> Option<PathBuf> {
+    std::env::var_os("EVC_BEFORE").map(PathBuf::from)
+}
+
 /// A table in Markdown, with a row for each entry.
 pub fn table(head: [&str; 3], rows: &[[String; 3]]) -> String {
     let mut text = format!("| {} |\n|---|---:|---:|\n", head.join(" | "));
