@@ -15,7 +15,7 @@ use evc_search::{Choice, Delays, Network, ViolatingRun};
 
 use crate::confirm::replay::{Replayed, is_needed};
 use crate::error::{Outcome, VerifyError, input};
-use crate::scope::fairness::{self};
+use crate::scope::fairness;
 use crate::system::task::Task;
 
 /// The maximum number of ways that a replay tries to deliver equal messages with different causes.

@@ -86,7 +86,7 @@ impl Block {
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
             let learns = has_first_program && number >= mixing.first_learning_run();
-            let is_resumed = learns && number % worker.resumption_gap() == 1;
+            let is_resumed = learns && worker.resumes(number);
             let mut origin = if is_resumed { Origin::Corpus } else { Origin::Seed(seed) };
             let known = block.corpus.len();
             let kind = match origin {

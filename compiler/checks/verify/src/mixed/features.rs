@@ -70,16 +70,17 @@ impl Extractor {
     }
 
     /// Adds the features of a step at the node that was read last: its set of branches, and each
-    /// rank together with each change of a number, and with all these changes.
+    /// rank together with that set, with each change of a number, and with all these changes.
     pub(super) fn extract(&mut self, header: HeaderId, length: u32) {
         if self.features.len() >= FEATURES_MAX {
             return;
         }
-        self.features.push((self.take_branches(), length));
+        let branches = self.take_branches();
+        self.features.push((branches, length));
         let changed = self.fields.iter().filter(|field| field.change.is_ne());
         let changes = changed.map(|field| mix(header.into(), field.path ^ field.change as u64));
         let together = changes.clone().reduce(mix).map(|hash| !hash);
-        for change in changes.chain(together) {
+        for change in [branches].into_iter().chain(changes).chain(together) {
             let feature = |field: &Field| (mix(change, field.path ^ field.rank), length);
             self.features.extend(self.fields.iter().map(feature));
         }
@@ -91,12 +92,13 @@ impl Extractor {
         }
     }
 
-    /// Reads the integers in a value, and the sizes of its collections. A map with integer keys is
-    /// usually a log, so its last entry counts, too.
+    /// Reads the integers, Booleans and constructors in a value, and the sizes of its collections.
+    /// A list, or a map with integer keys, is usually a log, so its last entry counts, too.
     fn read_value(&mut self, node: usize, value: &Value, path: Path, depth: u32) {
         let is_full = depth > DEPTH_MAX || self.fields.len() >= FIELDS_MAX;
         let mut read_variant = |tag: u64, inner: &Value| {
             self.read_number(node, 0, mix(path, tag));
+            self.read_number(node, tag.cast_signed(), path);
             self.read_value(node, inner, mix(!path, tag), depth + 1);
         };
         match value {
@@ -107,9 +109,16 @@ impl Extractor {
                 read_variant(name.as_str().bytes().map(u64::from).fold(0, mix), inner);
             }
             Value::Int(number) => self.read_number(node, *number, path),
+            Value::Bool(truth) => self.read_number(node, i64::from(*truth), path),
             Value::Tuple(parts) => self.read_parts(node, parts, path, depth),
             Value::Record(record) => self.read_parts(node, record.values(), path, depth),
-            Value::List(all) | Value::Bag(all) => self.read_number(node, all.len() as i64, path),
+            Value::Bag(all) => self.read_number(node, all.len() as i64, path),
+            Value::List(all) => {
+                self.read_number(node, all.len() as i64, path);
+                if let Some(entry) = all.iter().next_back() {
+                    self.read_value(node, entry, mix(path, 2), depth + 1);
+                }
+            }
             Value::Map(map) => {
                 self.read_number(node, map.len() as i64, path);
                 if let Some((Value::Int(key), entry)) = map.iter().last() {
@@ -118,7 +127,6 @@ impl Extractor {
                 }
             }
             Value::Unit
-            | Value::Bool(_)
             | Value::Tok(_)
             | Value::Loc(_)
             | Value::Str(_)

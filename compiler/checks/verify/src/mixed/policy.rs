@@ -19,12 +19,6 @@ const LONG_GAP: u64 = 16;
 /// together, which they do only at the beginning of a run.
 const SHORT_LENGTH: u32 = 140;
 
-/// The number of steps of a run in episodes, which repeats few messages.
-const EPISODES_LENGTH: u32 = 80;
-
-/// The slowness of the step that begins an episode. Nearly all messages in flight arrive before it.
-const AT_REST: u32 = 10;
-
 /// The slowness of a message that crosses a partition.
 const CUT: u32 = 16;
 
@@ -179,23 +173,19 @@ enum Family {
     Jitter,
     /// Each link loses some kinds of message for a while, with all their repetitions.
     Losses,
-    /// Each timer, action and request finds the system at rest, and single messages get lost. The
-    /// run then has few orders to choose from, so it often draws one that needs several rare steps.
-    Episodes,
 }
 
 impl Family {
-    /// A random family. Runs with jitter or in episodes are short, so there are more of them. They
-    /// would rarely stall, so a run with a calm phase has losses instead.
+    /// A random family. Runs with jitter are short, so there are more of them. They lose no message
+    /// and would rarely stall, so a run with a calm phase has losses instead.
     fn draw(rng: &mut Rng, is_calm: bool) -> Self {
-        match rng.below(if is_calm { 14 } else { 37 }) {
+        match rng.below(if is_calm { 14 } else { 19 }) {
             0..3 => Self::SlowHeaders,
             3..5 => Self::Partition,
             5..7 => Self::Holds,
             7..9 => Self::Uniform,
             _ if is_calm => Self::Losses,
-            9..19 => Self::Jitter,
-            _ => Self::Episodes,
+            _ => Self::Jitter,
         }
     }
 }
@@ -288,14 +278,6 @@ impl Policy {
                 }];
                 policy.loss = 64;
             }
-            Family::Episodes => {
-                let share = any(&[4, 8], rng);
-                policy.holds =
-                    vec![Hold { selector: Selector::Message, share, phase: 16, slowness_min: CUT }];
-                policy.loss = 64;
-                policy.spontaneous_slowness = AT_REST;
-                policy.length = EPISODES_LENGTH;
-            }
             Family::Uniform | Family::SlowHeaders => policy.is_uniform = true,
             Family::Jitter => {
                 let share = any(&[8, 16, 32], rng);
@@ -311,7 +293,7 @@ impl Policy {
     pub(super) fn resuming(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
         let policy = Self::draw(rng, headers, is_calm);
         Self {
-            length: any(if is_calm { &[2, 5, 16, 64] } else { &[20, 40, 80, 160] }, rng),
+            length: any(if is_calm { &[2, 5, 16, 64] } else { &[8, 16, 32, 64] }, rng),
             stale_slowness: any(&[0, 3, 6, 12], rng),
             // A later run may need a held message.
             loss: if is_calm { policy.loss } else { 0 },

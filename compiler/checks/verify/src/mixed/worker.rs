@@ -26,7 +26,7 @@ use crate::system::task::Task;
 const LENGTHS_BEFORE_CALM: [u32; 4] = [25, 100, 200, 400];
 
 /// The numbers of operations at the end of a prefix whose messages do not become stale.
-const RECENT_OPERATIONS: [usize; 3] = [0, 4, 16];
+const RECENT_OPERATIONS: [usize; 4] = [0, 0, 4, 16];
 
 /// The relation of a run to the others.
 pub(super) enum RunKind<'a> {
@@ -120,10 +120,10 @@ impl<'a> Worker<'a> {
         !self.monitors.is_empty()
     }
 
-    /// The number of runs among which one resumes another. Stalls gain most from that: they need a
-    /// stop right after a rare step.
-    pub(super) fn resumption_gap(&self) -> u64 {
-        if self.has_calm_runs { 2 } else { 4 }
+    /// Whether the run with a number resumes another. Most do, because they are short, unless a
+    /// calm phase follows.
+    pub(super) fn resumes(&self, number: u64) -> bool {
+        !number.is_multiple_of(if self.has_calm_runs { 2 } else { 4 })
     }
 
     /// Checks that each condition of `[verify.only]` had a value.
