@@ -88,8 +88,9 @@ pub(crate) const LARGE: u64 = 200_000;
 pub(crate) const MIXED: Share = Share::percent(50);
 
 /// The same while most states are waiting. Each level then doubles the states, so the search is far
-/// from its end.
+/// from its end. From the work [`HUGE`] on, a quarter of the states is enough to expect that.
 pub(crate) const MIXED_EARLY: Share = Share::percent(200);
+pub(crate) const HUGE: u64 = GROWTH * LARGE;
 
 /// The same if something grows in long runs. The search then probably never ends, so its only
 /// possible verdict is a violation, which runs find sooner.

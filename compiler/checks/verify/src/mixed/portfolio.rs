@@ -90,7 +90,8 @@ impl Portfolio {
         if task.bounds.states_max.is_some() {
             return budget::MIXED.of(work);
         }
-        let usual = if waiting > states / 2 { budget::MIXED_EARLY } else { budget::MIXED };
+        let is_early = waiting > states / if work < budget::HUGE { 2 } else { 4 };
+        let usual = if is_early { budget::MIXED_EARLY } else { budget::MIXED };
         let further = match self.is_sampled {
             true => budget::MIXED_SAMPLED.of(work),
             false if grows => budget::MIXED_ENDLESS.of(work),

@@ -69,6 +69,21 @@ fn resumed_runs_find_what_independent_ones_miss() {
 }
 
 #[test]
+#[ignore = "long"]
+fn a_mistake_that_needs_three_elections_in_one_order_is_found() {
+    let right = root().join("tests/bench/specs/mistakes/reported/missed.evml");
+    let wrong = folder("mixed elections").join("missed.evml");
+    let text = fs::read_to_string(&right).unwrap();
+    fs::write(&wrong, text.replace("epoch = b.epoch + 1", "true")).unwrap();
+    fs::copy(right.with_extension("toml"), wrong.with_extension("toml")).unwrap();
+    let is_found = |seed: u32| {
+        let search = format!("verify --search mixed --runs 50000 --seed {seed}");
+        run(&search, &[&wrong.display().to_string()]).status == Some(1)
+    };
+    assert!((1..=5).any(is_found));
+}
+
+#[test]
 #[ignore = "slow"]
 fn mixed_runs_alone_check_the_lemmas_of_a_proof() {
     let file = folder("mixed lemmas").join("lock.evml");
