@@ -103,6 +103,7 @@ async fn a_damaged_archive_stays_if_no_peer_answers() {
     let damaged = flip(&snapshot);
     cluster.settings.call_timeout = Duration::from_millis(1);
     let opened = cluster.open("s1", List::<u32>::default()).await;
+    assert!(matches!(&opened, Err(failure) if !failure.is_permanent()));
     assert!(matches!(opened, Err(Failure::File { path, .. }) if path == snapshot));
     assert_eq!(fs::read(snapshot).unwrap(), damaged);
 }
