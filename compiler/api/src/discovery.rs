@@ -167,7 +167,8 @@ fn with_table(files: &dyn Files, folder: &Path, name: &str) -> Result<Vec<PathBu
 fn misspells(text: &str, name: &str) -> bool {
     let Ok(file) = File::parse(FileId(0), text, "") else { return false };
     let table = file.table();
-    let keys = table.fields.iter().map(|field| field.key);
+    // The beginning of a long key counts, as that of `verification` does.
+    let keys = table.fields.iter().map(|field| field.key.get(..name.len()).unwrap_or(field.key));
     table.get("locations").is_some() && similar(name, keys).is_some()
 }
 

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 
-use evc_api::discovery::Pair;
+use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
 use evc_api::verify::{self, Case, Selection, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Files, Host, Result, Trace};
@@ -31,7 +31,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     refuse_without_program(frontend, &options)?;
     arguments.check_order()?;
     let mut command = Command { arguments, frontend, writes_runs: true };
-    let requests = requests(arguments, frontend)?;
+    let pairs =
+        discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
+    let requests = requests(&pairs, arguments, frontend)?;
     let configurations = requests.iter().map(|request| &request.pair.configuration);
     let has_scenarios = arguments.selection().has_expectations
         && arguments.config.is_none()
@@ -43,7 +45,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         command.announce(&name, &results)?;
         let specification = overrides.apply(load(specification, frontend)?)?;
         if let Some(program) = frontend.program() {
-            let mut inputs = inputs(specification.analysis(), configurations.clone());
+            let mut inputs =
+                inputs(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
+            inputs.extend(pairs.iter().map(|pair| PathBuf::from(&pair.specification)));
             inputs.extend(arguments.from.iter().map(PathBuf::from));
             program.protect(&inputs, &arguments.outputs())?;
         }

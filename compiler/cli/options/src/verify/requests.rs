@@ -3,7 +3,7 @@
 //! A folder can have several specifications. A name after `--with` or `--only` then applies to
 //! those that declare it. If none declares it, it applies to all, so the first reports the error.
 
-use evc_api::discovery::{self, Pair};
+use evc_api::discovery::Pair;
 use evc_api::verify::Selection;
 use evc_api::{Result, Specification};
 
@@ -12,43 +12,63 @@ use crate::frontend::Frontend;
 use crate::overrides::Overrides;
 
 /// A specification with a configuration, and the options that apply to them.
-pub struct Request {
-    pub pair: Pair,
+pub struct Request<'a> {
+    pub pair: &'a Pair,
     pub overrides: Overrides,
     pub selection: Selection,
 }
 
-/// The requests of a command, in the order of their configurations.
-pub fn requests(arguments: &Arguments, frontend: &impl Frontend) -> Result<Vec<Request>> {
-    let pairs =
-        discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
-    let has_several = pairs.array_windows().any(|[a, b]| a.specification != b.specification);
+/// The requests of a command for the pairs that it has found, in their order.
+pub fn requests<'a>(
+    pairs: &'a [Pair],
+    arguments: &Arguments,
+    frontend: &impl Frontend,
+) -> Result<Vec<Request<'a>>> {
     let request = |pair| Request {
         pair,
         overrides: arguments.overrides.clone(),
         selection: arguments.selection(),
     };
-    let mut requests: Vec<Request> = pairs.into_iter().map(request).collect();
-    if !has_several || arguments.overrides.is_empty() && arguments.only.is_empty() {
+    let mut requests: Vec<Request<'_>> = pairs.iter().map(request).collect();
+    if pairs.array_windows().all(|[a, b]| a.specification == b.specification) {
         return Ok(requests);
     }
+    if !arguments.only.is_empty() {
+        assign_overrides(&mut requests, &arguments.overrides, frontend)?;
+        assign_claims(&mut requests, frontend)?;
+    }
+    // A parameter that only a skipped specification declares is now an error.
+    assign_overrides(&mut requests, &arguments.overrides, frontend)?;
+    Ok(requests)
+}
 
-    let load = |it: &Request| Specification::load(frontend.files(), &it.pair.specification);
+/// Gives each request the overrides that apply to its specification.
+fn assign_overrides(
+    requests: &mut [Request<'_>],
+    overrides: &Overrides,
+    frontend: &impl Frontend,
+) -> Result {
+    if overrides.is_empty() {
+        return Ok(());
+    }
+    let load = |it: &Request<'_>| Specification::load(frontend.files(), &it.pair.specification);
     let specifications = requests.iter().map(load).collect::<Result<Vec<_>>>()?;
-    let has_parameter = |specification: &Specification, name: &str| {
+    let declares = |specification: &Specification, name: &str| {
         specification.analysis().hir.parameter_names().contains(&name)
     };
     for (request, own) in requests.iter_mut().zip(&specifications) {
-        request.overrides = request.overrides.without(|name| {
-            !has_parameter(own, name) && specifications.iter().any(|it| has_parameter(it, name))
+        request.overrides = overrides.without(|name| {
+            !declares(own, name) && specifications.iter().any(|it| declares(it, name))
         });
     }
-    if arguments.only.is_empty() {
-        return Ok(requests);
-    }
+    Ok(())
+}
 
+/// Leaves each request the selected claims that apply to it, and removes the requests without any.
+fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> Result {
     let mut references = Vec::new();
-    for (Request { pair, overrides, .. }, specification) in requests.iter().zip(specifications) {
+    for Request { pair, overrides, .. } in requests.iter() {
+        let specification = Specification::load(frontend.files(), &pair.specification)?;
         let deployment = overrides.apply(specification)?.configure(&pair.configuration)?;
         references.push(deployment.reference()?);
     }
@@ -57,5 +77,5 @@ pub fn requests(arguments: &Arguments, frontend: &impl Frontend) -> Result<Vec<R
         request.selection.only.retain(|name| own.claim(name).is_ok() || is_unknown(name));
     }
     requests.retain(|request| !request.selection.only.is_empty());
-    Ok(requests)
+    Ok(())
 }
