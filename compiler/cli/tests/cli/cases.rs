@@ -66,7 +66,6 @@ evc_tests::test_each! {
     delayed_answers,
     expectations,
     false_parts,
-    folders,
     global_invariants,
     goals,
     goals_shortest,
@@ -138,6 +137,7 @@ evc_tests::test_each! {
     refined_outputs,
     replay,
     restarts,
+    shared_folder,
     #[ignore = "slow"]
     shortest_runs,
     silent_processes,
