@@ -14,6 +14,9 @@ use crate::clients::Clients;
 use crate::servers::{Cluster, POLL, Server};
 use crate::threads::elapsed;
 
+/// The time between an answer and the next call of its client.
+pub const PAUSE: Duration = POLL.saturating_mul(2);
+
 /// The successful calls at one server, each from its beginning to its answer.
 #[derive(Default)]
 pub struct Calls {
@@ -62,7 +65,7 @@ impl Load {
 
     async fn write(self: Arc<Self>, clients: Arc<Clients>, server: Arc<Server>) {
         loop {
-            sleep(2 * POLL).await;
+            sleep(PAUSE).await;
             let Some(log) = server.log() else { continue };
             let begun = elapsed();
             let term = log.status().term;
@@ -75,7 +78,7 @@ impl Load {
 
     async fn read(self: Arc<Self>, clients: Arc<Clients>, server: Arc<Server>) {
         loop {
-            sleep(2 * POLL).await;
+            sleep(PAUSE).await;
             let Some(log) = server.log() else { continue };
             let begun = elapsed();
             if clients.read(&log).await {

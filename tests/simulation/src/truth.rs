@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::health::Health;
 use crate::judge::List;
-use crate::load::{Load, last_answer};
+use crate::load::{Load, PAUSE, last_answer};
 use crate::servers::{Cluster, POLL, Server};
 use crate::threads::elapsed;
 use crate::world::machine_of;
@@ -123,7 +123,8 @@ impl Truth {
         let agreed = self.agreed.entry(server).or_insert(now);
         let is_quick = |read: &Range<Duration>| now < read.start + 2 * timeout;
         if reasons.is_empty() {
-            *agreed = last_answer(reads).max(*agreed);
+            // The member's own read may begin during the client's pause, and still succeed.
+            *agreed = (last_answer(reads) + PAUSE).max(*agreed);
         } else if !reads.last().is_some_and(is_quick) {
             *agreed = now;
         }
