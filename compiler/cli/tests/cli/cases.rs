@@ -99,6 +99,7 @@ evc_tests::test_each! {
     log_refusals,
     log_times,
     log_wrappers,
+    misspelt_table,
     #[ignore = "slow"]
     mixed_runs,
     #[ignore = "slow"]
